@@ -20,10 +20,10 @@ With cairn.hci: site.yml -e vm_from=backup --tags vm, on any cluster with this r
 Without it, you need restic, a shell, and the repository's password. These lines write each disk to a file:
 
     {repository}
-    restic restore latest --host '{vm}' --target .        # or an ID from "restic snapshots" instead of latest
+    restic restore latest --host '{vm}' --tag snapshot={snapshot} --target .
     join() {{
         truncate --size="$2" "$1.raw"
-        for file in "$1"/*/*; do
+        for file in $(find . -type f -path "./$1/*"); do
             folder=${{file%/*}}
             dd if="$file" of="$1.raw" bs=4M seek=$((0x${{folder##*/}} * 256 + 0x${{file##*/}})) conv=notrunc status=none
         done
@@ -48,6 +48,7 @@ def restore_text(manifest: Object, repository: str) -> str:
     export = f"export RESTIC_REPOSITORY='{place if share == place else '/mnt'}'"
     return TEXT.format(
         vm=manifest["vm"],
+        snapshot=manifest["snapshot"],
         at=manifest["at"],
         repository=export if share == place else f"mount -t nfs '{share}' /mnt && {export}",
         joins="\n".join(f"    join {disk['folder']} {disk['size']}" for disk in disks),
