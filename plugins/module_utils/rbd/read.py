@@ -188,7 +188,8 @@ def clones_of(image: Any, snapshots: list[str]) -> dict[str, list[str]]:
     for snapshot in snapshots:
         image.set_snap(snapshot)
         found[snapshot] = sorted(
-            f"{child['pool']}/{child['image']}" + (" (in the trash)" if child["trash"] else "")
+            f"{child['pool']}/{child['image']}"
+            + (f" (in the trash; 'rbd trash rm {child['pool']}/{child['id']}' deletes it)" if child["trash"] else "")
             for child in image.list_children2()
         )
     image.set_snap(None)

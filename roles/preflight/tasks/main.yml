@@ -4,7 +4,7 @@
     preflight_digest_key: "{{ lookup('ansible.builtin.password', '/dev/null', length=32) }}"
   no_log: true
 
-# These tasks never fail: the last one reports all problems together.
+# These tasks never fail: the validation reports all problems together.
 - name: Get the state of the nodes
   cairn.hci.node_info:
     packages: "{{ _preflight_packages }}"
@@ -53,3 +53,7 @@
     moving: "{{ _preflight_moving | default([]) }}"
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
+
+- name: Fail if VMs to remove have clones
+  ansible.builtin.include_tasks: clones.yml
+  when: cairn_plan.disks_absent | length > 0 and _preflight_readers | length > 0

@@ -33,3 +33,8 @@ _preflight_mirror:
   secret: "{{ mirror_secret | default('') }}"
   pool: "{{ ceph_pools | default({'vms': 0}) | first }}"
 _preflight_bmc_option: "{{ _preflight_bmc if _preflight_bmc.keys() is superset(['address', 'user', 'password']) else omit }}"
+
+# The nodes that have found images in Ceph. A new cluster has none.
+_preflight_readers: >-
+  {{ cairn_plan.nodes | map('extract', hostvars) | selectattr('cairn_node.images', 'defined') | selectattr('cairn_node.images')
+     | map(attribute='inventory_hostname') }}

@@ -1,8 +1,4 @@
 ---
-- name: Fail if VMs to remove have clones
-  ansible.builtin.include_tasks: clones.yml
-  when: cairn_plan.disks_absent | length > 0
-
 - name: Copy the images from the controller to a monitor
   ansible.builtin.include_tasks: upload.yml
   when: cairn_plan.uploads | length > 0

@@ -4,13 +4,13 @@
     pool: "{{ cairn_plan.vm_pool }}"
     name: "{{ cairn_plan.disks_absent | selectattr('pool', 'equalto', cairn_plan.vm_pool) | map(attribute='name') }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ _preflight_readers[0] }}"
   run_once: true
-  register: _vm_removed
+  register: _preflight_removed
 
 - name: Fail if a VM to remove has clones
   ansible.builtin.assert:
-    that: (_vm_removed.images | cairn.hci.clone_problem) == ''
-    fail_msg: "{{ _vm_removed.images | cairn.hci.clone_problem }} Nothing was changed."
+    that: (_preflight_removed.images | cairn.hci.clone_problem) == ''
+    fail_msg: "{{ _preflight_removed.images | cairn.hci.clone_problem }} Nothing was changed."
     quiet: true
   run_once: true
