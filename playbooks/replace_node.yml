@@ -36,6 +36,20 @@
         quiet: true
       run_once: true
 
+# Before any change: once the node has left, a mistake in the inventory would keep it out.
+- name: Check the inventory and the nodes
+  hosts: nodes
+  gather_facts: false
+  any_errors_fatal: true
+  vars_files: [node/vars.yml]
+  tasks:
+    - name: Check the inventory and the nodes
+      ansible.builtin.import_role:
+        name: cairn.hci.preflight
+        rolespec_validate: false
+      vars:
+        _preflight_moving: "{{ node_names }}"
+
 - name: Remove the OSDs that have gone with the old server
   hosts: replaced_speakers[0]
   gather_facts: false
@@ -64,20 +78,6 @@
       cairn.hci.ceph_osd_map:
         osds: "{{ node_lost | cairn.hci.named({'state': 'absent'}, 'id') }}"
       when: node_lost | length > 0 and not ansible_check_mode
-
-# Once the node has left, a mistake in the inventory would keep it out.
-- name: Check the inventory and the nodes
-  hosts: nodes
-  gather_facts: false
-  any_errors_fatal: true
-  vars_files: [node/vars.yml]
-  tasks:
-    - name: Check the inventory and the nodes
-      ansible.builtin.import_role:
-        name: cairn.hci.preflight
-        rolespec_validate: false
-      vars:
-        _preflight_moving: "{{ node_names }}"
 
 - name: Let the node leave if its storage address changes
   hosts: replaced

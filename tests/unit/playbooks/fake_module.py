@@ -37,6 +37,11 @@ class World:
         node["images"] = self.state.get("images") if images else None
         return {"ansible_facts": {"cairn_node": node}}
 
+    def preflight(self, **_options: Any) -> Object:
+        if not self.state.get("valid"):
+            return {"failed": True, "msg": "The inventory has a mistake."}
+        return {"ansible_facts": {"cairn_plan": {"disks_absent": []}}}
+
     def ceph_osd_map_info(self, **options: Any) -> Object:
         there = [self.osds[str(ident)] for ident in options.get("id", self.osds) if str(ident) in self.osds]
         return {"osds": [osd | self.state["judged"] for osd in there]}

@@ -25,10 +25,16 @@ def test_only_osds_that_have_gone_with_the_old_server_are_removed(play: Play) ->
     osd = {"host": "node2", "up": False, "destroyed": False}
     osds: dict[str, Any] = {str(ident): osd | {"id": ident, "uuid": f"new-{ident}"} for ident in (1, 2)}
     osds["3"] = osd | {"id": 3, "uuid": "new-3", "host": "node3", "up": True}
-    world = {"osds": osds, "daemons": {"node2": {"1": {}}}}
+    world = {"osds": osds, "daemons": {"node2": {"1": {}}}, "valid": True}
     done = play("playbooks/replace_node.yml", NODES, world, "-e", "node=node2")
     changes = [call[2]["osds"] for call in done.calls if call[0] == "ceph_osd_map"]
     assert changes == [[{"id": 2, "state": "destroyed"}], [{"id": 2, "state": "absent"}]], done.text
+
+
+def test_no_osd_is_removed_while_the_inventory_has_a_mistake(play: Play) -> None:
+    osd = {"id": 2, "uuid": "old", "host": "node2", "up": False, "destroyed": False}
+    done = play("playbooks/replace_node.yml", NODES, {"osds": {"2": osd}, "valid": False}, "-e", "node=node2")
+    assert {call[0] for call in done.calls} == {"node_info", "preflight"}, done.text
 
 
 def test_another_node_at_the_address_of_the_new_server_is_left_alone(play: Play) -> None:
