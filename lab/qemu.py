@@ -141,7 +141,7 @@ class QemuDriver(Driver):
         self.write_spec(node, self._command(node), qmp=str(self._monitor(node)))
 
     def _files(self, node: Machine) -> dict[str, str]:
-        """Return the files that name NICs and disks, mount the root file system and configure GRUB."""
+        """Return the files that name NICs and disks, mount the root file system, configure GRUB and speed up tasks."""
         place = self.plan.number(node)
         links = {
             f"etc/systemd/network/10-{nic.name}.link": (
@@ -156,6 +156,7 @@ class QemuDriver(Driver):
             "etc/fstab": f"LABEL={LABEL} / ext4 errors=remount-ro 0 1\n",
             "etc/default/grub": GRUB_DEFAULTS,
             "boot/grub/grub.cfg": GRUB_MENU,
+            "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
         }
 
     def _command(self, node: Machine) -> list[str]:
