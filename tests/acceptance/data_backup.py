@@ -28,11 +28,10 @@ DOMAIN = """
 <disk type='network'><source protocol='rbd' name='vms/{0}.disk0'/><target dev='vda' bus='virtio'/></disk>
 </devices></domain>
 """
-# Runs the lines in the text of a backup, but not with the latest one.
-JOIN = """
-sed -n 's/^    //p' RESTORE.txt | grep -v -e '[.]raw:' -e RESTIC_REPOSITORY | sed 's/restore latest/restore {0}/' > join
-sh -e join
-"""
+# Runs the lines in the text of a backup.
+JOIN = "sed -n 's/^    //p' RESTORE.txt | grep -v '[.]raw:' > join && sh -e join"
+# Holds a node in the middle of its next backup.
+CATCH = "until pkill -STOP -f '^restic backup . --json'; do sleep 0.1; done"
 PROGRAM = Path(__file__).with_name("remote").joinpath("data_node.py").read_bytes()
 NIGHT_SECONDS = 900.0
 
@@ -99,9 +98,9 @@ class Backups:
     def remove(self, *names: str) -> None:
         """Remove small VMs with all that they have, and let the nodes back up the others again."""
         self.choose()
+        for node in self.nodes:
+            self.cluster.on(node, f"for name in {' '.join(names)}; do virsh -q undefine $name; done")
         for name in names:
-            for node in self.nodes:
-                self.cluster.on(node, f"virsh -q undefine {name}")
             self.on(self.home, f"rbd snap purge --no-progress vms/{name}.disk0; rbd rm --no-progress vms/{name}.disk0")
             self.cluster.on(self.home, f"rados -p vms rmomapkey cairn.backups {name}")
 
@@ -118,12 +117,12 @@ class Backups:
 
     def equal(self, name: str) -> None:
         """Restore a VM's last backup with restic and the lines in its text, and compare it with the RBD snapshot."""
-        point = self.points(name)[-1]
-        snapshot = next(tag for tag in point["tags"] if tag.startswith("snapshot=")).partition("=")[2]
+        point = json.loads(self.on(self.home, f"cairn-backup points {name} newest"))
+        snapshot = point["snapshot"]
         self.on(self.home, "rm -rf /tmp/back; mkdir /tmp/back")
         self.restic("dump", point["id"], "/RESTORE.txt", "> /tmp/back/RESTORE.txt")
-        secrets = f"export RESTIC_REPOSITORY={self.repository} RESTIC_PASSWORD='{PASSWORD}'"
-        self.on(self.home, f"cd /tmp/back && {secrets} && {JOIN.format(point['id'])}")
+        secrets = f"export RESTIC_PASSWORD='{PASSWORD}'"
+        self.on(self.home, f"cd /tmp/back && {secrets} && {JOIN}")
         source = f"rbd export --no-progress vms/{name}.disk0@{snapshot} -"
         sums = self.on(self.home, f"sha256sum < /tmp/back/disk0.raw; {source} | sha256sum; rm -r /tmp/back").split()
         expect(sums[0] == sums[2], f"{name}: the restored disk differs from snapshot {snapshot}")
@@ -214,7 +213,7 @@ def unreadable(site: Site) -> str:
 
 
 def changed_disks(site: Site) -> str:
-    """Grow, discard, roll back and recreate a disk: each backup must equal it."""
+    """Grow, discard, roll back, recreate and rename a disk: each backup must equal it."""
     own = Backups(site)
     own.create(own.name)
     own.choose(own.name)
@@ -239,6 +238,13 @@ def changed_disks(site: Site) -> str:
         )
         own.run("write", f"{own.name}.disk0", 0, 13)
 
+    def rename() -> None:
+        # Another disk takes its name, with the same size, and a snapshot of the same name as that of the last backup.
+        last = json.loads(own.on(own.home, f"rbd snap ls --format json {image}"))[-1]["name"]
+        own.on(own.home, f"rbd rename {image} {image}-old && rbd trash mv {image}-old && rbd create -s 13 {image}-new")
+        own.run("write", f"{own.name}.disk0-new", 0, 13)
+        own.on(own.home, f"rbd snap create --no-progress {image}-new@{last} && rbd rename {image}-new {image}")
+
     changes = {
         "first": lambda: None,
         "grown": grow,
@@ -246,6 +252,7 @@ def changed_disks(site: Site) -> str:
         "written": lambda: own.run("write", f"{own.name}.disk0", 0, 6),
         "rolled back": roll_back,
         "recreated smaller": recreate,
+        "renamed": rename,
     }
     try:
         for what, change in changes.items():
@@ -258,6 +265,27 @@ def changed_disks(site: Site) -> str:
     return f"{', '.join(changes)}: each backup equals the disk"
 
 
+def clock(site: Site) -> str:
+    """Back up with a clock that is days ahead. Once it is corrected, backups go on, and the next one is the newest."""
+    own = Backups(site)
+    own.create(own.name)
+    own.choose(own.name)
+    try:
+        own.on(own.home, "apt-get install -y -qq --no-install-recommends libfaketime")
+        own.run("run_ahead", "yes")
+        expect(not own.back_up(own.name), "the first backup failed")
+        own.run("run_ahead", "no")
+        own.run("write", f"{own.name}.disk0", 0, 8)
+        own.on(own.home, "systemctl start cairn-backup.service")
+        days = [one["at"][:10] for one in own.record(own.name)["points"]]
+        expect(len(days) > 1 and days[-2] > days[-1], f"the days of the backups, oldest first: {days}")
+        own.equal(own.name)
+    finally:
+        own.run("run_ahead", "no")
+        own.remove(own.name)
+    return f"the backup of {days[-1]} was made unasked, and is restored instead of that of {days[-2]}"
+
+
 def night(site: Site) -> str:
     """Back up thirty VMs in one night, and cut the power of a node in the middle of it."""
     own = Backups(site)
@@ -266,18 +294,21 @@ def night(site: Site) -> str:
         # Not on the node that is lost: libvirt knows them only there.
         own.create(name, own.nodes[number % 2])
     own.choose(*names)
-    lost = own.nodes[2]
+    lost, waiting = own.nodes[2], sorted(names)
     try:
         start = time.monotonic()
         for node in own.nodes:
             own.cluster.on(node, "systemctl start --no-block cairn-backup.service")
-        wait(lambda: [] if own.record(names[5]).get("at") else ["no backup yet"], NIGHT_SECONDS)
+        wait(lambda: [] if own.record(waiting[5]).get("at") else ["no backup yet"], NIGHT_SECONDS)
+        own.on(lost, CATCH)
         site.cluster.kill(lost)
 
         def missing() -> list[str]:
             for node in own.nodes[:2]:
                 own.cluster.on(node, "systemctl start --no-block cairn-backup.service")
-            return [f"{name} has no backup" for name in names if not own.record(name).get("at")]
+            while waiting and own.record(waiting[0]).get("at"):
+                del waiting[0]
+            return [f"{name} has no backup" for name in waiting]
 
         wait(missing, NIGHT_SECONDS)
         seconds = time.monotonic() - start
@@ -286,7 +317,7 @@ def night(site: Site) -> str:
     finally:
         site.cluster.start(lost)
         own.remove(*names)
-    return f"30 VMs in {seconds:.0f} s, each once, with {lost} lost in the middle"
+    return f"30 VMs in {seconds:.0f} s, each once, with {lost} lost in the middle of a backup"
 
 
 def controllers(site: Site) -> str:
@@ -306,5 +337,5 @@ def controllers(site: Site) -> str:
 
 
 STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step for step in (backup, refusals, full, unreadable, changed_disks, night, controllers)
+    step.__name__: step for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers)
 }

@@ -6,39 +6,33 @@ import re
 import time
 from typing import Any
 
-from cluster import wait
+from data_life import LOGIN, clear_console, end_witness, live_through, shows
 from nodes import Site, expect
 
 FOLDER = "/var/tmp/cairn-acceptance"
-OLD, NEW, MOVED, POOL = "web2", "ova1", "db1", "fast"
-# An emulated guest takes minutes to start.
-BOOT_SECONDS = 900.0
-LOG = f"/var/log/libvirt/qemu/{NEW}-console.log"
+OLD, NEW, MOVED, POOL = "web1", "ova1", "db1", "fast"
 
 
 def ova(site: Site) -> str:
-    """Export a VM that runs as OVA, import that as another VM, and wait for its login prompt."""
-    node, start = next(iter(site.hosts)), time.monotonic()
+    """Export a VM that runs as OVA, and import that as another VM, which then takes its place for a while."""
+    node, hosts = next(iter(site.hosts)), site.tree["vms"]["hosts"]
+    # Like most machines that are imported, it keeps its address by itself.
+    site.cluster.on(OLD, "sudo touch /etc/cloud/cloud-init.disabled")
     site.succeed("vm/export", "-e", f"vm={OLD}", "-e", f"to={node}:{FOLDER}")
-    written = time.monotonic()
-    words = ("-e", f"vm={NEW}", "-e", f"source={node}:{FOLDER}/{OLD}.ova", "-e", "network=lan")
-    output = site.succeed("vm/import", *words)
-    expect("vm_disks:" in output, "import.yml does not show the lines for the inventory")
-
-    def silent() -> list[str]:
-        shown = "".join(
-            site.cluster.on(name, f"tail -c 9999 {LOG}").stdout.decode("utf-8", "replace") for name in site.hosts
-        )
-        return [] if "login:" in shown else [f"{NEW} has no login prompt"]
-
-    wait(silent, BOOT_SECONDS)
-    end = time.monotonic()
+    own = hosts[OLD]
+    hosts[OLD] = own | {"vm_state": "absent"}
+    clear_console(site, NEW)
+    start = time.monotonic()
+    site.succeed("vm/import", "-e", f"vm={NEW}", "-e", f"source={node}:{FOLDER}/{OLD}.ova", "-e", "network=lan")
+    site.adopt()
+    shows(site, NEW)
+    seconds = time.monotonic() - start
     site.cluster.on(node, f"rm -r {FOLDER}")
-    hosts = site.tree["vms"]["hosts"]
-    hosts[NEW] = {"vm_image": "", "vm_disks": [{"size": "1GiB"}], "vm_state": "absent", "vm_delete_disks": True}
-    site.succeed("site", "--tags", "vm")
-    del hosts[NEW]
-    return f"exported in {written - start:.0f} s, imported and started in {end - written:.0f} s"
+    site.succeed("site", "--tags", "backup")
+    figure = live_through(site, NEW, LOGIN)
+    hosts[OLD] = own
+    site.succeed("site")
+    return f"imported in {seconds:.0f} s; {figure}"
 
 
 def broken(site: Site) -> str:
@@ -71,9 +65,10 @@ def disks(site: Site) -> str:
         figures.append(site.undisturbed(apply))
         left = [name for name in site.cluster.ask(f"rbd ls {other}").split() if re.match(rf"{MOVED}\.disk", name)]
         expect(not left, f"{', '.join(left)} still in the pool {other}")
+    end_witness(site)
     site.tree["nodes"]["vars"]["ceph_pools"] = {"vms": {}, POOL: {"state": "absent", "force": True}}
     site.succeed("site", "--tags", "ceph")
     return f"there {figures[0]}; back {figures[1]}"
 
 
-STEPS = {"ova": ova, "broken_ova": broken, "move_disks": disks}
+STEPS = {step.__name__: step for step in (ova, broken, disks)}

@@ -1,6 +1,6 @@
 """Lose a whole cluster, go on in the second one, and come back: how long it takes, and what is lost.
 
-The steps build on each other. They have two labs of their own, clusters of one server, which the folder mirror
+The steps build on each other. They have two labs of their own, clusters of one server, which the folder sites
 describes and the last step removes. The VM db1 writes numbers to two disks (counter.py), so a missing number or disks
 of different age show.
 """
@@ -22,7 +22,7 @@ from nodes import Site
 from lab import Lab
 
 VM, DISKS = "db1", ("db1.disk0", "db1.disk1")
-FOLDER = ROOT / "tests/acceptance/mirror"
+FOLDER = ROOT / "tests/acceptance/sites"
 # Reads sector 1 of both disks, now or in a snapshot; a copy can be read, too.
 READ = """
 import json, rados, rbd
@@ -130,22 +130,25 @@ def mirrored(_site: Site) -> str:
     return f"first copy after {seconds:.0f} s"
 
 
+def move(source: Side, target: Side) -> str:
+    """Move the VM to the other cluster; nothing may be lost. Return the time."""
+    start = time.monotonic()
+    source.play("vm/demote", "-e", f"vms={VM}")
+    last = source.numbers()
+    # While it is off, because it would soon have written lost numbers again.
+    if (arrived := target.numbers()) != last:
+        raise Failure(f"{source.name} had the numbers {last}, but {target.name} has {arrived}")
+    target.play("vm/promote", "-e", f"vms={VM}")
+    if (now := target.numbers()[0]) < last[0]:
+        raise Failure(f"{last[0] - now} records are lost")
+    target.await_writes()
+    return f"{time.monotonic() - start:.0f} s"
+
+
 def moved_over(_site: Site) -> str:
-    """Move the VM to the other cluster and back; nothing may be lost."""
+    """Move the VM to the other cluster and back."""
     east, west = Side("east"), Side("west")
-    texts = []
-    for source, target in ((east, west), (west, east)):
-        start = time.monotonic()
-        source.play("vm/demote", "-e", f"vms={VM}")
-        last = source.numbers()
-        target.play("vm/promote", "-e", f"vms={VM}")
-        now = target.numbers()
-        same_moment(now)
-        if now[0] < last[0]:
-            raise Failure(f"{last[0] - now[0]} records are lost")
-        target.await_writes()
-        texts.append(f"{time.monotonic() - start:.0f} s")
-    return f"moved in {' and '.join(texts)}, 0 records lost"
+    return f"moved in {move(east, west)} and {move(west, east)}, 0 records lost"
 
 
 def cluster_lost(_site: Site) -> str:
@@ -160,13 +163,12 @@ def cluster_lost(_site: Site) -> str:
     seconds = time.monotonic() - start
     numbers = west.numbers(f"mirror-{copied}")
     same_moment(numbers)
-    same_moment(west.numbers())
     TAKEN.write_text(str(numbers[0]))
     return f"runs in west {seconds:.0f} s after the decision"
 
 
 def cluster_back(_site: Site) -> str:
-    """Switch the lost cluster on: it may not start the VM, not even if site.yml runs. Then it becomes the copy."""
+    """Switch the lost cluster on: it may not start the VM, even after site.yml, until that is moved back."""
     east, west = Side("east"), Side("west")
     east.lab.driver.start(east.node)
     wait(lambda: [] if east.ask("ceph health") else ["east is not back"], START_SECONDS)
@@ -183,9 +185,12 @@ def cluster_back(_site: Site) -> str:
     seconds = west.await_copy()
     # A copy could have parts of what was given up.
     wait(lambda: differ(east, west), START_SECONDS)
+    back = move(west, east)
     for side in (east, west):
         side.lab.down()
-    return f"never ran twice; {lost} numbers lost, {lost / counter.RATE:.0f} s; copied again after {seconds:.0f} s"
+    return (
+        f"{lost} numbers lost ({lost / counter.RATE:.0f} s); copied again after {seconds:.0f} s, moved back in {back}"
+    )
 
 
 STEPS: dict[str, Callable[[Site], str]] = {

@@ -1,170 +1,169 @@
-"""VMs that start from their backups, while nodes and the repository fail."""
+"""VMs that start from their backups, while nodes and the repository fail, and on another cluster."""
 
 from __future__ import annotations
 
-import re
+import shutil
 import time
+from typing import Any
 
+import data_snapshots
+import yaml
+from _path import ROOT
 from acks import lost
-from cluster import FILE, Failure, wait
-from nodes import FENCED_SECONDS, Site, expect
+from cluster import FILE, wait
+from data_backup import PORT, Backups
+from data_life import (
+    BOOT_SECONDS,
+    COPY_SECONDS,
+    LOG,
+    LOGIN,
+    clear_console,
+    end_witness,
+    home,
+    incomplete,
+    move_and_kill,
+    remove,
+    shows,
+)
+from data_mirror import FOLDER
+from nodes import Site, expect
+
+from lab import Lab
 
 VM = "web1"
 COPY = f"{VM}-restored"
-# An emulated guest takes minutes to start.
-BOOT_SECONDS = 1200.0
-COPY_SECONDS = 1800.0
 AWAY_SECONDS = 60
 # What a boot from a backup may take, compared with a normal one.
 RATIO = 1.5
-LOG = "/var/log/libvirt/qemu/{}-console.log"
 # As long as this exists, the nodes don't copy disks.
 HOLD = "/run/cairn-acceptance"
 HOLDING = f"""
 mkdir -p /run/systemd/system/cairn-restore-fetch.service.d
 printf '[Unit]\\nConditionPathExists=!{HOLD}\\n' > /run/systemd/system/cairn-restore-fetch.service.d/hold.conf
 systemctl daemon-reload; touch {HOLD}"""
+SILENCE = f"nft 'table inet away {{ chain input {{ type filter hook input priority 0; tcp dport {PORT} drop; }}; }}'"
 
 
-def home(site: Site, vm: str) -> str:
-    """Return the node that runs a VM; empty if none does."""
-    found = re.search(rf"vm-{re.escape(vm)}\s.*Started (\S+)", site.cluster.ask("crm_mon -1"))
-    return found[1] if found else ""
-
-
-def at_login(site: Site, vm: str) -> float:
-    """Wait for the login prompt of a VM; return how many seconds its QEMU has run by then."""
-    ages: list[float] = []
-
-    def silent() -> list[str]:
-        node = home(site, vm)
-        # The log of an earlier start has prompts, too.
-        look = (
-            f"p=$(cat /run/libvirt/qemu/{vm}.pid); from=$(cat {HOLD}.{vm} 2>/dev/null || echo 0);"
-            f" tail -c +$((from + 1)) {LOG.format(vm)} | grep -aq login: && ps -o etimes= -p $p"
-        )
-        done = site.cluster.on(node, look) if node else None
-        if done is None or done.returncode:
-            return [f"{vm} has no login prompt"]
-        ages.append(float(done.stdout))
-        return []
-
-    wait(silent, BOOT_SECONDS)
-    return ages[0]
-
-
-def forget_prompts(site: Site, vm: str) -> None:
-    """Ignore the login prompts that a VM has shown until now."""
-    for node in site.hosts:
-        site.cluster.on(node, f"stat -c %s {LOG.format(vm)} > {HOLD}.{vm} 2>/dev/null || rm -f {HOLD}.{vm}")
-
-
-def fetched(site: Site) -> list[str]:
-    """Return the disks that are still being copied."""
-    return [
-        f"{name} is still being copied" for name in site.cluster.ask("rados -p vms listomapkeys cairn.restore").split()
-    ]
-
-
-def begin(site: Site, *words: str) -> None:
+def begin(site: Site) -> None:
     """Restore the VM as a new one, and don't copy its disks yet."""
     for node in site.hosts:
         site.cluster.on(node, HOLDING)
-    forget_prompts(site, COPY)
-    output = site.succeed("vm/restore", "-e", f"vm={VM}", *words)
-    expect("vms:" in output, "restore.yml does not show the lines for the inventory")
+    clear_console(site, COPY)
+    site.succeed("vm/restore", "-e", f"vm={VM}", "-e", "network=false")
+    site.adopt()
 
 
 def finish(site: Site) -> float:
-    """Let the nodes copy, and wait until everything is there; return the seconds."""
+    """Let the nodes copy, and remove the new VM when everything is there; return the seconds of the copy."""
     for node in site.hosts:
         site.cluster.on(node, f"rm -f {HOLD}; systemctl start --no-block cairn-restore-fetch.service")
-    return wait(lambda: fetched(site), COPY_SECONDS)
-
-
-def remove(site: Site, vm: str) -> None:
-    """Remove a VM with its disks."""
-    hosts = site.tree["vms"]["hosts"]
-    hosts[vm] = (hosts.get(vm) or {}) | {"vm_state": "absent", "vm_delete_disks": True}
-    site.succeed("site", "--tags", "vm")
-    del hosts[vm]
+    seconds = wait(lambda: incomplete(site), COPY_SECONDS)
+    remove(site, COPY)
+    return seconds
 
 
 def records(site: Site) -> str:
-    """Every record that a guest had written when its backup began is in the backup."""
+    """Every record that a guest had written when its backup began is in a file from the backup, which also boots."""
     site.cluster.install_witness()
     wait(lambda: [] if len(site.cluster.acks.of[VM]) > 100 else [f"{VM} writes nothing"], BOOT_SECONDS)
     before = list(site.cluster.acks.of[VM])
+    end_witness(site)
     site.succeed("vm/backup", "-e", f"vms={VM}")
+    own = Backups(site)
     read = f"cairn-backup files {VM} {FILE} --to {HOLD}.files >&2 && cat {HOLD}.files/witness && rm -r {HOLD}.files"
-    done = site.cluster.on(next(iter(site.hosts)), read, seconds=300)
-    expect(done.returncode == 0, f"the backup can't be read: {done.stderr.decode()[-500:]}")
-    if wrong := lost(before, done.stdout):
-        raise Failure(f"{VM}: {'; '.join(wrong)}")
-    return f"all {before[-1].record.number} records of {VM} are in its backup"
+    wrong = lost(before, own.on(own.home, read).encode())
+    expect(not wrong, f"{VM}: {'; '.join(wrong)}")
+    own.on(own.home, f"cairn-backup proof {VM} >&2")
+    return f"all {before[-1].record.number} records of {VM} are in its backup, and it boots"
 
 
 def boot(site: Site) -> str:
-    """A VM starts from its backup almost as fast as from its disk."""
-    begin(site)
-    restored = at_login(site, COPY)
-    copied = finish(site)
-    forget_prompts(site, COPY)
-    site.succeed("vm/power", "-e", f"vms={COPY}", "-e", "power=restarted")
-    normal = at_login(site, COPY)
-    remove(site, COPY)
-    expect(restored <= RATIO * normal, f"{restored:.0f} s from the backup, {normal:.0f} s from the disk")
-    return f"login after {restored:.0f} s from the backup, {normal:.0f} s from the disk; copied in {copied:.0f} s"
+    """A VM that was deleted starts from its backup almost as fast as from its disk, counted from the command."""
+
+    def until_login(*words: str) -> float:
+        clear_console(site, VM)
+        start = time.time()
+        site.succeed(*words)
+        shows(site, VM)
+        # The prompt is the last thing on the console, and may have come before the playbook ended.
+        return float(site.cluster.on(home(site, VM), f"stat -c %.1Y {LOG.format(VM)}").stdout) - start
+
+    # As in any guest that wasn't made faster for the witness.
+    site.cluster.on(VM, "sudo rm -f /etc/cloud/cloud-init.disabled")
+    site.succeed("vm/power", "-e", f"vms={VM}", "-e", "power=stopped")
+    normal = until_login("vm/power", "-e", f"vms={VM}", "-e", "power=running")
+    site.succeed("vm/backup", "-e", f"vms={VM}")
+    own = site.tree["vms"]["hosts"][VM]
+    remove(site, VM)
+    restored = until_login("vm/restore", "-e", f"vm={VM}", "-e", f"new_name={VM}")
+    site.tree["vms"]["hosts"][VM] = own
+    wait(lambda: incomplete(site), COPY_SECONDS)
+    site.succeed("site")
+    figure = f"login {restored:.0f} s after 'restore', {normal:.0f} s after 'start': {restored / normal:.2f} times"
+    expect(restored <= RATIO * normal, figure)
+    return figure
 
 
 def killed(site: Site) -> str:
     """The node of a VM fails while its disks are being copied: another one starts it, and the rest is copied."""
     begin(site)
-    at_login(site, COPY)
-    before = home(site, COPY)
-    expect(fetched(site), "the disks were copied too early")
-    forget_prompts(site, COPY)
-    site.cluster.kill(before)
-    moved = wait(
-        lambda: [] if home(site, COPY) not in {"", before} else [f"{COPY} does not run elsewhere"], FENCED_SECONDS
-    )
-    at_login(site, COPY)
-    copied = finish(site)
-    site.cluster.heal()
-    remove(site, COPY)
-    return f"runs elsewhere after {moved:.0f} s; copied in {copied:.0f} s"
+    shows(site, COPY)
+    expect(incomplete(site), "the disks were copied too early")
+    moved = move_and_kill(site, COPY)
+    shows(site, COPY)
+    return f"runs elsewhere after {moved:.0f} s; copied in {finish(site):.0f} s"
 
 
 def away(site: Site) -> str:
-    """The repository is unreachable for a minute while a VM starts from it: the guest waits, and sees no error."""
+    """The repository is silent for a minute while a VM starts from it: the guest waits, and sees no error."""
+    own = Backups(site)
     begin(site)
-    node = home(site, COPY)
-    found = re.search(r"//(?:[^@/]*@)?([\d.]+)", site.cluster.ask("cat /etc/cairn/backup.json"))
-    expect(found, "the repository has no IP address")
-    address = found[1] if found else ""
-    site.cluster.on(node, f"ip route add blackhole {address}/32")
-    time.sleep(AWAY_SECONDS)
-    site.cluster.on(node, f"ip route del blackhole {address}/32")
-    seconds = at_login(site, COPY)
-    errors = site.cluster.on(node, f"grep -aci 'I/O error' {LOG.format(COPY)}").stdout.decode().strip()
+    console = f"tr -cd '[:print:]' < {LOG.format(COPY)}"
+    own.on(own.home, SILENCE)
+    try:
+        time.sleep(AWAY_SECONDS)
+        expect(LOGIN not in own.on(home(site, COPY), console), "the guest has booted without the repository")
+    finally:
+        own.on(own.home, "nft delete table inet away")
+    seconds = shows(site, COPY)
+    expect("I/O error" not in own.on(home(site, COPY), console), "the guest saw an I/O error")
     finish(site)
-    remove(site, COPY)
-    expect(errors == "0", f"the guest saw {errors} I/O errors")
-    return f"login after {seconds:.0f} s, without an error"
+    return f"login {seconds:.0f} s after its return, without an error"
 
 
-def unknown(site: Site) -> str:
-    """A VM that neither the cluster nor the inventory knows any more comes back from its backup."""
-    own = site.tree["vms"]["hosts"][VM]
-    remove(site, VM)
-    expect(not home(site, VM), f"{VM} still runs")
-    forget_prompts(site, VM)
-    site.succeed("vm/restore", "-e", f"vm={VM}", "-e", f"new_name={VM}")
-    seconds = at_login(site, VM)
-    site.tree["vms"]["hosts"][VM] = own
-    finish(site)
-    site.unchanged()
-    return f"login after {seconds:.0f} s"
+def on_new_servers(tree: Any, vm: str) -> Any:
+    """Return an inventory with the server and the addresses of the second lab, and with one of its VMs."""
+    new = yaml.safe_load((FOLDER / "west").read_text())
+    hardware = {name: value for name, value in new["nodes"]["vars"].items() if not name.startswith("mirror_")}
+    backups = {name: value for name, value in tree["nodes"]["vars"].items() if name.startswith("backup_")}
+    tree["nodes"] = new["nodes"] | {"vars": hardware | backups}
+    tree["vms"]["hosts"] = {vm: tree["vms"]["hosts"][vm] | {"ansible_host": new["vms"]["hosts"][vm]["ansible_host"]}}
+    # Images are not in the backup.
+    tree["lab"]["vars"]["vm_images"]["debian-13"]["path"] = "/burnt/debian-13.qcow2"
+    return tree
 
 
-STEPS = {"records": records, "boot": boot, "killed": killed, "away": away, "unknown": unknown}
+def elsewhere(site: Site) -> str:
+    """Back up a VM while it writes to two disks, delete it, and build another cluster with it from the repository."""
+    own, vm = Backups(site), data_snapshots.VM
+    # The new site has other addresses.
+    site.cluster.on(vm, "sudo rm -f /etc/cloud/cloud-init.disabled")
+    least = data_snapshots.write(site)
+    site.succeed("vm/backup", "-e", f"vms={vm}")
+    most = min(data_snapshots.written(site))
+    saved = own.restic("dump", "latest", "--host", "cluster", f"/inventory/{site.path.name}")
+    remove(site, vm)
+    inventory = ROOT / "build/elsewhere/hosts"
+    shutil.rmtree(inventory.parent, ignore_errors=True)
+    inventory.parent.mkdir()
+    inventory.write_text(yaml.safe_dump(on_new_servers(yaml.safe_load(saved), vm)))
+    Lab(inventory).up()
+    other = Site(inventory)
+    with other.cluster:
+        other.succeed("site", "-e", "vm_from=backup")
+        figure = data_snapshots.same_moment(other, least, most)
+    other.cluster.lab.down()
+    return figure
+
+
+STEPS = {step.__name__: step for step in (records, boot, killed, away, elsewhere)}

@@ -11,18 +11,18 @@ from pathlib import Path
 from typing import Any
 
 import witness
+from acks import lost
 from cluster import PROGRAM, wait
+from data_life import BOOT_SECONDS, home, remove
 from nodes import Site, expect
 
 VM, CLONE = "db1", "db1-clone"
 NAME = "acceptance"
 FILES = ("/var/lib/pair", "/data/pair")
-# An emulated guest takes minutes to start.
-BOOT_SECONDS = 1200.0
 FEW_SECONDS = 5.0
 # The second disk is /dev/vdb. The writer is gone after a restart, so that the files stay as the snapshot had them.
 WRITER = f"""
-import os, sys
+import os, sys, time
 sys.path.insert(0, {PROGRAM.rpartition("/")[0]!r})
 from witness import SIZE, Record
 files = [os.open(name, os.O_RDWR | os.O_CREAT | os.O_TRUNC) for name in {FILES!r}]
@@ -32,6 +32,7 @@ while True:
     for file in files:
         os.pwrite(file, Record(number, "pair").pack(), (number - 1) * SIZE)
         os.fsync(file)
+    time.sleep(0.02)
 """
 START = """
 sudo blkid /dev/vdb || sudo mkfs.ext4 -q /dev/vdb
@@ -64,26 +65,39 @@ def written(site: Site) -> tuple[int, int]:
     return found[0] // witness.SIZE, found[1] // witness.SIZE
 
 
-def begin(site: Site) -> int:
-    """Write, take a snapshot while the guest writes, and go on writing; return how many records it has at least."""
+def write(site: Site) -> int:
+    """Let the guest write from now on; return how many records it has a little later."""
     # Only its records are needed: it would go on writing after the rollback.
     site.cluster.on(VM, f"sudo tee {PROGRAM} > /dev/null", stdin=Path(witness.__file__).read_bytes())
     site.cluster.on(VM, START, stdin=WRITER.encode(), seconds=BOOT_SECONDS)
     time.sleep(FEW_SECONDS)
-    least = min(written(site))
+    return min(written(site))
+
+
+def begin(site: Site) -> int:
+    """Take a snapshot while the guest writes; return how many records it has at least."""
+    least = write(site)
     output = site.succeed("vm/snapshot", "-e", f"vms={VM}", "-e", f"snapshot={NAME}")
     expect("were not frozen" not in output, f"the file systems of {VM} were not frozen")
     time.sleep(FEW_SECONDS)
     return least
 
 
-def end(site: Site, least: int, most: int) -> str:
-    """Check that both disks are from the same moment, that of the snapshot."""
+def same_moment(site: Site, least: int, most: int) -> str:
+    """Check that both disks have all records up to the same moment, which is between two others."""
     first, second = written(site)
-    site.succeed("vm/remove_snapshot", "-e", f"vm={VM}", "-e", f"snapshot={NAME}")
     expect(0 <= first - second <= 1, f"disk0 has {first} records, disk1 has {second}")
     expect(least <= first < most, f"{first} records, but the snapshot was taken between {least} and {most}")
-    return f"{first} and {second} records on the two disks, of {most} before the rollback"
+    for file in FILES:
+        data = site.cluster.on(VM, f"sudo cat {file}").stdout
+        expect(data and not lost([], data), f"{file} is unreadable or has corrupt records")
+    return f"{first} and {second} records on the two disks; {least} before the command, {most} after it"
+
+
+def end(site: Site, least: int, most: int) -> str:
+    """Check the disks, and remove the snapshot."""
+    site.succeed("vm/remove_snapshot", "-e", f"vm={VM}", "-e", f"snapshot={NAME}")
+    return same_moment(site, least, most)
 
 
 def rolled_back(site: Site) -> str:
@@ -111,9 +125,8 @@ def rollback_killed(site: Site) -> str:
 
 def inside(site: Site, vm: str, *words: str) -> str:
     """Run a command in a guest through its agent, because its address is unknown."""
-    found = re.search(rf"vm-{re.escape(vm)}\s.*Started (\S+)", site.cluster.ask("crm_mon -1"))
-    expect(found, f"{vm} does not run")
-    node = found[1] if found else ""
+    node = home(site, vm)
+    expect(node, f"{vm} does not run")
 
     def ask(command: str, **arguments: Any) -> Any:
         text = json.dumps({"execute": command, "arguments": arguments})
@@ -140,6 +153,7 @@ def cloned(site: Site) -> str:
     start = time.monotonic()
     site.succeed("vm/clone", "-e", f"vm={VM}", "-e", f"new_name={CLONE}")
     took = time.monotonic() - start
+    site.adopt()
 
     def unnamed() -> list[str]:
         # cloud-init sets the name after the agent has started.
@@ -148,13 +162,19 @@ def cloned(site: Site) -> str:
     wait(unnamed, BOOT_SECONDS)
     for file in ("/etc/machine-id", "/etc/ssh/ssh_host_ed25519_key.pub"):
         expect(inside(site, CLONE, "/usr/bin/cat", file) != inside(site, VM, "/usr/bin/cat", file), f"same {file}")
-    site.tree["vms"]["hosts"][VM] |= {"vm_state": "absent", "vm_delete_disks": True}
-    site.refuse(f"{VM} can't be removed while .*{CLONE}", "site")
-    for name in ("vm_state", "vm_delete_disks"):
-        site.tree["vms"]["hosts"][VM].pop(name)
-    site.tree["vms"]["hosts"][CLONE] = {"vm_state": "absent", "vm_delete_disks": True}
-    site.succeed("site")
-    del site.tree["vms"]["hosts"][CLONE]
+    hosts = site.tree["vms"]["hosts"]
+    own, hosts[VM] = hosts[VM], hosts[VM] | {"vm_state": "absent", "vm_delete_disks": True}
+    try:
+        site.refuse(f"{VM} can't be removed while .*{CLONE}", "site")
+    finally:
+        hosts[VM] = own
+    remove(site, CLONE)
+    # Each disk of the clone is in the trash now, and the refusal says what to do.
+    words = ("vm/remove_snapshot", "-e", f"vm={VM}", "-e", f"snapshot=clone-{CLONE}")
+    for _disk in FILES:
+        site.refuse("rbd trash rm", *words)
+        site.cluster.ask(re.findall(r"rbd trash rm [\w/]+", site.shown)[0])
+    site.succeed(*words)
     return f"cloned and started in {took:.0f} s"
 
 

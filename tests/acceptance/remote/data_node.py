@@ -13,7 +13,7 @@ from typing import Any
 CODE = "/usr/local/lib/cairn/python"
 RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
 SETTINGS = Path("/etc/cairn/backup.json")
-KEPT = Path("/run/cairn-backup.json")  # the settings that site.yml has written
+KEPT = Path("/etc/cairn/backup.json.kept")  # the settings that site.yml has written
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.
 BROKEN = Path("/run/cairn-broken/rbd.py")
@@ -31,6 +31,16 @@ class Image(rbd.Image):
             raise rbd.Error("injected")
         return super().read(offset, length, *flags)
 rbd.Image = Image
+"""
+# The nodes share the machine's clock, so only the backup service gets another one. restic ignores libfaketime.
+AHEAD = (
+    "LD_PRELOAD=/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1 FAKETIME=+3d FAKETIME_DONT_FAKE_MONOTONIC=1"
+    " NO_FAKE_STAT=1"
+)
+RESTIC = Path("/usr/local/bin/restic")
+DATED = """#!/bin/sh
+[ "$1" != backup ] || set -- "$@" --time "$(date '+%F %T')"
+exec /usr/bin/restic "$@"
 """
 
 
@@ -65,14 +75,25 @@ def choose(_ioctx: Any, *names: str) -> None:
     SETTINGS.write_text(json.dumps(json.loads(SETTINGS.read_text()) | {"vms": vms}))
 
 
-def fail_reads(_ioctx: Any, fails: str) -> None:
-    """Make a chunk unreadable, or readable again."""
-    for file, text in ((BROKEN, BINDING), (DROP_IN, f"[Service]\nEnvironment=PYTHONPATH={BROKEN.parent}\n")):
+def inject(wanted: str, program: Path, code: str, environment: str) -> None:
+    """Give the backup service a program and variables, or take them away."""
+    for file, text in ((program, code), (DROP_IN, f"[Service]\nEnvironment={environment}\n")):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(text)
-        if fails == "no":
+        file.chmod(0o755)
+        if wanted == "no":
             file.unlink()
     subprocess.run(["systemctl", "daemon-reload"], check=True)
+
+
+def fail_reads(_ioctx: Any, wanted: str) -> None:
+    """Make a chunk unreadable, or readable again."""
+    inject(wanted, BROKEN, BINDING, f"PYTHONPATH={BROKEN.parent}")
+
+
+def run_ahead(_ioctx: Any, wanted: str) -> None:
+    """Let the clock of backups be three days ahead, or correct it."""
+    inject(wanted, RESTIC, DATED, AHEAD)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,92 @@
+"""What the steps of data.py do with any VM: read its console, move it, kill its node, restore it, remove it."""
+
+from __future__ import annotations
+
+import re
+import time
+
+from cluster import wait
+from nodes import FENCED_SECONDS, Site, expect
+
+# An emulated guest takes minutes to start.
+BOOT_SECONDS = 1200.0
+COPY_SECONDS = 1800.0
+LOG = "/var/log/libvirt/qemu/{}-console.log"
+LOGIN = "login:"
+
+
+def home(site: Site, vm: str) -> str:
+    """Return the node that runs a VM; empty if none does."""
+    found = re.search(rf"vm-{re.escape(vm)}\s.*Started (\S+)", site.cluster.ask("crm_mon -1"))
+    return found[1] if found else ""
+
+
+def clear_console(site: Site, vm: str) -> None:
+    """Forget what a VM has shown until now."""
+    for node in site.hosts:
+        site.cluster.on(node, f"truncate --no-create --size=0 {LOG.format(vm)}")
+
+
+def shows(site: Site, vm: str, text: str = LOGIN) -> float:
+    """Wait until the console of a VM shows a text; return the seconds."""
+    log = LOG.format(vm)
+    look = f"for _ in $(seq 40); do grep -aqs '{text}' {log} && exit; sleep 0.5; done; tail -n 1 {log}; false"
+
+    def silent() -> list[str]:
+        if not (node := home(site, vm)):
+            return [f"{vm} does not run"]
+        done = site.cluster.on(node, look)
+        return [f"{vm} shows {done.stdout[-80:]!r}, not '{text}'"] if done.returncode else []
+
+    return wait(silent, BOOT_SECONDS)
+
+
+def end_witness(site: Site) -> None:
+    """Stop the witnesses for good: they would slow down every later boot."""
+    for guest in site.cluster.guests:
+        site.cluster.on(guest, "sudo systemctl disable --now witness", seconds=BOOT_SECONDS)
+
+
+def incomplete(site: Site) -> list[str]:
+    """Return the disks that are still being copied from a backup."""
+    names = site.cluster.ask("rados -p vms listomapkeys cairn.restore").split()
+    return [f"{name} is still being copied" for name in names]
+
+
+def move_and_kill(site: Site, vm: str) -> float:
+    """Migrate a VM, and cut the power of its new node; return the seconds until another one runs it."""
+    before = home(site, vm)
+    # The first node has the repository.
+    node = next(name for name in reversed(site.hosts) if name != before)
+    site.succeed("vm/migrate", "-e", f"vms={vm}", "-e", f"to={node}")
+    expect(home(site, vm) == node, f"{vm} has not moved to {node}")
+    clear_console(site, vm)
+    site.cluster.kill(node)
+    seconds = wait(lambda: [f"{vm} does not run elsewhere"] if home(site, vm) in {"", node} else [], FENCED_SECONDS)
+    site.cluster.heal()
+    return seconds
+
+
+def remove(site: Site, vm: str) -> None:
+    """Remove a VM with its disks, also from the inventory."""
+    hosts = site.tree["vms"]["hosts"]
+    hosts[vm] = (hosts.get(vm) or {}) | {"vm_state": "absent", "vm_delete_disks": True}
+    site.succeed("site", "--tags", "vm,backup")
+    del hosts[vm]
+    expect(f"{vm}.disk0" not in site.cluster.ask("rbd ls vms").split(), f"{vm} still has its disks")
+
+
+def live_through(site: Site, vm: str, text: str) -> str:
+    """Let a VM migrate, fail over, be deleted, and come back from its backup. It shows the text after each start."""
+    failover = move_and_kill(site, vm) + shows(site, vm, text)
+    site.succeed("vm/backup", "-e", f"vms={vm}")
+    remove(site, vm)
+    clear_console(site, vm)
+    start = time.monotonic()
+    site.succeed("vm/restore", "-e", f"vm={vm}", "-e", f"new_name={vm}")
+    site.adopt()
+    shows(site, vm, text)
+    restore = time.monotonic() - start
+    wait(lambda: incomplete(site), COPY_SECONDS)
+    remove(site, vm)
+    return f"migrated; up {failover:.0f} s after its node's loss, and {restore:.0f} s after 'restore'"
