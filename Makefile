@@ -18,7 +18,7 @@ OURS := $(wildcard benchmarks docs lab manager molecule tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -124,8 +124,11 @@ passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an
 test-passthrough: venv ## test storage VMs on three emulated nodes; takes hours
 	molecule test --scenario-name passthrough
 
-test-kernel: venv ## test LVM, bonds, VLANs and watchdogs on emulated nodes; takes hours
+test-kernel: venv ## test LVM and watchdogs on emulated nodes; takes hours
 	molecule test --scenario-name kernel
+
+test-vlans: venv ## test bonds, VLANs and the kernel's Open vSwitch on emulated nodes; takes an hour
+	molecule test --scenario-name vlans
 
 test-faults: FAULTS = molecule/default/hosts
 test-faults: venv ## inject every fault of tests/faults into a separate lab; takes two hours
@@ -165,7 +168,7 @@ test-data: FAULTS = build/data/hosts
 test-data: venv ## test snapshots, backups and restores, with lost nodes and full disks; takes hours
 	mkdir -p $(dir $(FAULTS))
 	rm -f $(FAULTS)-now
-	sed 's/10\.77\./10.94./g' inventories/lab/hosts > $(FAULTS)
+	cp tests/acceptance/sites/hosts $(FAULTS)
 	$(MAKE) clean lab INVENTORY=$(FAULTS)
 	ansible-playbook -i $(FAULTS) playbooks/site.yml
 	python tests/acceptance/field.py --data $(FAULTS)

@@ -17,6 +17,7 @@ from driver import Driver
 from plan import Machine
 
 SYSTEM_SIZE = "32G"
+EMULATOR = "/usr/bin/qemu-system-x86_64"
 
 ENVIRONMENT = {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1", "SYSTEMD_SECCOMP": "0"}
 # These limits are per user, and root runs systemd, libvirt and Ceph of all nodes.
@@ -79,6 +80,8 @@ class ContainerDriver(Driver):
         links = [f"L {disk} - - - - {loop}\n" for disk, loop in zip(node.disks, loops, strict=True)]
         more = _packages() if node in self.plan.managers else switch.files()
         self.configure(directory / "root", node, gateway, {"etc/tmpfiles.d/lab-disks.conf": "".join(links), **more})
+        if features := getattr(node, "cpu", ""):
+            _change_processor(directory / "root", features)
         self.write_spec(node, self._command(node, loops), environment=ENVIRONMENT)
 
     def uninstall(self, node: Machine) -> None:
@@ -123,6 +126,15 @@ class ContainerDriver(Driver):
                 host.run("losetup", "--detach", loop["name"])
         for path in Path("/run/systemd/nspawn").glob(f"*/lab-{self.plan.lab_id}-*"):
             shutil.rmtree(path, ignore_errors=True)
+
+
+def _change_processor(root: Path, features: str) -> None:
+    """Change the processor that a node's QEMU emulates, which libvirt takes for the node's own."""
+    host.run("chroot", root, "dpkg-divert", "--rename", EMULATOR)
+    options = " ".join(f"-global max-x86_64-cpu.{feature}" for feature in features.split(","))
+    wrapper = root / EMULATOR.lstrip("/")
+    wrapper.write_text(f'#!/bin/sh\nexec {EMULATOR}.distrib "$@" {options}\n')
+    wrapper.chmod(0o755)
 
 
 def _system_disk(image: Path, mount_point: Path) -> None:

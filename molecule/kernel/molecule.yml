@@ -1,5 +1,5 @@
 ---
-# Tests that need a separate kernel on each node: logical volumes, bonds, VLANs, watchdogs.
+# Tests that need a separate kernel on each node: logical volumes, names of network cards, watchdogs.
 platforms: []
 ansible:
   env:

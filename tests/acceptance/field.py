@@ -52,7 +52,10 @@ NODES: Lines = {
     21: ("a cluster on one server", (f"{ACCEPTANCE}/nodes.py", "one")),
     22: ("from one server to three", (f"{ACCEPTANCE}/nodes.py", "three")),
     23: ("from three servers to five", (f"{ACCEPTANCE}/nodes.py", "five")),
+    38: ("processors that differ", (f"{ACCEPTANCE}/nodes.py", "mixed")),
     34: ("a node that stays lost", (f"{ACCEPTANCE}/nodes.py", "lost")),
+    36: ("two runs at once", (f"{ACCEPTANCE}/nodes.py", "together")),
+    37: ("a hundred guests", (f"{ACCEPTANCE}/nodes.py", "crowd")),
     24: ("removing a node that is needed", (f"{ACCEPTANCE}/nodes.py", "refused")),
     25: ("a living node removed", (f"{ACCEPTANCE}/nodes.py", "alive")),
     26: ("removing the second of three monitors while one is down", (f"{ACCEPTANCE}/nodes.py", "minority")),
@@ -60,7 +63,7 @@ NODES: Lines = {
     28: ("a node added", (f"{ACCEPTANCE}/nodes.py", "added")),
     29: ("a node replaced, with new disks", (f"{ACCEPTANCE}/nodes.py", "replaced")),
     30: ("the address of a monitor changed", (f"{ACCEPTANCE}/nodes.py", "address")),
-    35: ("VLANs, a single network card, and processors that differ", (f"{ACCEPTANCE}/scenario.py", "kernel")),
+    35: ("VLANs, a single network card, and a CPU model that one node lacks", (f"{ACCEPTANCE}/scenario.py", "vlans")),
 }
 MANAGER: Lines = {
     31: ("a VM's life in a browser", (f"{ACCEPTANCE}/console.py", "life")),
@@ -75,24 +78,25 @@ DATA: Lines = {
     45: ("wrong repository, wrong password", (f"{ACCEPTANCE}/data.py", "refusals")),
     46: ("the repository full, and unreachable", (f"{ACCEPTANCE}/data.py", "full")),
     47: ("an unreadable chunk", (f"{ACCEPTANCE}/data.py", "unreadable")),
-    48: ("disks that grow, roll back and are recreated", (f"{ACCEPTANCE}/data.py", "changed_disks")),
+    48: ("disks that grow, roll back, and are recreated or renamed", (f"{ACCEPTANCE}/data.py", "changed_disks")),
+    64: ("a clock that goes back", (f"{ACCEPTANCE}/data.py", "clock")),
     49: ("thirty VMs in one night, and a node lost", (f"{ACCEPTANCE}/data.py", "night")),
     50: ("two controllers at once", (f"{ACCEPTANCE}/data.py", "controllers")),
     51: ("all records after a restore", (f"{ACCEPTANCE}/data.py", "records")),
     52: ("a VM that starts from its backup", (f"{ACCEPTANCE}/data.py", "boot")),
     53: ("a node killed during a restore", (f"{ACCEPTANCE}/data.py", "killed")),
     54: ("the repository gone during a restore", (f"{ACCEPTANCE}/data.py", "away")),
-    55: ("restoring what doesn't exist", (f"{ACCEPTANCE}/data.py", "unknown")),
     56: ("an OVA exported and imported", (f"{ACCEPTANCE}/data.py", "ova")),
     57: ("an OVA that was cut off", (f"{ACCEPTANCE}/data.py", "broken")),
     58: ("disks that move while their VM runs", (f"{ACCEPTANCE}/data.py", "disks")),
-    59: ("a VM like Windows, installed, moved and restarted", (f"{ACCEPTANCE}/data.py", "guests")),
+    59: ("a VM like Windows", (f"{ACCEPTANCE}/data.py", "guests")),
+    55: ("a deleted VM restored on another cluster", (f"{ACCEPTANCE}/data.py", "elsewhere")),
     60: ("a second cluster as a mirror", (f"{ACCEPTANCE}/data.py", "mirrored")),
     61: ("a VM moved to the second cluster and back", (f"{ACCEPTANCE}/data.py", "moved_over")),
     62: ("a whole cluster lost", (f"{ACCEPTANCE}/data.py", "cluster_lost")),
     63: ("the lost cluster comes back", (f"{ACCEPTANCE}/data.py", "cluster_back")),
 }
-# The last one removes the networks.
+# Line 82 removes the networks.
 ISOLATED = f"{ACCEPTANCE}/networks/networks.py"
 NETWORKS: Lines = {
     71: ("addresses, names and isolation", (ISOLATED, "isolated")),
@@ -105,8 +109,10 @@ NETWORKS: Lines = {
     78: ("ovn-controller restarted everywhere", (ISOLATED, "controllers_restarted")),
     79: ("all of OVN's databases stopped", (ISOLATED, "no_databases")),
     80: ("the node of a router killed", (ISOLATED, "router_lost")),
+    83: ("what real guests see, also with IPv6", (ISOLATED, "real")),
     81: ("a live migration, also on a bridge", (ISOLATED, "migrated")),
     82: ("isolated networks removed", (ISOLATED, "removed")),
+    85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "vlans")),
 }
 LINES = ROOM | WORK | NODES | MANAGER | DATA | NETWORKS
 

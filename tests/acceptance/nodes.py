@@ -14,6 +14,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -28,6 +29,10 @@ ANSWER_SECONDS = 600.0
 FENCED_SECONDS = 120.0
 # Seconds after which Ceph gives up a node in the step `lost`.
 OUT_AFTER = 30
+LOCK = "/run/cairn-lock"
+# The guests of the step `crowd`, which wait in their firmware. With five nodes, they fill a machine of 24 GiB by half.
+CROWD = 100
+SMALL = {"vm_image": "", "vm_disks": [], "vm_nics": [], "vm_memory": "32MiB", "vm_shutdown_timeout": 1}
 # What a cluster on one server needs; without it, the defaults for three or more apply.
 SINGLE: dict[str, Any] = {
     "preflight_allow_few_nodes": True,
@@ -68,6 +73,8 @@ class Site:
         self.path = inventory.with_name(f"{inventory.name}-now")
         self.tree: Any = yaml.safe_load((self.path if self.path.exists() else inventory).read_text())
         self.hosts: dict[str, Any] = self.tree["nodes"]["hosts"]
+        # What the last playbook has printed.
+        self.shown = ""
 
     def keep(self, *names: str) -> None:
         """Set the members of the inventory."""
@@ -85,7 +92,7 @@ class Site:
         self.save()
         line = ("ansible-playbook", f"playbooks/{playbook}.yml", "-i", str(self.path), *words)
         done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
-        output = done.stdout + done.stderr
+        self.shown = output = done.stdout + done.stderr
         print(f"\n$ {' '.join(line)}\n{output[-6000:]}", flush=True)
         return done.returncode, re.sub(r"\s+", " ", output.replace("''", "'"))
 
@@ -100,6 +107,12 @@ class Site:
         status, output = self.play(playbook, *words)
         expect(status and re.search(sentence, output), f"{playbook}.yml {' '.join(words)} does not say {sentence!r}")
         expect(not re.search(r"changed=[1-9]", output), f"{playbook}.yml {' '.join(words)} has changed something")
+
+    def adopt(self) -> None:
+        """Add the lines to the inventory that the last playbook has shown for it."""
+        lines = "".join(re.findall(r"^vms:\n(?: .*\n)+", self.shown, re.MULTILINE))
+        expect(lines, "the playbook does not show the lines for the inventory")
+        self.tree["vms"]["hosts"] |= yaml.safe_load(lines)["vms"]["hosts"]
 
     def unchanged(self) -> None:
         """Check that site.yml has nothing to change."""
@@ -194,6 +207,28 @@ def five(site: Site) -> str:
         expect(len(site.monitors()) == 5, f"monitors: {site.monitors()}")
 
     return site.undisturbed(grow)
+
+
+def mixed(site: Site) -> str:
+    """The last server is older. Guests can't move there before their next start, and then move everywhere and back."""
+    guests, (first, *others) = sorted(site.cluster.guests), site.hosts
+    vms = ("-e", f"vms={','.join(guests)}")
+    warning = f"{', '.join(guests)} can't move to {others[-1]} until the next start"
+    expect(warning in site.succeed("site"), f"site.yml does not say {warning!r}")
+    site.refuse(f"CPU features that {others[-1]} can't provide", "vm/migrate", *vms, "-e", f"to={others[-1]}")
+    site.succeed("vm/power", *vms, "-e", "power=restarted")
+    expect("can't move" not in site.succeed("site"), "the guests still can't move everywhere")
+
+    def travel() -> None:
+        for guest in guests:
+            features = site.cluster.on(guest, "cat /proc/cpuinfo").stdout.split()
+            expect(b"avx" in features and b"avx2" not in features, f"{guest} does not have the best common CPU")
+        for node in (*others, first):
+            site.succeed("vm/migrate", *vms, "-e", f"to={node}")
+            there = site.cluster.on(node, "virsh list --name").stdout.decode().split()
+            expect(sorted(there) == guests, f"{node} runs {there}")
+
+    return f"{len(guests)} guests on {len(site.hosts)} nodes in {site.undisturbed(travel)}"
 
 
 def lost(site: Site) -> str:
@@ -327,8 +362,46 @@ def address(site: Site) -> str:
     return site.undisturbed(change)
 
 
+def together(site: Site) -> str:
+    """Start a second run while site.yml is at work."""
+    site.cluster.ask(f"rm -f {LOCK}")
+    with ThreadPoolExecutor() as pool:
+        first = pool.submit(site.succeed, "site")
+        wait(lambda: [] if site.cluster.ask(f"cat {LOCK}") else ["site.yml takes no lock"], FENCED_SECONDS)
+        site.refuse(r"Another run is changing this cluster: \S*site.yml, started by \w+ on", "rolling_reboot")
+        first.result()
+    return "the second one is refused, and names the first"
+
+
+def crowd(site: Site) -> str:
+    """Start many small guests, and shut down a node that is full of them: all migrate, and none restarts."""
+    names, name = [f"small{number}" for number in range(CROWD)], list(site.hosts)[-1]
+    hosts, cluster = site.tree["vms"]["hosts"], site.cluster
+    hosts |= {vm: dict(SMALL) for vm in names}
+    start = time.monotonic()
+    site.succeed("site")
+    started = time.monotonic()
+    there = [vm for vm in names if name in cluster.sampler.nodes(vm)]
+    cluster.on(name, "systemctl poweroff")
+    cluster.wait_off(name)
+    emptied = time.monotonic()
+    stopped = [vm for vm in names if any(not one.nodes for one in cluster.sampler.seen[vm] if one.time > started)]
+    expect(there and not stopped, f"{name} had {len(there)} guests, and these were stopped: {stopped}")
+    cluster.start(name)
+    for vm in names:
+        hosts[vm]["vm_state"] = "absent"
+    site.succeed("site")
+    for vm in names:
+        del hosts[vm]
+    return f"{CROWD} started in {started - start:.0f} s; {len(there)} left a node in {emptied - started:.0f} s"
+
+
 STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step for step in (one, three, five, lost, refused, alive, minority, dead, added, replaced, address)
+    step.__name__: step
+    for step in (
+        *(one, three, five, mixed, lost, together, crowd),
+        *(refused, alive, minority, dead, added, replaced, address),
+    )
 }
 
 

@@ -13,7 +13,6 @@ import re
 import socket
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -33,6 +32,7 @@ PLACES = {"web1": "node1", "web2": "node2", "db1": "node3", "alone1": "node1", "
 NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl"
 FLOATING, BALANCER, ON_LAN = "10.97.0.60", "10.97.0.70", "10.97.0.101"
 SECONDS = 30  # of traffic around a fault
+KILLS = 20  # of routers, of which the worst one does not count
 # Seconds: with a lost router, and where one packet may be lost, which TCP sends again after 0.2 s.
 GAP, OPEN = 2.0, 0.3
 IMAGES = {"debian-13": {"path": "{{ inventory_dir }}/../../build/lab/guest-debian-13.qcow2"}}
@@ -43,11 +43,14 @@ GUEST = {
     "vm_memory": "384MiB",
     "vm_disks": [{"size": "4GiB"}],
 }
-# Their addresses and interfaces.
+# Ansible reaches deep1 only through a node.
 GUESTS = {
-    "far1": ("10.97.0.61", {"network": "blue", "floating": "10.97.0.61"}),
-    "near1": ("10.97.0.102", {"network": "lan", "address": "10.97.0.102"}),
+    "far1": {"network": "blue", "floating": "10.97.0.61"},
+    "deep1": {"network": "green"},
+    "near1": {"network": "lan", "address": "10.97.0.102"},
 }
+# Prints who answers on a TCP port.
+ASK = "timeout 5 bash -c 'head -c 3 < /dev/tcp/{}/{}' || echo nobody"
 
 
 def expect(condition: object, what: str) -> None:
@@ -107,25 +110,25 @@ class Networks:
         """The node of the router."""
         return self.on("node1", f"{NB} get Logical_Router_Port router-main/lan status:hosting-chassis").strip('"')
 
-    def gap(self, source: str | None, address: str, fault: Callable[[], Any], most: float) -> str:
+    def gap(self, source: str | None, address: str, fault: Callable[[], Any], seconds: int = SECONDS) -> float:
         """Cause a fault under a connection; return the longest time without an answer, from a VM or this machine."""
-        command = ["python3", PROGRAM if source else str(STAND_IN), "echo", address, "80", str(SECONDS)]
-        answers: list[str] = []
+        words = f"echo {address} 80 {seconds}"
+        command = [sys.executable, str(STAND_IN), *words.split()]
+        if source:
+            command = [*ssh_command(self.nodes[PLACES[source]]), f"ip netns exec {source} python3 {PROGRAM} {words}"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as echo:
+            expect(echo.stdout and echo.stdout.readline(), f"{address} accepts no connection")
+            fault()
+            expect(echo.poll() is None, "the connection has ended before the fault")
+            longest = echo.communicate()[0]
+        expect(longest, "the connection did not survive")
+        return float(longest)
 
-        def echo() -> None:
-            if source:
-                answers.append(self.inside(source, " ".join(command), check=False))
-            else:
-                answers.append(subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip())
-
-        thread = threading.Thread(target=echo)
-        thread.start()
-        time.sleep(5)
-        fault()
-        thread.join()
-        expect(answers[0], "the connection did not survive")
-        expect(float(answers[0]) <= most, f"{answers[0]} s without an answer, {most} s are allowed")
-        return f"{answers[0]} s without an answer"
+    def unnoticed(self, fault: Callable[[], Any]) -> str:
+        """Cause a fault that VMs on different nodes must not notice."""
+        longest = self.gap("db1", self.addresses["web1"], fault)
+        expect(longest <= OPEN, f"{longest} s without an answer, {OPEN} s are allowed")
+        return f"{longest} s without an answer"
 
     def site(self, change: Callable[[Any], None] | None = None) -> str:
         """Run site.yml, with a changed inventory; return its output."""
@@ -191,17 +194,30 @@ def balanced(lab: Networks) -> str:
 
 
 def router_lost(lab: Networks) -> str:
-    """Kill the node of the router under a connection from outside."""
+    """Kill the node of the router under a connection from outside, again and again. The router returns to it."""
     name = lab.gateway()
     if name == PLACES["web1"]:
         PLACES["web1"] = next(node for node in lab.nodes if node != name)
         lab.on(name, f"python3 {PROGRAM} stop web1")
         lab.start("web1")
-    node = next(one for one in lab.lab.plan.nodes if one.name == name)
-    try:
-        return lab.gap(None, FLOATING, lambda: lab.lab.driver.kill([node]), GAP)
-    finally:
-        lab.lab.driver.start(node)
+    nodes, gaps = lab.lab.select(name), []
+
+    def away() -> list[str]:
+        # Before it is a member again, it may still be fenced.
+        members = lab.on(PLACES["web1"], "crm_mon -1 | grep Online:", check=False)
+        return [] if name in members and lab.gateway() == name else [f"the router is not back on {name}"]
+
+    for _kill in range(KILLS):
+        gaps.append(lab.gap(None, FLOATING, lambda: lab.lab.driver.kill(nodes), seconds=6))
+        print(f"gap: {gaps[-1]} s", flush=True)
+        lab.lab.start(nodes)
+        wait(away, 180)
+    gaps.sort()
+    figure = (
+        f"p95 {gaps[-2]} s of {KILLS} kills (median {gaps[KILLS // 2]}, worst {gaps[-1]}); all connections survived"
+    )
+    expect(gaps[-2] <= GAP, figure)
+    return figure
 
 
 def no_databases(lab: Networks) -> str:
@@ -212,7 +228,7 @@ def no_databases(lab: Networks) -> str:
             lab.on(node, f"systemctl {verb} ovn-ovsdb-server-nb ovn-ovsdb-server-sb")
 
     try:
-        return lab.gap("db1", lab.addresses["web1"], lambda: stop("stop"), OPEN)
+        return lab.unnoticed(lambda: stop("stop"))
     finally:
         stop("start")
 
@@ -224,7 +240,7 @@ def controllers_restarted(lab: Networks) -> str:
         for node in lab.nodes:
             lab.on(node, "systemctl restart ovn-controller")
 
-    return lab.gap("db1", lab.addresses["web1"], restart, OPEN)
+    return lab.unnoticed(restart)
 
 
 def traced(lab: Networks) -> str:
@@ -278,17 +294,35 @@ def longest_silence(address: str, command: list[str]) -> float:
     return longest
 
 
-def migrated(lab: Networks) -> str:
-    """Real guests, one of them on a bridge, move to another node."""
+def real(lab: Networks) -> str:
+    """What Debian guests see: leases and names in both families, security groups, the way out, and the balancer."""
 
     def add(tree: Any) -> None:
         tree["lab"]["vars"]["vm_images"] = IMAGES
-        for name, (address, nic) in GUESTS.items():
-            tree["vms"]["hosts"][name] = GUEST | {"ansible_host": address, "vm_nics": [nic]}
+        tree["vms"]["hosts"] |= {name: GUEST | {"vm_nics": [nic]} for name, nic in GUESTS.items()}
 
     lab.site(add)
+    answers = {
+        "ping -4 -c 3 far1": "from far1|from 10.1.0.",
+        "ping -6 -c 3 far1": "from far1|from fd00:1::",
+        ASK.format(lab.addresses["web1"], 80): "^web",
+        ASK.format(lab.addresses["web1"], 22): "^nobody",
+        ASK.format(ON_LAN, 80): "^lan",
+        ASK.format(BALANCER, 80): "^web",
+    }
+    for command, answer in answers.items():
+        line = ["ansible", "-i", str(lab.changed), "deep1", "-m", "raw", "-a", command]
+        output = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False).stdout
+        print(f"deep1$ {command}\n{output}", flush=True)
+        expect(re.search(answer, output, re.MULTILINE), f"deep1 gets the wrong answer to {command}")
+    return f"{len(answers)} of {len(answers)} answers are right, in a guest that Ansible reaches through a node"
+
+
+def migrated(lab: Networks) -> str:
+    """The real guests, one of them on a bridge, move to another node."""
     move = ["ansible-playbook", "-i", str(lab.changed), "playbooks/vm/migrate.yml", "-e"]
-    far, near = (longest_silence(address, [*move, f"vms={name}"]) for name, (address, _nic) in GUESTS.items())
+    far = longest_silence(GUESTS["far1"]["floating"], [*move, "vms=far1"])
+    near = longest_silence(GUESTS["near1"]["address"], [*move, "vms=near1"])
     expect(far <= max(GAP, 2 * near), f"{far:.2f} s without an answer, {near:.2f} s on a bridge")
     return f"{far:.2f} s without an answer, {near:.2f} s on a bridge"
 
@@ -317,7 +351,7 @@ STEPS: dict[str, Callable[[Networks], str]] = {
     step.__name__: step
     for step in (
         *(isolated, groups, outside, balanced, traced, named, repeated),
-        *(controllers_restarted, no_databases, router_lost, migrated, removed),
+        *(controllers_restarted, no_databases, router_lost, real, migrated, removed),
     )
 }
 

@@ -19,10 +19,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 PORTS = (22, 80, 5432)
-MTU = 1442
 LEASE = Path("/run/stand-in.sh")
 LEASE_SCRIPT = """#!/bin/sh
 [ "$1" = bound ] || exit 0
+ip link set "$interface" mtu "$mtu"
 ip address add "$ip/$mask" dev "$interface"
 [ -z "$router" ] || ip route add default via "$router"
 mkdir -p "/etc/netns/$VM"
@@ -44,12 +44,12 @@ def start(vm: str, mac: str, place: str) -> None:
         run(f"ip link set {vm} netns {vm}")
     else:
         run(f"ip link add tap-{vm} master {place} up type veth peer name {vm} netns {vm}")
-    run(f"ip -n {vm} link set {vm} address {mac} mtu {MTU} up")
+    run(f"ip -n {vm} link set {vm} address {mac} up")
     run(f"ip -n {vm} link set lo up")
     if "-" in place:
         LEASE.write_text(LEASE_SCRIPT)
         LEASE.chmod(0o755)
-        lease = f"ip netns exec {vm} busybox udhcpc -i {vm} -n -q -t 20 -T 1 -s {LEASE}"
+        lease = f"ip netns exec {vm} busybox udhcpc -i {vm} -O mtu -n -q -t 20 -T 1 -s {LEASE}"
         subprocess.run(lease.split(), check=True, env=os.environ | {"VM": vm})
     run(f"systemd-run --quiet --collect --unit=stand-in-{vm} ip netns exec {vm} python3 {__file__} serve {vm}")
 
@@ -93,10 +93,10 @@ def ask(address: str, port: str) -> None:
 
 
 def echo(address: str, port: str, seconds: str) -> None:
-    """Send a byte over one connection every 20 ms; print the longest time without an answer."""
+    """Send a byte over one connection every 20 ms; print who answers, then the longest time without an answer."""
     with socket.create_connection((address, int(port)), timeout=60) as connection:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        connection.recv(64)
+        print(connection.recv(64).decode(), flush=True)
         longest, last, end = 0.0, time.monotonic(), time.monotonic() + float(seconds)
         while time.monotonic() < end:
             connection.sendall(b"x")

@@ -26,7 +26,7 @@ from testinfra.host import Host
 from testinfra.utils.ansible_runner import AnsibleRunner
 
 ROOT = Path(__file__).resolve().parents[3]
-INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/kernel")) / "hosts"
+INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/vlans")) / "hosts"
 JUMBO = 9000 - 28  # payload without the headers of IPv4 and ICMP
 LAB = Path.home() / ".cache/cairn-lab/labs"
 PINGS = 600  # enough to still run when the link fails
@@ -172,7 +172,8 @@ class Probe:
 def test_a_change_that_cuts_the_node_off_is_taken_back(nodes: list[Host], capsys: pytest.CaptureFixture[str]) -> None:
     node, known = nodes[0], variables(nodes[0])
     # eno4 connects the nodes with each other, but not with the controller.
-    wrong = {"lan": {"ports": ["eno4"], "mtu": 9000}, "dmz": {"ports": ["bond0"], "vlan_aware": True, "addresses": []}}
+    wrong = known["network_bridges"]
+    wrong["lan"]["ports"], wrong["dmz"]["ports"] = ["eno4"], ["bond0"]
     command = ["ansible-playbook", "-i", str(INVENTORY), "playbooks/site.yml", "--limit", known["inventory_hostname"]]
     command += ["-e", json.dumps({"network_bridges": wrong})]
     probe = Probe(known["ansible_host"])

@@ -1,0 +1,12 @@
+---
+# Tests that need a separate kernel on each node: bonds, VLANs, Open vSwitch, KVM.
+platforms: []
+ansible:
+  env:
+    LAB_DRIVER: qemu
+    ANSIBLE_TIMEOUT: 90
+    ANSIBLE_SSH_ARGS: -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
+    LAB_MEMORY: 4G
+    LAB_PACKAGES: roles,busybox
+scenario:
+  test_sequence: [destroy, create, converge, idempotence, verify, destroy]
