@@ -19,3 +19,5 @@ minor_changes:
 bugfixes:
   - ceph_pool - Changing only ``size`` no longer changes ``min_size``, which could block all writes until the data had been copied.
   - destroy.yml - The other nodes are removed from ``/etc/hosts``, too.
+  - preflight - ``vm_cpu_model`` is also refused on a node that can provide no named model at all.
+  - replace_node.yml - The inventory is checked before the OSDs of the old server are removed.

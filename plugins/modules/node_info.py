@@ -133,7 +133,7 @@ node:
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
       to an isolated network are C(isolated).
-    - C(cpu_models) contains the CPU models that guests can have, or nothing if libvirt does not respond.
+    - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set.
     - C(files) and C(services) describe the configuration files and services that the collection manages. A service is

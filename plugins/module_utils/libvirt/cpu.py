@@ -31,11 +31,11 @@ def domain_capabilities(connection: Any, domain_type: str | None) -> ET.Element:
     return ET.Element("domainCapabilities")
 
 
-def cpu_models(capabilities: ET.Element) -> list[str]:
-    """The named models that guests can have. An emulated CPU may lack features of its model."""
+def cpu_models(capabilities: ET.Element) -> list[str] | None:
+    """The named models that guests can have; None if unknown. An emulated CPU may lack features of its model."""
     emulated = capabilities.findtext("domain") == "qemu"
-    models = capabilities.iterfind("cpu/mode[@name='custom']/model")
-    return [one.text or "" for one in models if emulated or one.get("usable") != "no"]
+    models = capabilities.findall("cpu/mode[@name='custom']/model")
+    return [one.text or "" for one in models if emulated or one.get("usable") != "no"] if models else None
 
 
 def cpu_text(element: ET.Element | None) -> str:

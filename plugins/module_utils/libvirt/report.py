@@ -36,7 +36,7 @@ def libvirt(domain_type: str, root: Path = ROOT) -> Object:
         "libvirt_error": None,
         "libvirt_hangs": False,
         "libvirt_secrets": {},
-        "cpu_models": [],
+        "cpu_models": None,
     }
     if not (root / "usr/sbin/libvirtd").exists():
         return found | {"domains": domains_in_files(root)}

@@ -357,11 +357,11 @@ def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:
         )
 
 
-def _cpu_models(node: Machine) -> set[str]:
-    """The CPU models that guests can have on a node; empty if they are unknown, as before libvirt is installed."""
+def _cpu_models(node: Machine) -> set[str] | None:
+    """The CPU models that guests can have on a node; None if they are unknown, as before libvirt is installed."""
     facts = node.facts or {}
     known = node.get("libvirt_domain_type") in ("auto", facts.get("domain_type"))
-    return set(facts.get("cpu_models") or ()) if known else set()
+    return set(facts["cpu_models"]) if known and facts.get("cpu_models") is not None else None
 
 
 def _check_cpu(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inventory: Inventory) -> Iterator[str]:
@@ -373,12 +373,13 @@ def _check_cpu(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inv
     if not protected(vm, inventory):
         # It stays on its node.
         names = {vm.get("vm_node")} & inventory.nodes.keys() or nodes & there.keys() or nodes
-    known = {name: found for name in sorted(names, key=natural) if (found := _cpu_models(inventory.nodes[name]))}
+    asked = {name: _cpu_models(inventory.nodes[name]) for name in sorted(names, key=natural)}
+    known = {name: models for name, models in asked.items() if models is not None}
     lacking = [name for name, models in known.items() if model not in models]
     option = "vm_nodes" if protected(vm, inventory) else "vm_node"
     remedy = f"remove it (the default suits all nodes), or choose other nodes with {option}."
-    if lacking and len(lacking) == len(known):
-        remedy = nearest(model, set.intersection(*known.values()))
+    if lacking and len(lacking) == len(known) and (common := set.intersection(*known.values())):
+        remedy = nearest(model, common)
     if lacking:
         yield f"vm_cpu_model: {some(lacking)} can't provide {model}; {remedy}"
 

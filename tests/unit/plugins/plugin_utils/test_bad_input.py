@@ -233,6 +233,11 @@ CASES = {
         "web1: vm_cpu_model: node3 can't provide EPYC-Rome; remove it (the default suits all nodes), or choose other "
         "nodes with vm_node.",
     ),
+    "CPU model on a node that has none": (
+        both(MODELS, put("facts", "node3", "cpu_models", []), put(*WEB, "vm_cpu_model", "EPYC-Rome")),
+        "web1: vm_cpu_model: node3 can't provide EPYC-Rome; remove it (the default suits all nodes), or choose other "
+        "nodes with vm_node.",
+    ),
     "CPU model that the VM's node lacks": (
         both(MODELS, put(*WEB, "vm_cpu_model", "EPYC-Roma"), put(*WEB, "vm_node", "node2")),
         "web1: vm_cpu_model: node2 can't provide EPYC-Roma; did you mean EPYC-Rome?",

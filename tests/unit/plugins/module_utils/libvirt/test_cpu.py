@@ -119,7 +119,7 @@ def test_where_a_running_guest_can_t_move(running: str, nodes: dict[str, Node], 
 @pytest.mark.parametrize(("kind", "models"), [("kvm", ["qemu64", "EPYC"]), ("qemu", ["qemu64", "EPYC-Milan", "EPYC"])])
 def test_named_models(kind: str, models: list[str]) -> None:
     assert cpu_models(ET.fromstring(CAPABILITIES.format(kind=kind))) == models
-    assert cpu_models(ET.Element("domainCapabilities")) == []
+    assert cpu_models(ET.Element("domainCapabilities")) is None
 
 
 def test_equal_processors_are_equal_texts() -> None:
