@@ -12,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from cluster import wait
+from cluster import benchmark, wait
 from nodes import Site, expect
 
 PORT, FOLDER = 8000, "/srv/cairn-backup-test"
@@ -336,6 +336,16 @@ def controllers(site: Site) -> str:
     return "one backup"
 
 
+def cost(site: Site) -> str:
+    """What a second backup reads, and what a guest notices of the first one."""
+    found = benchmark("backup", site.path)
+    read = found["objects read for each that has changed"]
+    slower = found["p99 of 4 KiB writes during the first backup"] / found["p99 of 4 KiB writes before"]
+    figure = f"{read:g} objects read for each changed one; p99 of writes {slower:.2f} times as long"
+    expect(read <= 2 and slower <= 1.2, figure)
+    return figure
+
+
 STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers)
+    step.__name__: step for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers, cost)
 }

@@ -76,6 +76,14 @@ def wait(what: Callable[[], list[str]], seconds: float) -> float:
     return time.monotonic() - start
 
 
+def benchmark(name: str, inventory: Path) -> dict[str, float]:
+    """Run a benchmark on a lab; return its figures by metric."""
+    command = (sys.executable, f"benchmarks/{name}.py")
+    if subprocess.run(command, cwd=ROOT, env=os.environ | {"INVENTORY": str(inventory)}, check=False).returncode:
+        raise Failure(f"benchmarks/{name}.py failed")
+    return {one["metric"]: one["value"] for one in json.loads((ROOT / f"build/bench/{name}.json").read_text())}
+
+
 class Cluster:
     """A converged lab whose guests are being watched."""
 

@@ -14,7 +14,7 @@ from cluster import wait
 
 STAND_IN = Path(__file__).resolve().parents[3] / "tests/acceptance/networks/stand_in.py"
 PROGRAM = "/usr/local/lib/stand_in.py"
-NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl"
+NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl --no-leader-only"
 GATEWAY, ROUTER, FLOATING = "198.18.30.1", "198.18.30.50", "198.18.30.60"
 NODES = ("eta", "iota", "theta")
 MTU, HEADERS = 8942, 28

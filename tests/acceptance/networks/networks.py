@@ -20,7 +20,7 @@ from typing import Any
 
 import yaml
 from _path import ROOT
-from cluster import Failure, wait
+from cluster import Failure, benchmark, wait
 from host import ssh_command
 from plan import LabError
 
@@ -273,6 +273,14 @@ def repeated(lab: Networks) -> str:
     return "changed=0"
 
 
+def many(lab: Networks) -> str:
+    """50 networks and 1,000 ports."""
+    seconds = {name.rpartition(", ")[2]: value for name, value in benchmark("networks", lab.inventory).items()}
+    return ", ".join(
+        f"{name} {seconds[name]:.1f} s" for name in ("first run", "until all nodes know it", "unchanged run")
+    )
+
+
 def longest_silence(address: str, command: list[str]) -> float:
     """Ping an address every 20 ms while a command runs; return the longest time without an answer."""
     with (
@@ -350,7 +358,7 @@ VARIABLES = ("network_isolated", "network_routers", "network_groups", "network_b
 STEPS: dict[str, Callable[[Networks], str]] = {
     step.__name__: step
     for step in (
-        *(isolated, groups, outside, balanced, traced, named, repeated),
+        *(isolated, groups, outside, balanced, traced, named, repeated, many),
         *(controllers_restarted, no_databases, router_lost, real, migrated, removed),
     )
 }

@@ -19,7 +19,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 PORTS = (22, 80, 5432)
-LEASE = Path("/run/stand-in.sh")
+LEASE = Path(__file__).with_suffix(".sh")  # not in /run, where nothing can be executed
 LEASE_SCRIPT = """#!/bin/sh
 [ "$1" = bound ] || exit 0
 ip link set "$interface" mtu "$mtu"
