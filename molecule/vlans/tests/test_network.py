@@ -23,7 +23,6 @@ from typing import Any
 import pytest
 import qmp
 from testinfra.host import Host
-from testinfra.utils.ansible_runner import AnsibleRunner
 
 ROOT = Path(__file__).resolve().parents[3]
 INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/vlans")) / "hosts"
@@ -40,9 +39,9 @@ SILENT_AT_MOST = 60 + 30
 
 @pytest.fixture(scope="session")
 def nodes(request: pytest.FixtureRequest) -> list[Host]:
-    """Return the nodes."""
+    """Return the nodes, the one with a single card last. testinfra would sort them."""
     inventory = request.config.option.ansible_inventory
-    names = AnsibleRunner(inventory).get_hosts("nodes")
+    names = ("eta", "theta", "iota")
     return [Host.get_host(f"ansible://{name}", ansible_inventory=inventory, force_ansible=True) for name in names]
 
 
