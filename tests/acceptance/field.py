@@ -55,7 +55,7 @@ NODES: Lines = {
     38: ("processors that differ", (f"{ACCEPTANCE}/nodes.py", "mixed")),
     34: ("a node that stays lost", (f"{ACCEPTANCE}/nodes.py", "lost")),
     36: ("two runs at once", (f"{ACCEPTANCE}/nodes.py", "together")),
-    37: ("a hundred guests", (f"{ACCEPTANCE}/nodes.py", "crowd")),
+    37: ("as many guests as the lab holds", (f"{ACCEPTANCE}/nodes.py", "crowd")),
     24: ("removing a node that is needed", (f"{ACCEPTANCE}/nodes.py", "refused")),
     25: ("a living node removed", (f"{ACCEPTANCE}/nodes.py", "alive")),
     26: ("removing the second of three monitors while one is down", (f"{ACCEPTANCE}/nodes.py", "minority")),

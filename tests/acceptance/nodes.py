@@ -30,8 +30,8 @@ FENCED_SECONDS = 120.0
 # Seconds after which Ceph gives up a node in the step `lost`.
 OUT_AFTER = 30
 LOCK = "/run/cairn-lock"
-# The guests of the step `crowd`, which wait in their firmware. With five nodes, they fill a machine of 24 GiB by half.
-CROWD = 100
+# The guests of the step `crowd`, which wait in their firmware. With the others, they fill four nodes of two cores.
+CROWD = 30
 SMALL = {"vm_image": "", "vm_disks": [], "vm_nics": [], "vm_memory": "32MiB", "vm_shutdown_timeout": 1}
 # What a cluster on one server needs; without it, the defaults for three or more apply.
 SINGLE: dict[str, Any] = {
