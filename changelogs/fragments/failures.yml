@@ -42,6 +42,9 @@ security_fixes:
     The password of a BMC was on the command line of ``ipmitool`` once a minute, where every user of a node could read it. Change the
     passwords of your BMCs.
 bugfixes:
+  - Ceph's monitors elected for ever if their disks or processors were slow. They get longer timeouts for a while now.
+  - systemd cut the shutdown of a node short after 30 minutes, even if VMs were still migrating.
+  - Drains and migrations check the CPU of each running VM. One that had started since the last ``site.yml`` could be restarted by them.
   - A node stayed off if its BMC powered it off but answered too late. It is powered on again.
   - >-
     Ceph's monitors held elections when a disk took 2 s to write. Their leases now also tolerate clocks that are 0.8 s apart instead of 0.4

@@ -24,7 +24,7 @@ from locks import Locks
 from network import IN
 from plan import group_hosts
 from sampler import Sampler
-from scenarios import FAST_CLOCK
+from scenarios import FAST_CLOCK, SLOW_DISK
 
 from lab import Lab
 
@@ -35,6 +35,7 @@ ON_SECONDS = 120.0
 # Longer than the VMs wait for an IPMI BMC, shorter than its own timeout.
 SLOW_SECONDS = 15.0
 ASKED_SECONDS = 90.0
+ELECTED_SECONDS = 120.0
 SSH_SECONDS = 600.0
 SSH_FAILED = 255  # ssh's exit status if it can't connect
 FILE = "/var/lib/witness"
@@ -56,9 +57,9 @@ BLOCK = 4096
 # How long a monitor hangs, and the pause before the next one.
 PAUSE_SECONDS = 2.0
 CALM_SECONDS = 6.0
-CLOCK_UNIT = "/run/systemd/system/ceph-mon@.service.d"
-CLOCK_LIBRARY = "/usr/local/lib/clock.so"
-CLOCK_SOURCE = Path(__file__).with_name("clock.c")
+RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
+RIG_LIBRARY = "/usr/local/lib/monitor.so"
+RIG_SOURCE = Path(__file__).with_name("monitor.c")
 RESTART_MONITOR = "systemctl daemon-reload && systemctl restart ceph-mon@$(hostname)"
 
 
@@ -90,6 +91,7 @@ class Cluster:
     def __init__(self, inventory: Path, group: str = "vms", slow: float = 1) -> None:
         """Start to watch the guests of a group; `slow` multiplies the timeouts for slow nodes."""
         self.seconds = COMMAND_SECONDS * slow
+        self.inventory = inventory
         self.lab = Lab(inventory)
         self.lab.require_up()
         self.nodes = {node.name: node for node in self.lab.plan.nodes}
@@ -276,30 +278,35 @@ class Cluster:
             self.on(name, f"pkill -STOP -x ceph-mon; sleep {PAUSE_SECONDS}; pkill -CONT -x ceph-mon")
             time.sleep(CALM_SECONDS)
 
-    def fake_clock(self, name: str) -> None:
-        """Restart a node's monitor with a clock that can be made half a second fast (clock.c)."""
+    def rig_monitors(self, *names: str) -> None:
+        """Restart the nodes' monitors with a clock that can be made fast, and a disk that can be made slow."""
         with tempfile.TemporaryDirectory() as directory:
-            library = Path(directory, "clock.so")
-            command = [
-                "gcc",
-                "-shared",
-                "-fPIC",
-                "-O2",
-                f'-DFAST="{FAST_CLOCK}"',
-                "-o",
-                str(library),
-                str(CLOCK_SOURCE),
-            ]
-            subprocess.run(command, check=True)
-            self.on(name, f"cat > {CLOCK_LIBRARY}", stdin=library.read_bytes())
-        text = f"[Service]\\nEnvironment=LD_PRELOAD={CLOCK_LIBRARY}\\n"
-        self.on(name, f"mkdir -p {CLOCK_UNIT} && printf '{text}' > {CLOCK_UNIT}/clock.conf && {RESTART_MONITOR}")
-        self._wait_monitor(name)
+            built = Path(directory, "monitor.so")
+            switches = (f'-DFAST="{FAST_CLOCK}"', f'-DSLOW="{SLOW_DISK}"')
+            subprocess.run(("gcc", "-shared", "-fPIC", "-O2", *switches, "-o", built, RIG_SOURCE), check=True)
+            library = built.read_bytes()
+        text = f"[Service]\\nEnvironment=LD_PRELOAD={RIG_LIBRARY}\\n"
+        for name in names:
+            self.on(name, f"cat > {RIG_LIBRARY}", stdin=library)
+            self.on(name, f"mkdir -p {RIG_UNIT} && printf '{text}' > {RIG_UNIT}/rig.conf && {RESTART_MONITOR}")
+            self._wait_monitor(name)
 
-    def real_clock(self, name: str) -> None:
-        """Restart a node's monitor with the real clock."""
-        self.on(name, f"rm {CLOCK_UNIT}/clock.conf {FAST_CLOCK}; {RESTART_MONITOR}")
-        self._wait_monitor(name)
+    def slow_monitors(self, *names: str) -> None:
+        """Make the disks of rigged monitors slow, and start an election. They must get a change through in time."""
+        for name in names:
+            self.on(name, f"touch {SLOW_DISK}")
+        self.on(names[0], "ceph daemon mon.$(hostname) quorum enter")
+        change = "timeout 25 ceph config-key set slow yes && timeout 25 ceph config-key rm slow"
+        stuck = ["the monitors have no lasting quorum"]
+        wait(lambda: stuck if self.on(names[0], change, seconds=60).returncode else [], ELECTED_SECONDS)
+
+    def real_monitors(self, *names: str) -> None:
+        """Restart the nodes' monitors with the real clock and disk."""
+        for name in names:
+            self.on(name, f"rm -f {RIG_UNIT}/rig.conf {FAST_CLOCK} {SLOW_DISK}")
+        for name in names:
+            self.on(name, RESTART_MONITOR)
+            self._wait_monitor(name)
 
     def _wait_monitor(self, name: str) -> None:
         """Wait until a node's monitor is back in the quorum."""

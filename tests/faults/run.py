@@ -58,8 +58,9 @@ ACTIONS: dict[str, Callable[..., object]] = {
     "lossy": lambda cluster, *names: cluster.worsen(names, 0, 0.05),
     "better": Cluster.better,
     "pause_monitors": Cluster.pause_monitors,
-    "fake_clock": Cluster.fake_clock,
-    "real_clock": Cluster.real_clock,
+    "rig_monitors": Cluster.rig_monitors,
+    "slow_monitors": Cluster.slow_monitors,
+    "real_monitors": Cluster.real_monitors,
     "run": lambda cluster, name, command: cluster.on(name, command),
 }
 

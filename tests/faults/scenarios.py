@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from enum import Enum
 
 Step = tuple[str, ...]
-# While this file exists on a node with a `fake_clock`, its monitor's clock is half a second fast.
-FAST_CLOCK = "/run/ceph/fast"
+# While these files exist on a node after `rig_monitors`, its monitor has a fast clock or a slow disk (monitor.c).
+FAST_CLOCK, SLOW_DISK = "/run/ceph/fast", "/run/ceph/slow"
 
 
 class Guests(Enum):
@@ -151,13 +151,22 @@ SCENARIOS = (
         elections=False,
     ),
     Scenario(
+        "slow_monitors",
+        "the disks of all monitors need 1.2 s for each write",
+        (("slow_monitors", "all"),),
+        Guests.STAY,
+        hold=120,
+        heal=(("real_monitors", "all"),),
+        before=(("rig_monitors", "all"),),
+    ),
+    Scenario(
         "clock",
         "a monitor's clock steps by 0.5 s",
         (("run", "second", f"touch {FAST_CLOCK}"),),
         Guests.STAY,
         hold=60,
-        heal=(("real_clock", "second"),),
-        before=(("fake_clock", "second"),),
+        heal=(("real_monitors", "second"),),
+        before=(("rig_monitors", "second"),),
         elections=False,
     ),
     Scenario("qemu_killed", "a guest's QEMU killed", (("kill_qemu", "guest"),), Guests.RESTART),

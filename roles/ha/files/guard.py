@@ -15,9 +15,7 @@ ends its guests and restarts Pacemaker.
 A node that has lost only its storage leaves the cluster, which then fences it and starts its VMs elsewhere. It stays if
 the other nodes have no storage either, or have only just got it back.
 
-When a node is lost, the guards of the others also have Ceph's monitors elect a new leader at once. The monitors would
-notice the loss only after twice their lease, which is long enough for differing clocks and slow disks, and can't fence
-the node until then. The election takes a second, in which Pacemaker prepares the fencing.
+The guard also runs elections.py.
 """
 
 from __future__ import annotations
@@ -33,19 +31,17 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 from xml.etree import ElementTree
 
+import elections
 import rados
 from unfence import CLIENT, SETTINGS, ask, end_guests, entry, guests
 
 STATE = Path("/run/cairn")
 CGROUPS = Path("/sys/fs/cgroup/system.slice")
 PROC = Path("/proc")
-COROSYNC = Path("/etc/corosync/corosync.conf")
-ADMIN_SOCKETS, ADMIN_SECONDS = Path("/run/ceph"), 2.0
 # Touched when this node gains quorum; see fence_cairn_storage.py.
 QUORUM = STATE / "quorum"
 # A transient attribute in Pacemaker: whether a node has storage, and how often it is sent again.
@@ -86,39 +82,6 @@ def read(path: Path) -> str:
         return ""
 
 
-def ask_own(admin_socket: Path, command: str) -> str:
-    """Run a command on the admin socket of this node's monitor, even without a quorum. Skip the size (4 bytes)."""
-    with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(ADMIN_SECONDS)
-        connection.connect(str(admin_socket))
-        connection.sendall(json.dumps({"prefix": command, "format": "json"}).encode() + b"\0")
-        return connection.makefile("rb").read()[4:].decode()
-
-
-def addresses(members: Collection[int]) -> set[str]:
-    """Return all addresses that Corosync has for these nodes, by their IDs."""
-    blocks = [dict(re.findall(r"(\w+):\s*(\S+)", block)) for block in re.findall(r"node\s*{([^}]*)}", read(COROSYNC))]
-    lost = [block for block in blocks if int(block.get("nodeid", 0)) in members]
-    return {value for block in lost for key, value in block.items() if key.startswith("ring")}
-
-
-def voters_at(status: dict[str, Any], lost: Collection[str]) -> bool:
-    """Whether the quorum has a monitor at one of these addresses. During an election, there is no quorum."""
-    hosts = {entry(address).rpartition(":")[0] for address in lost}
-    ranks = {mon["rank"] for mon in status["monmap"]["mons"] if mon["public_addr"].rpartition(":")[0] in hosts}
-    return bool(ranks & set(status["quorum"]))
-
-
-def elect_without(lost: Collection[str]) -> None:
-    """Trigger an election through this node's monitor, if it has one, unless the lost nodes have left the quorum."""
-    for admin_socket in ADMIN_SOCKETS.glob("ceph-mon.*.asok"):
-        try:
-            if voters_at(json.loads(ask_own(admin_socket, "mon_status")), lost):
-                ask_own(admin_socket, "quorum enter")
-        except OSError as error:
-            say(f"{admin_socket}: {error}; the monitors will hold the election themselves")
-
-
 class Quorum:
     """Track the members of the cluster, and whether Corosync has quorum (quorum.h). Remote nodes have no Corosync."""
 
@@ -140,7 +103,7 @@ class Quorum:
         lost, self._members = self._members - members, members
         if held and lost:
             # In a separate thread, because the monitor may hang.
-            threading.Thread(target=elect_without, args=(addresses(lost),), daemon=True).start()
+            threading.Thread(target=elections.elect_without, args=(lost,), daemon=True).start()
         if held and not (self.held and QUORUM.exists()):
             QUORUM.touch()
         if held != self.held:
@@ -357,6 +320,7 @@ def main(service: str) -> None:
     STATE.mkdir(exist_ok=True)
     own = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][socket.gethostname()]
     quorum, storage, peers, network = Quorum(), Storage(own["storage"]), Peers(), Network()
+    threading.Thread(target=elections.watch, daemon=True).start()
     while True:
         look(service, quorum, storage, peers, network)
         time.sleep(LOOK)

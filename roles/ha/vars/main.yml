@@ -26,7 +26,17 @@ ha_units:
   - path: /etc/systemd/system/{{ ha_service }}.d/cairn.conf
     content: "{{ lookup('ansible.builtin.template', 'pacemaker.service.j2') }}"
 
+# By default, systemd cuts a shutdown short after 30 minutes, and with it the guests that have not moved yet.
+ha_shutdown_unit: |
+  # Written by cairn.hci.
+  [Unit]
+  JobTimeoutSec={{ cairn_plan.ha.shutdown_minutes + 30 }}min
+
 ha_files:
+  - path: /etc/systemd/system/poweroff.target.d/cairn.conf
+    content: "{{ ha_shutdown_unit }}"
+  - path: /etc/systemd/system/reboot.target.d/cairn.conf
+    content: "{{ ha_shutdown_unit }}"
   - path: /etc/systemd/system/ceph-mon@.service.d/cairn.conf
     content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
   - path: /etc/systemd/system/ceph-osd@.service.d/cairn.conf
@@ -63,6 +73,9 @@ ha_guard_files:
     unit: cairn-guard.service
   - path: /usr/local/lib/cairn/unfence.py
     content: "{{ lookup('ansible.builtin.file', 'unfence.py', rstrip=false) }}"
+    unit: cairn-guard.service
+  - path: /usr/local/lib/cairn/elections.py
+    content: "{{ lookup('ansible.builtin.file', 'elections.py', rstrip=false) }}"
     unit: cairn-guard.service
   - path: /usr/local/lib/cairn/guard.py
     content: "{{ lookup('ansible.builtin.file', 'guard.py', rstrip=false) }}"

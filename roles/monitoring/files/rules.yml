@@ -1,4 +1,4 @@
-# What hurts. Tested with promtool: tests/unit/roles/test_alerts.py.
+# What hurts. Tested with promtool: tests/unit/roles/monitoring/test_alerts.py.
 #
 # severity: "error" needs you now, "warning" needs you soon. page: of the handbook.
 # The console shows these, too, except those that it sees by itself (manager/cairn/server/cluster/alerts.py).

@@ -7,10 +7,8 @@ import importlib.util
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -93,7 +91,8 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     monitors = Monitors()
     monkeypatch.setitem(sys.modules, "rados", SimpleNamespace(Rados=monitors.client, Error=OSError))
     monkeypatch.syspath_prepend(str(FILES))
-    monkeypatch.delitem(sys.modules, "unfence", raising=False)
+    for name in ("elections", "unfence"):
+        monkeypatch.delitem(sys.modules, name, raising=False)
     spec = importlib.util.spec_from_file_location("guard", FILES / "guard.py")
     assert spec
     assert spec.loader
@@ -257,77 +256,10 @@ def test_a_guest_that_can_run_nowhere_else_stays_on_the_network(node: Node, monk
     assert "vnet1" not in node.rules()
 
 
-def serve(path: Path, answers: dict[str, Any]) -> list[str]:
-    """Serve a monitor's admin socket during the test; return a list that collects the requests."""
-    asked: list[str] = []
-    server = socket.create_server(str(path), family=socket.AF_UNIX)
-
-    def answer() -> None:
-        while True:
-            with server.accept()[0] as client:
-                command = json.loads(client.recv(1024).rstrip(b"\0"))["prefix"]
-                asked.append(command)
-                data = json.dumps(answers.get(command, "")).encode()
-                client.sendall(len(data).to_bytes(4, "big") + data)
-
-    threading.Thread(target=answer, daemon=True).start()
-    return asked
-
-
-COROSYNC = """
-totem { token: 1000 }
-nodelist {
-    node {
-        nodeid: 2
-        ring0_addr: 10.10.0.2
-        ring1_addr: 192.0.2.12
-    }
-    node {
-        nodeid: 4
-        ring0_addr: 10.10.0.4
-    }
-}
-"""
-
-
-@pytest.mark.parametrize(
-    ("quorum", "lost", "asked"),
-    [
-        ([0, 1, 2], 2, ["mon_status", "quorum enter"]),
-        ([0, 2], 2, ["mon_status"]),
-        # An election is already running, and another call would delay it.
-        ([], 2, ["mon_status"]),
-        # A node without a monitor.
-        ([0, 1, 2], 4, ["mon_status"]),
-    ],
-)
-def test_the_monitors_elect_when_one_of_them_is_lost(
-    node: Node, monkeypatch: pytest.MonkeyPatch, quorum: list[int], lost: int, asked: list[str]
-) -> None:
-    monkeypatch.setattr(node.guard, "COROSYNC", node.tools / "corosync.conf")
-    monkeypatch.setattr(node.guard, "ADMIN_SOCKETS", node.tools)
-    (node.tools / "corosync.conf").write_text(COROSYNC)
-    mons = [{"rank": rank, "public_addr": f"10.10.0.{rank + 1}:6789/0"} for rank in range(3)]
-    found = serve(node.tools / "ceph-mon.node1.asok", {"mon_status": {"quorum": quorum, "monmap": {"mons": mons}}})
-    node.guard.elect_without(node.guard.addresses({lost}))
-    assert found == asked
-
-
-def test_a_monitor_that_does_not_answer_is_no_error(
-    node: Node, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setattr(node.guard, "ADMIN_SOCKETS", node.tools)
-    node.guard.elect_without({"10.10.0.2"})
-    socket.create_server(str(node.tools / "ceph-mon.dead.asok"), family=socket.AF_UNIX).close()
-    node.guard.elect_without({"10.10.0.2"})
-    assert "the monitors will hold the election themselves" in capsys.readouterr().out
-
-
 def test_the_members_decide_whether_a_node_was_lost(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     """Only who has quorum elects: after a restart of the switch, the nodes return one by one."""
     elections: list[Any] = []
     monkeypatch.setattr(node.guard, "QUORUM", node.tools / "quorum")
-    monkeypatch.setattr(node.guard, "addresses", sorted)
     monkeypatch.setattr(
         node.guard,
         "threading",
@@ -337,4 +269,4 @@ def test_the_members_decide_whether_a_node_was_lost(node: Node, monkeypatch: pyt
     quorum.held, quorum._members = True, set()
     for members, held in (({1, 2, 3}, True), ({1}, False), ({1, 2}, True), ({1, 2, 3}, True), ({1, 3}, True)):
         quorum._changed(members, held=held)
-    assert elections == [[2]]
+    assert elections == [{2}]

@@ -1,4 +1,5 @@
-/* LD_PRELOAD this into a monitor: its clock is half a second fast while the file FAST exists.
+/* LD_PRELOAD this into a monitor: its clock is half a second fast while the file FAST exists, and its disk needs 1.2 s for each
+   write while SLOW does.
    Not libfaketime, because ceph-mon hangs at startup with it. */
 #include <sys/syscall.h>
 #include <time.h>
@@ -16,4 +17,11 @@ int clock_gettime(clockid_t clock, struct timespec *now)
         }
     }
     return failed;
+}
+
+int fdatasync(int file)
+{
+    if (!access(SLOW, F_OK))
+        usleep(1200000);
+    return syscall(SYS_fdatasync, file);
 }

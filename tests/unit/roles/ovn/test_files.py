@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-ROLE = Path(__file__).parents[3] / "roles/ovn"
+ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
 ROUTERS = {
     "main": {"uplink": "lan", "addresses": ["192.0.2.50/24", "2001:db8::50/64"], "nat": True},

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from jinja2 import Environment
 
-ROLE = Path(__file__).resolve().parents[3] / "roles/ovn"
+ROLE = Path(__file__).resolve().parents[4] / "roles/ovn"
 JINJA = Environment(autoescape=True)
 
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 import yaml
 
-ROLE = Path(__file__).parents[3] / "roles/ovn"
+ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
 TOOL = '#!/bin/sh\necho "$(basename "$0") $*" >> "$CALLS"\n'
 

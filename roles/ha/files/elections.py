@@ -1,0 +1,107 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make the elections of Ceph's monitors fast when a node is lost, and patient when the monitors are slow.
+
+When a node is lost, the others have the monitors elect a new leader at once. They would notice the loss only after
+twice their lease, which is long enough for differing clocks and slow disks, and can't fence the node until then. The
+election takes a second, in which Pacemaker prepares the fencing.
+
+Monitors that need longer than that second, because their disks or processors are overloaded, would elect for ever. So
+a monitor whose elections keep failing gets longer timeouts for a while.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import socket
+import time
+from collections import deque
+from collections.abc import Collection
+from pathlib import Path
+from typing import Any
+
+from unfence import entry
+
+COROSYNC = Path("/etc/corosync/corosync.conf")
+ADMIN_SOCKETS, MONITOR, ADMIN_SECONDS = Path("/run/ceph"), "ceph-mon.*.asok", 10.0
+# How long a monitor waits for the others. Not mon_lease itself: a leader with a longer one than the others would renew
+# it too late for them.
+PATIENT = {"mon_election_timeout": "10", "mon_lease_ack_timeout_factor": "10", "mon_accept_timeout_factor": "10"}
+# Touched whenever the monitor gets these. It loses them when this file is so many seconds old.
+SINCE, PATIENT_SECONDS = Path("/run/cairn/patient"), 900.0
+# Seconds between two looks, the number of looks that count, and the elections in them that are too many.
+LOOK, LOOKS, ELECTIONS = 2.0, 15, 5
+
+
+def ask_own(admin_socket: Path, command: str, **arguments: object) -> str:
+    """Run a command on the admin socket of this node's monitor, even without a quorum. Skip the size (4 bytes)."""
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(ADMIN_SECONDS)
+        connection.connect(str(admin_socket))
+        connection.sendall(json.dumps({"prefix": command, "format": "json", **arguments}).encode() + b"\0")
+        return connection.makefile("rb").read()[4:].decode()
+
+
+def addresses(members: Collection[int]) -> set[str]:
+    """Return all addresses that Corosync has for these nodes, by their IDs."""
+    nodes = re.findall(r"node\s*{([^}]*)}", COROSYNC.read_text(encoding="utf-8"))
+    blocks = [dict(re.findall(r"(\w+):\s*(\S+)", block)) for block in nodes]
+    lost = [block for block in blocks if int(block.get("nodeid", 0)) in members]
+    return {value for block in lost for key, value in block.items() if key.startswith("ring")}
+
+
+def voters_at(status: dict[str, Any], lost: Collection[str]) -> bool:
+    """Whether the quorum has a monitor at one of these addresses. During an election, there is no quorum."""
+    hosts = {entry(address).rpartition(":")[0] for address in lost}
+    ranks = {mon["rank"] for mon in status["monmap"]["mons"] if mon["public_addr"].rpartition(":")[0] in hosts}
+    return bool(ranks & set(status["quorum"]))
+
+
+def elect_without(lost: Collection[int]) -> None:
+    """Trigger an election through this node's monitor, if it has one, unless the lost nodes have left the quorum."""
+    for admin_socket in ADMIN_SOCKETS.glob(MONITOR):
+        try:
+            if voters_at(json.loads(ask_own(admin_socket, "mon_status")), addresses(lost)):
+                ask_own(admin_socket, "quorum enter")
+        except OSError as error:
+            print(f"{admin_socket}: {error}; the monitors will hold the election themselves", flush=True)
+
+
+def endless(seen: Collection[int]) -> bool:
+    """Whether a monitor spends most of its time in one election after another; `seen` has their epochs, or else 0.
+
+    One that is cut off stays in the same election, and monitors that restart one by one have a quorum most of the time.
+    """
+    epochs = [epoch for epoch in seen if epoch]
+    return len(set(epochs)) >= ELECTIONS and len(epochs) > len(seen) / 2
+
+
+def look(admin_socket: Path, seen: deque[int]) -> None:
+    """Check a monitor once, and change its timeouts if need be. They last until it restarts."""
+    status = json.loads(ask_own(admin_socket, "mon_status"))
+    seen.append(status["election_epoch"] if status["state"] == "electing" else 0)
+    if endless(seen):
+        SINCE.touch()
+        for name, value in PATIENT.items():
+            ask_own(admin_socket, "config set", var=name, val=[value])
+        seen.clear()
+        print("The monitors elect again and again, so this one gets more time. Failovers are slower now.", flush=True)
+    elif SINCE.exists() and time.time() - SINCE.stat().st_mtime > PATIENT_SECONDS:
+        for name in PATIENT:
+            ask_own(admin_socket, "config unset", var=name)
+        SINCE.unlink()
+        print("The monitor has its usual timeouts again.", flush=True)
+
+
+def watch() -> None:
+    """Look after this node's monitor for ever, whenever it has one."""
+    seen = deque[int](maxlen=LOOKS)
+    while True:
+        for admin_socket in ADMIN_SOCKETS.glob(MONITOR):
+            # One that is slow, starts or stops may not answer, or with an error.
+            with contextlib.suppress(OSError, ValueError, KeyError):
+                look(admin_socket, seen)
+        time.sleep(LOOK)
