@@ -12,11 +12,12 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import ExitStack, closing, suppress
+from functools import cache
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect_to
 
 # The children of <cpu> that count. A guest gets the address size (maxphysaddr) of its node only if its XML asks for it.
 DESCRIPTION = ("model", "vendor", "feature")
@@ -156,6 +157,26 @@ def closed_to(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]
         found |= {name for name, node in nodes.items() if model_of(node.cpu) != model_of(cpu)}
     # If even its own node seems to lack them, the answers mean nothing.
     return set() if home in found else found
+
+
+def failing_moves(moves: Mapping[str, tuple[str, str]]) -> dict[str, str]:
+    """The running guests whose CPUs rule out their moves from one node to another, each with a sentence."""
+    found = {}
+    with ExitStack() as stack:
+        nodes = {node for pair in moves.values() for node in pair}
+        connections = {node: stack.enter_context(closing(connect_to(node))) for node in nodes}
+        processor = cache(lambda node, kind: Processor(connections[node], kind))
+        for name, (home, to) in sorted(moves.items()):
+            # It may be starting or stopping just now.
+            with suppress(binding().libvirtError):
+                guest = connections[home].lookupByName(name).XMLDesc()
+                kind = ET.fromstring(guest).get("type")
+                if closed_to(guest, home, {node: processor(node, kind) for node in (home, to)}):
+                    found[name] = (
+                        f"{name} can't move to {to}, which lacks features of its CPU; run site.yml, which tells "
+                        "Pacemaker where it can go, or shut it down first."
+                    )
+    return found
 
 
 def follows_nodes(model: str, domain_type: str) -> bool:

@@ -100,10 +100,16 @@ def vm_blockers(
             yield f"{vm}, on {moves.running_on(now)}, would be stopped to make room."
 
 
-def takers(leaving: Set[str], running: Mapping[str, Object], after: Mapping[str, Object]) -> set[str]:
-    """Return the nodes that would take the VMs of the drained ones."""
-    moving = [vm for vm, now in running.items() if moves.running_on(now) in leaving]
-    return {node for vm in moving if vm in after and (node := moves.running_on(after[vm])) and node not in leaving}
+def departures(
+    leaving: Set[str], running: Mapping[str, Object], after: Mapping[str, Object]
+) -> dict[str, tuple[str, str]]:
+    """Return the VMs that would leave the drained nodes, each with its node and the one that would take it."""
+    return {
+        vm: (home, to)
+        for vm, now in running.items()
+        if (home := moves.running_on(now) or "") in leaving
+        if vm in after and (to := moves.running_on(after[vm])) and to not in leaving
+    }
 
 
 def domain_blockers(name: str, domains: Mapping[str, list[str]]) -> Iterator[str]:

@@ -8,9 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Container
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import silent_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
@@ -36,6 +38,7 @@ class Migrations(Resource):
         self.vms: dict[str, Object] = {}
         self.after: dict[str, Object] = {}
         self.silent: dict[str, str] = {}
+        self.failing: dict[str, str] = {}
 
     def open(self) -> None:
         """Wait until the cluster is ready."""
@@ -50,6 +53,7 @@ class Migrations(Resource):
         if self.wanted and not self.after:
             self.after = self.simulated(found)
             self.silent = silent_nodes({self.aim(item) for item in self.wanted} & self.nodes.keys())
+            self.failing = {} if self.silent else failing_moves(self.moving(found))
         return (
             found if wanted is None else {item["name"]: found[item["name"]] for item in wanted if item["name"] in found}
         )
@@ -62,6 +66,11 @@ class Migrations(Resource):
         """Return the node that a VM would move to, if any."""
         then = self.after.get(item["name"])
         return (moves.running_on(then) if then and item["state"] == "present" else None) or ""
+
+    def moving(self, begun: Container[str]) -> dict[str, tuple[str, str]]:
+        """Return the VMs that would start to move, each with its node and the one that would take it."""
+        pairs = {item["name"]: (self.home(item["name"]) or "", self.aim(item)) for item in self.wanted}
+        return {name: (now, to) for name, (now, to) in pairs.items() if now and to and now != to and name not in begun}
 
     @staticmethod
     def resumed(item: Object, current: Object | None) -> bool:
@@ -107,6 +116,8 @@ class Migrations(Resource):
             self.check(name, to, then)
         if then in self.silent and then != now:
             raise ResourceError(f"{name} can't move to {then}: {self.silent[then]}.")
+        if name in self.failing:
+            raise ResourceError(self.failing[name])
         return wanted | {"to": to or then}
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
     silent_nodes,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -93,7 +94,11 @@ class ClusterNodes(Resource):
             found[name] += drain.vm_blockers(name, self.cib, state, self.running, after)
             if not self.params["leave_domains"]:
                 found[name] += drain.domain_blockers(name, self.domains(name))
-        found[min(self.leaving)] += silent_nodes(drain.takers(self.leaving, self.running, after)).values()
+        moving = drain.departures(self.leaving, self.running, after)
+        found[min(self.leaving)] += silent_nodes({to for _home, to in moving.values()}).values()
+        if not any(found.values()):
+            # Pacemaker knows only the CPUs of the VMs that ran when site.yml did.
+            found[min(self.leaving)] += failing_moves(moving).values()
         down = self.leaving | {name for name, one in shown.items() if one.get("standby")}
         found[min(self.leaving)] += self.storage_blockers(down)
         return found

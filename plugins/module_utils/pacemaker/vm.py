@@ -26,6 +26,7 @@ from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
+    PASSED_THROUGH,
     Processor,
     alike,
     closed_to,
@@ -60,6 +61,8 @@ COMMON: Object = {
 AROUND = {"resource", "definitions", "power", "node_cpus"}
 # Names in a warning; the result has all of them.
 SHOWN = 10
+NOT_YET = "{} can't move to {} until the next start, because of CPU features that are missing there."
+NEVER = "{} can't run on {}, which can't provide the CPU model; remove vm_cpu_model, or set vm_nodes."
 # Seconds that Pacemaker may take in addition to a guest's shutdown timeout.
 PATIENCE = 180.0
 
@@ -131,14 +134,15 @@ def switched_off(element: ET.Element) -> ET.Element:
     return found
 
 
-def not_yet(closed: dict[str, list[str]]) -> Iterator[str]:
-    """Yield a sentence for each group of VMs that can move to the same nodes only after their next start."""
+def barred(closed: dict[str, list[str]], sentence: str) -> Iterator[str]:
+    """Yield the sentence for each group of VMs that can't move to the same nodes."""
     groups: dict[str, list[str]] = {}
     for name, nodes in sorted(closed.items()):
         groups.setdefault(" or ".join(nodes), []).append(name)
     for where, names in groups.items():
         shown = ", ".join(names[:SHOWN]) + (f" and {len(names) - SHOWN} more" if len(names) > SHOWN else "")
-        yield f"{shown} can't move to {where} until the next start, because of CPU features that are missing there."
+        if where:
+            yield sentence.format(shown, where)
 
 
 class Vms(Domains):
@@ -162,6 +166,8 @@ class Vms(Domains):
         # The nodes to which each running VM can't move, and those of them that can take it after its next start.
         self.closed: dict[str, set[str]] = {}
         self.closed_now: dict[str, list[str]] = {}
+        # The nodes that may run a VM, but lack the CPU model that was chosen for it.
+        self.lacking: dict[str, list[str]] = {}
         # Earlier failures don't count: they have been fixed since, or will expire.
         self.since = time.time()
 
@@ -183,7 +189,7 @@ class Vms(Domains):
 
     def close(self) -> None:
         """Disconnect, and warn of VMs that can't move to all nodes yet."""
-        for sentence in not_yet(self.closed_now):
+        for sentence in (*barred(self.closed_now, NOT_YET), *barred(self.lacking, NEVER)):
             warn(sentence)
         for connection in self.remote.values():
             if connection is not self.connection:
@@ -208,6 +214,7 @@ class Vms(Domains):
         found = {}
         for name, adopted in names.items():
             self.closed_now.pop(name, None)
+            self.lacking.pop(name, None)
             text = self.texts.get(name) or (self.definition(name) if adopted else None)
             if text is not None:
                 found[name] = self.whole_entry(name, text)
@@ -278,6 +285,9 @@ class Vms(Domains):
         name, cpus = entry["name"], self.wanted_cpus
         closed = closed_to(live, home, self.processors)
         self.closed[name] = closed | self.closed.get(name, set())
+        if closed and entry["cpu_model"] not in ("host-model", *PASSED_THROUGH):
+            # Preflight can't ask a new node, which has no libvirt yet.
+            self.lacking[name] = sorted(closed & (moves.allowed_nodes(self.cib, name) or closed))
         if not follows_nodes(entry["cpu_model"], entry["domain_type"]) or home not in cpus:
             return {}
         if later := sorted(node for node in closed if cpus.get(node) == cpus[home]):

@@ -68,6 +68,8 @@ class Pacemaker:
         self.patches = 0
         # Why libvirt does not answer, on all nodes.
         self.silent = ""
+        # The nodes that lack features of all VMs' CPUs, without Pacemaker knowing.
+        self.older: set[str] = set()
 
     def nodes(self, _shown: object) -> dict[str, Any]:
         standby = {name for name in NODES if moves.attributes(self.cib, name).get("standby") == "on"}
@@ -80,6 +82,9 @@ class Pacemaker:
     def resources(self, shown: object) -> dict[str, Any]:
         now = self.vms if shown is None else self.vms | self.would
         return {f"vm-{name}": resource(node) for name, node in now.items()}
+
+    def failing_moves(self, moving: dict[str, tuple[str, str]]) -> dict[str, str]:
+        return {vm: f"{vm} can't go from {home} to {to}." for vm, (home, to) in moving.items() if to in self.older}
 
     def constraints(self) -> dict[str, tuple[str | None, ...]]:
         """The constraints that pull VMs."""
@@ -106,6 +111,7 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> Pacemaker:
     monkeypatch.setattr(pacemaker_node.ClusterNodes, "domains", lambda _self, _node: {})
     for module in (pacemaker_node, migration):
         monkeypatch.setattr(module, "silent_nodes", lambda nodes: {node: fake.silent for node in nodes if fake.silent})
+        monkeypatch.setattr(module, "failing_moves", fake.failing_moves)
     return fake
 
 

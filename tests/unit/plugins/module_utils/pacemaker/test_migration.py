@@ -79,6 +79,12 @@ def test_a_vm_does_not_move_where_it_would_restart(
     assert pacemaker.patches == 0
 
 
+def test_the_cpu_of_a_vm_that_started_after_site_yml(pacemaker: Pacemaker, run_module: Run) -> None:
+    pacemaker.would, pacemaker.older = {"web1": "node3"}, {"node3"}
+    message = run_module("migration", name="web1", to="node3")["msg"]
+    assert (message, pacemaker.patches) == ("web1 can't go from node1 to node3.", 0)
+
+
 def test_a_drained_node_takes_none(pacemaker: Pacemaker, run_module: Run) -> None:
     pacemaker.would = dict.fromkeys(VMS, "node1")
     run_module("cluster_node", name="node2", availability="drained")

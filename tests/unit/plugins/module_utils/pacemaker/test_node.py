@@ -34,6 +34,12 @@ def test_a_drain_writes_standby_and_remembers_the_vms(pacemaker: Pacemaker, run_
     assert pacemaker.patches == 1
 
 
+def test_a_drain_knows_the_cpu_of_a_vm_that_started_after_site_yml(pacemaker: Pacemaker, run_module: Run) -> None:
+    pacemaker.would, pacemaker.older = {"web2": "node1", "db1": "node3"}, {"node3"}
+    message = run_module("cluster_node", name="node2", availability="drained")["msg"]
+    assert (message, pacemaker.patches) == ("db1 can't go from node2 to node3.", 0)
+
+
 def test_a_drained_node_is_left_alone(pacemaker: Pacemaker, run_module: Run) -> None:
     pacemaker.would = {"web2": "node1", "db1": "node3"}
     run_module("cluster_node", name="node2", availability="drained")

@@ -15,6 +15,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power as powers
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
@@ -330,7 +331,8 @@ def ages(site: Site, monkeypatch: pytest.MonkeyPatch) -> dict[str, Node]:
         node.connection = connection
         return node
 
-    monkeypatch.setattr(vms, "Processor", ask)
+    for module in (cpu, vms):
+        monkeypatch.setattr(module, "Processor", ask)
     return found
 
 
@@ -374,6 +376,30 @@ def test_where_a_new_vm_can_t_move_is_known_at_once(site: Site, vm: Run, ages: d
     assert not vm(**web)["changed"]
 
 
+def test_moves_are_checked_against_the_running_guest(
+    site: Site, vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(cpu, "connect_to", site.connections.__getitem__)
+    vm(**WEB, cpu_model="host-passthrough", power="running")
+    move = {"web1": ("node2", "node3"), "stopping": ("node2", "node3")}
+    assert cpu.failing_moves(move) == {}
+    ages["node3"] = Node("aes", "avx", "avx2", vendor="AMD")
+    (sentence,) = cpu.failing_moves(move).values()
+    assert sentence.startswith("web1 can't move to node3, which lacks features of its CPU; run site.yml")
+
+
+@pytest.mark.parametrize(("nodes", "warned"), [(None, True), (["node1", "node2"], False)])
+def test_a_new_server_lacks_a_chosen_cpu_model(
+    vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch, nodes: list[str] | None, warned: bool
+) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(vms, "warn", warnings.append)
+    monkeypatch.setattr(Node, "compare", lambda node, _cpu: node is not ages["node3"])
+    ages["node3"] = Node("aes")
+    vm(**WEB, cpu_model="Haswell", power="running", nodes=nodes)
+    assert warnings == [vms.NEVER.format("web1", "node3")] * warned
+
+
 def test_a_guest_that_can_t_get_the_common_cpu_gets_that_of_its_node(
     site: Site, vm: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -408,7 +434,7 @@ def test_the_warning_names_ten_vms_at_most() -> None:
     closed = {f"vm{number:02}": ["node4"] for number in range(12)} | {"db1": ["node4", "node5"]}
     names = ", ".join(f"vm{number:02}" for number in range(10))
     why = "until the next start, because of CPU features that are missing there."
-    assert list(vms.not_yet(closed)) == [
+    assert list(vms.barred(closed, vms.NOT_YET)) == [
         f"db1 can't move to node4 or node5 {why}",
         f"{names} and 2 more can't move to node4 {why}",
     ]
