@@ -26,6 +26,9 @@
     rolling_mark: "{{ rolling_own.nodes[0].attributes[campaign] | default('') }}"
     rolling_storage_vm: "{{ rolling_storage_vms | selectattr('vm_node', 'equalto', inventory_hostname) | map(attribute='inventory_hostname') | first }}"
     rolling_storage_vms: "{{ groups['storage_vms'] | map('extract', hostvars) }}"
+    rolling_storage_due: >-
+      {{ inventory_hostname in groups['with_storage_vm'] | default([])
+         and (rolling_storage_pending is changed or rolling_storage_before.outdated.values() is any) }}
   tasks:
     - name: Check whether this node is still to do
       cairn.hci.cluster_node_info:
@@ -58,7 +61,7 @@
     - name: Take the node out of service and update it
       when:
         - rolling_mark | length > 0
-        - rolling_pending is changed or rolling_storage_pending | default({}) is changed or rolling_outdated | length > 0
+        - rolling_pending is changed or rolling_storage_due or rolling_outdated | length > 0
       vars:
         rolling_outdated: "{{ rolling_before.outdated.reboot + rolling_before.outdated.services }}"
       block:
@@ -71,7 +74,7 @@
 
         - name: Update the storage VM
           ansible.builtin.include_tasks: rolling/update_storage_vm.yml
-          when: inventory_hostname in groups['with_storage_vm'] | default([]) and rolling_storage_pending is changed
+          when: rolling_storage_due
 
         - name: Find services that use files replaced by the update
           cairn.hci.outdated_info:

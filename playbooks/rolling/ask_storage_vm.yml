@@ -13,3 +13,7 @@
         upgrade: dist
       check_mode: true
       register: rolling_storage_pending
+
+    - name: Find services of the storage VM that still use replaced files
+      cairn.hci.outdated_info:
+      register: rolling_storage_before

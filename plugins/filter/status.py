@@ -119,8 +119,9 @@ def ending(certificates: list[Object], days: int = 0) -> list[str]:
 
 
 def waiting_updates(plan: Object, hostvars: Mapping[str, Object]) -> list[str]:
-    """Return a sentence for each kind of update that waits for an administrator, on the nodes that were asked."""
-    found = {name: (hostvars[name].get("cairn_node") or {}).get("updates") for name in plan["nodes"]}
+    """Return a sentence for each kind of update that waits for an administrator, on nodes and storage VMs."""
+    asked = [*plan["nodes"], *plan["storage_vms"]]
+    found = {name: (hostvars[name].get("cairn_node") or {}).get("updates") for name in asked}
     rolling = plan["ha"] is not None and len(plan["nodes"]) > 1
     return update_warnings({name: due for name, due in found.items() if due}, rolling)
 

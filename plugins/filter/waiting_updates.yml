@@ -5,7 +5,7 @@ DOCUMENTATION:
   version_added: 0.2.0
   author: The cairn.hci authors (@cairn-hci)
   description:
-    - Returns which nodes have updates that are not installed automatically, because they would disturb the cluster.
+    - Returns which nodes and storage VMs have updates that aren't automatic, because they would disturb the cluster.
     - Requires the results of M(cairn.hci.node_info) with O(cairn.hci.node_info#module:updates) in the variables
       C(cairn_node).
   positional: hostvars

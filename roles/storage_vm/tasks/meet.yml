@@ -13,4 +13,5 @@
   cairn.hci.node_info:
     packages: "{{ _storage_vm_base.base_osd_packages + base_packages | default([]) }}"
     release_packages: "{{ _storage_vm_base.base_osd_release_packages }}"
+    updates: true
     repositories: "{{ [ceph_repository] if ceph_repository is defined else [] }}"
