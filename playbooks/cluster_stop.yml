@@ -4,6 +4,8 @@
   ansible.builtin.import_playbook: ask.yml
   vars:
     need_speaker: "{{ not emergency | default(false) | bool }}"
+    # An emergency can't wait for another run.
+    cluster_lock: "{{ need_speaker }}"
 
 # The nodes do everything themselves, as when their UPS runs low. The other plays then have no hosts (all:!all).
 - name: Stop everything within minutes

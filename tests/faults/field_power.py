@@ -8,12 +8,14 @@ driver dummy-ups reads the state of a UPS from a file. At boot, each node has ma
 
 from __future__ import annotations
 
+import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from _path import ROOT
 from cluster import Cluster, Failure, wait
 from edited import Site
 
@@ -88,12 +90,12 @@ def short(cluster: Cluster, nodes: list[str], runs: dict[str, str]) -> Iterator[
     yield from ["db1 was shut down, although the mains were back"] if "db1" in again else []
 
 
-def all_nodes(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iterator[str]:
-    """Both UPSs run low: everything stops in time, db1 last, although another guest ignores its shutdown."""
+def stops(cluster: Cluster, nodes: list[str], cause: Callable[[], object]) -> Iterator[str]:
+    """Everything stops in time, db1 last, although another guest ignores its shutdown."""
     deaf = next((guest for guest in cluster.guests if guest != "db1"), "db1")
     cluster.on(deaf, DEAF)
     begin = time.monotonic()
-    write(cluster, [nodes[0], nodes[-1]], LOW)
+    cause()
     cluster.wait_off(*nodes)
     seconds = time.monotonic() - begin
     last = {guest: cluster.acks.of[guest][-1].time for guest in cluster.guests}
@@ -106,10 +108,23 @@ def all_nodes(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iter
     cluster.on(deaf, HEARING)
 
 
+def all_nodes(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iterator[str]:
+    """Both UPSs run low."""
+    yield from stops(cluster, nodes, lambda: write(cluster, [nodes[0], nodes[-1]], LOW))
+
+
+def by_hand(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iterator[str]:
+    """An administrator stops everything in a hurry."""
+    line = ["ansible-playbook", "playbooks/cluster_stop.yml", "-i", str(cluster.inventory)]
+    line += ["-e", f"emergency=true stop_timeout={SECONDS}"]
+    yield from stops(cluster, nodes, lambda: subprocess.run(line, cwd=ROOT, check=True))
+
+
 TRIALS = {
     "the UPS of one node runs low": one_node,
     "the mains return in the middle": short,
     "the UPSs of all nodes run low": all_nodes,
+    "an emergency stop by hand": by_hand,
 }
 
 
