@@ -14,7 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.plugin_utils.reported import reported_result
 
 MODULE = "cairn.hci.bridge"
-RETURN_SECONDS = 30  # to wait for the node after its rollback
+RETURN_SECONDS = 120  # to wait for the node after its rollback; a switch port with spanning tree alone takes 30 to 50
 PAUSE = 1.0
 # Detects a connection that the change has cut; TCP alone would take a quarter of an hour.
 KEEPALIVE = "-o ServerAliveInterval=3 -o ServerAliveCountMax=3"
