@@ -18,7 +18,7 @@ OURS := $(wildcard benchmarks docs lab manager molecule tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -127,8 +127,11 @@ test-passthrough: venv ## test storage VMs on three emulated nodes; takes hours
 test-kernel: venv ## test LVM and watchdogs on emulated nodes; takes hours
 	molecule test --scenario-name kernel
 
-test-vlans: venv ## test bonds, VLANs and the kernel's Open vSwitch on emulated nodes; takes an hour
+test-vlans: venv ## test bonds, VLANs and the names of network cards on emulated nodes
 	molecule test --scenario-name vlans
+
+test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes; takes an hour
+	molecule test --scenario-name ovn
 
 test-faults: FAULTS = molecule/default/hosts
 test-faults: venv ## inject every fault of tests/faults into a separate lab; takes two hours
@@ -228,12 +231,13 @@ pins: venv ## update the pinned versions in requirements-dev.txt and requirement
 
 venv: $(VENV)/.stamp ## install Ansible and the tools in build/venv
 
-# Debian's own Python, because only that has libvirt-python.
+# Debian's own Python, because only that has libvirt-python. Compiled, because with PYTHONDONTWRITEBYTECODE each fork of Ansible
+# would do it again.
 $(VENV)/.stamp: requirements-dev.txt manager/pyproject.toml
 	/usr/bin/python3 -c 'import ensurepip, libvirt' 2>/dev/null || { $(APT) update && $(APT) install --no-install-recommends python3-venv python3-libvirt; }
 	/usr/bin/python3 -m venv --clear --system-site-packages $(VENV)
 	pip install -q "$$(grep ^uv== $<)"
-	uv pip install -q -r $< || pip install -q -r $<
+	uv pip install -q --compile-bytecode -r $< || pip install -q -r $<
 	touch $@
 
 # The oldest Python that the newest ansible-core supports; uv downloads one if the machine has none.

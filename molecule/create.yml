@@ -3,6 +3,7 @@
   hosts: localhost
   connection: local
   gather_facts: false
+  tags: always
   tasks:
     - name: Create the nodes and the guest image
       ansible.builtin.command:

@@ -3,6 +3,7 @@
   hosts: localhost
   connection: local
   gather_facts: false
+  tags: always
   tasks:
     - name: Remove the nodes
       ansible.builtin.command:

@@ -1,5 +1,5 @@
 ---
-# Tests that need a separate kernel on each node: logical volumes, names of network cards, watchdogs.
+# Tests that need a separate kernel on each node: logical volumes, watchdogs.
 platforms: []
 ansible:
   env:

@@ -23,6 +23,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 FAULTS, ACCEPTANCE = "tests/faults", "tests/acceptance"
 OUTAGES = "switch_1 switch_4 switch_10 switch_60 switch_300 switch_mgmt switch_storage switch_flaps late lossy"
+SLOW = "slow_bmc slow_bmc_cut slow_disks slow_monitors clock"
 Lines = dict[int, tuple[str, tuple[str, ...]]]
 # The last one destroys all monitors.
 ROOM: Lines = {
@@ -30,7 +31,7 @@ ROOM: Lines = {
     2: ("a node loses its storage link", (f"{FAULTS}/run.py", "link_storage")),
     3: ("the network of a live cluster changes", (f"{FAULTS}/field_network.py",)),
     4: ("nodes reordered or omitted in the inventory", (f"{FAULTS}/field_members.py",)),
-    5: ("slow BMCs, disks and clocks", (f"{FAULTS}/run.py", "slow_bmc", "slow_bmc_cut", "slow_disks", "clock")),
+    5: ("slow BMCs, disks and clocks", (f"{FAULTS}/run.py", *SLOW.split())),
     6: ("verify after an outage and a crash report", (f"{FAULTS}/daemons.py", "past")),
     7: ("a hanging libvirtd, and expired certificates", (f"{FAULTS}/daemons.py", "restart", "hang", "soon", "expired")),
     9: ("no leaked secrets", (f"{FAULTS}/leaks.py",)),
@@ -114,7 +115,7 @@ NETWORKS: Lines = {
     83: ("what real guests see, also with IPv6", (ISOLATED, "real")),
     81: ("a live migration, also on a bridge", (ISOLATED, "migrated")),
     82: ("isolated networks removed", (ISOLATED, "removed")),
-    85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "vlans")),
+    85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "ovn")),
 }
 LINES = ROOM | WORK | NODES | MANAGER | DATA | NETWORKS
 

@@ -1,6 +1,7 @@
 """Run a scenario of Molecule, and print pytest's summary last.
 
-The scenario creates its own lab. The nodes of INVENTORY's lab are switched off first, because it needs their memory.
+The scenario creates its own lab, which stays if a step fails. The nodes of INVENTORY's lab are switched off first,
+because it needs their memory.
 """
 
 from __future__ import annotations
@@ -15,13 +16,17 @@ SUMMARY = re.compile(r"\d+ (passed|failed|error).* in [\d.]+s")
 def main(inventory: str, scenario: str) -> int:
     """Run all steps of the scenario and return their exit code."""
     subprocess.run((sys.executable, "lab/lab.py", "kill", "-i", inventory, "all"), check=True)
+    destroy = ("molecule", "destroy", "--scenario-name", scenario)
+    subprocess.run(destroy, check=True)
     summary = "the tests were not reached"
-    command = ("molecule", "test", "--scenario-name", scenario)
+    command = ("molecule", "test", "--scenario-name", scenario, "--destroy=never")
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
         for line in run.stdout or ():
             print(line, end="", flush=True)
             if found := SUMMARY.search(line):
                 summary = found.group()
+    if not run.returncode:
+        subprocess.run(destroy, check=True)
     print(summary)
     return run.returncode
 

@@ -33,8 +33,9 @@ PAUSE = 0.1  # seconds
 DISCARD = 9  # a TCP port without a service
 LOST_AT_MOST = 15  # pings; with miimon 100 ms, two or three are expected
 # Seconds: a part of network_rollback_timeout, plus the time to restore the old network.
+ROLLBACK = 60
 SILENT_AT_LEAST = 15
-SILENT_AT_MOST = 60 + 30
+SILENT_AT_MOST = ROLLBACK + 30
 
 
 @pytest.fixture(scope="session")
@@ -168,13 +169,18 @@ class Probe:
         self._thread.join()
 
 
-def test_a_change_that_cuts_the_node_off_is_taken_back(nodes: list[Host], capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_change_that_cuts_the_node_off_is_taken_back(
+    nodes: list[Host], capsys: pytest.CaptureFixture[str], tmp_path: Path
+) -> None:
     node, known = nodes[0], variables(nodes[0])
     # eno4 connects the nodes with each other, but not with the controller.
     wrong = known["network_bridges"]
     wrong["lan"]["ports"], wrong["dmz"]["ports"] = ["eno4"], ["bond0"]
     command = ["ansible-playbook", "-i", str(INVENTORY), "playbooks/site.yml", "--limit", known["inventory_hostname"]]
-    command += ["-e", json.dumps({"network_bridges": wrong})]
+    # Not with -e, which would also apply to the node with a single card.
+    own = {"network_bridges": wrong, "network_rollback_timeout": ROLLBACK}
+    (tmp_path / "wrong.json").write_text(json.dumps({"all": {"hosts": {known["inventory_hostname"]: own}}}))
+    command += ["-i", str(tmp_path / "wrong.json")]
     probe = Probe(known["ansible_host"])
     done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False, text=True)
     probe.close()
