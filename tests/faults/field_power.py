@@ -105,6 +105,8 @@ def stops(cluster: Cluster, nodes: list[str], cause: Callable[[], object]) -> It
     print(f"        all nodes off after {seconds:.0f} s; {deaf} ignored its shutdown", flush=True)
     cluster.start(*nodes)
     wait(cluster.silent, HEALTHY_SECONDS)
+    # This also waits for its SSH server, which starts after the witness.
+    yield from (f"{deaf} {problem}" for problem in cluster.lost(deaf))
     cluster.on(deaf, HEARING)
 
 

@@ -236,7 +236,9 @@ def shut_down(upses: Collection[str], end: float) -> set[str]:
             break
         lowest = min((order.get(name, 0) for name in running.values()), default=NONE)
         tell(lowest)
-        now = turn(levels, min([lowest, *told().values()]), time.monotonic() - begin, end - begin)
+        elapsed = time.monotonic() - begin
+        # At first, a node with less important VMs may not have begun yet.
+        now = turn(levels, LOWEST if elapsed < TOGETHER else min([lowest, *told().values()]), elapsed, end - begin)
         for process, name in running.items():
             if not back and process not in asked and order.get(name, 0) <= now:
                 say(f"Shutting down {name}.")
@@ -247,12 +249,15 @@ def shut_down(upses: Collection[str], end: float) -> set[str]:
     return set(asked.values())
 
 
-def switch_off(names: Collection[str], upses: Collection[str], end: float) -> None:
-    """Stop Pacemaker, then the node, together with the other nodes. Restart it if the mains are back by now."""
+def await_others(upses: Collection[str], end: float) -> None:
+    """Wait until the VMs of the other nodes are off, because they need this node's disks, or the mains are back."""
     tell(NONE)
-    # The VMs of the other nodes need this node's disks.
-    while min(told().values(), default=NONE) < NONE and time.monotonic() < end:
+    while min(told().values(), default=NONE) < NONE and time.monotonic() < end and not on_line(upses):
         time.sleep(LOOK)
+
+
+def switch_off(names: Collection[str], upses: Collection[str]) -> None:
+    """Stop Pacemaker, then the node, together with the other nodes. Restart it if the mains are back by now."""
     say("Stopping Pacemaker.")
     hold(names, RESERVE)
     answer("systemctl", "stop", *PACEMAKER, seconds=RESERVE / 2)
@@ -283,10 +288,11 @@ def main() -> int:
     say("Everything stops.")
     end = max(end, time.monotonic() + LEAST)
     names = shut_down(options.ups, end)
+    await_others(options.ups, end)
     if on_line(options.ups):
         resume(names)
     else:
-        switch_off(names, options.ups, end)
+        switch_off(names, options.ups)
     return 0
 
 

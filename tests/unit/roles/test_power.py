@@ -164,6 +164,27 @@ def test_vms_wait_for_those_with_a_lower_priority_on_other_nodes(node: Node) -> 
     assert node.asked["db1"] == pytest.approx(1060, abs=node.power.LOOK)
 
 
+def test_an_important_vm_waits_for_nodes_that_have_not_begun(node: Node) -> None:
+    node.vms, node.others = {"db1": (10, 5)}, {}
+    node.run()
+    assert node.asked["db1"] >= 1000 + node.power.TOGETHER
+
+
+def test_a_node_that_is_done_stays_when_the_mains_return(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The VMs that still run on the others need its vote and its disks."""
+    node.vms = {"web1": (0, 5)}
+    answer = node.answer
+
+    def later(*command: str, seconds: float = 0) -> str:
+        node.status, node.others = ("OB LB", {"node2": 0}) if node.now < 1030 else ("OL", {})
+        return answer(*command, seconds=seconds)
+
+    monkeypatch.setattr(node.power, "answer", later)
+    node.run("--ups", *UPS)
+    assert node.did("restart nut-monitor.service")
+    assert not node.did("stop pacemaker")
+
+
 def test_only_this_node_leaves_while_the_others_have_power(node: Node) -> None:
     node.vms, node.others = {"web1": (0, 5)}, {}
     node.run("--ups", *UPS)
