@@ -100,7 +100,6 @@
     - cairn.hci.libvirt
     - cairn.hci.ovn
     - {role: cairn.hci.ha, when: cairn_plan.ha is not none}
-    - cairn.hci.vm
 
 - name: Remove the node from Pacemaker
   hosts: staying_speaker
@@ -115,12 +114,14 @@
       when: cairn_plan.ha is not none and not ansible_check_mode
 
 # Last, because something else that is wrong must not leave half a node behind.
-- name: Verify the cluster without the node
+- name: Plan the VMs without the node, and verify the cluster
   hosts: staying
   gather_facts: false
   any_errors_fatal: true
   vars_files: [node/vars.yml]
   roles:
+    # Only now, because VMs keep a CPU that suits the node as long as Pacemaker knows it.
+    - cairn.hci.vm
     - cairn.hci.verify
   post_tasks:
     - name: Show what is left to do

@@ -384,8 +384,9 @@ def test_moves_are_checked_against_the_running_guest(
     move = {"web1": ("node2", "node3"), "stopping": ("node2", "node3")}
     assert cpu.failing_moves(move) == {}
     ages["node3"] = Node("aes", "avx", "avx2", vendor="AMD")
-    (sentence,) = cpu.failing_moves(move).values()
-    assert sentence.startswith("web1 can't move to node3, which lacks features of its CPU; run site.yml")
+    found = cpu.failing_moves(move)
+    assert list(found) == ["web1"]
+    assert found["web1"].startswith("web1 can't move to node3, which lacks features of its CPU; run site.yml")
 
 
 @pytest.mark.parametrize(("nodes", "warned"), [(None, True), (["node1", "node2"], False)])
