@@ -158,12 +158,13 @@ class Cluster:
             f" && printf %s {shlex.quote(unit)} > /etc/systemd/system/witness.service"
             " && systemctl daemon-reload && systemctl enable -q witness && systemctl restart witness && sync"
         )
-        program, old = Path(witness.__file__).read_bytes(), self.acks.runs(name)
+        program = Path(witness.__file__).read_bytes()
         done = self._login(name, f"sudo sh -c {shlex.quote(script)}", stdin=program)
         if done.returncode:
             raise Failure(f"{name}: cannot install the witness: {done.stderr.decode().strip()}")
-        # Otherwise, its first record would look like a restart of the guest.
-        wait(lambda: [f"the witness of {name} does not start"] if self.acks.runs(name) == old else [], SSH_SECONDS)
+        # Otherwise, its first record would look like a restart of the guest. Earlier ones may be of an old witness.
+        now = time.monotonic()
+        wait(lambda: [] if self.acks.since(name, now) else [f"the witness of {name} does not start"], SSH_SECONDS)
 
     def _login(self, name: str, command: str, stdin: bytes = b"") -> Any:
         """Run a command; retry while SSH can't connect, because a guest may still boot or be slow on a busy machine."""
