@@ -5,6 +5,7 @@ platforms: []
 ansible:
   env:
     LAB_DRIVER: qemu
+    LAB_CPU: max,la57=off # The IOMMU needs cx16.
     ANSIBLE_TIMEOUT: 90
     ANSIBLE_SSH_ARGS: -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
     LAB_MEMORY: 4G
