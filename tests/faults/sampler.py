@@ -120,6 +120,9 @@ class Sampler:
                 continue
             with suppress(OSError):
                 line = Path(f"/proc/{pid}/cmdline").read_bytes()
+                if b"libvirtd" in line.partition(b"\0")[0]:
+                    # Its child becomes QEMU only when all is prepared, which takes many seconds on a busy machine.
+                    self._others[pid] = now
                 guest = re.search(rb"qemu-system-.*?\0-name\0guest=([^,\0]+)", line, re.DOTALL)
                 node = self._place.search(Path(f"/proc/{pid}/cgroup").read_text())
                 if guest and node:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import re
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -10,7 +12,7 @@ import witness
 from acks import Ack, Acks, lost
 from locks import Owner, returned
 from run import ACTIONS
-from sampler import Qemu, Sighting, first_elsewhere, ran_twice
+from sampler import Qemu, Sampler, Sighting, first_elsewhere, ran_twice
 from scenarios import SCENARIOS
 from witness import Record
 
@@ -118,3 +120,21 @@ def test_a_lock_does_not_return(clients: list[str], wrong: int) -> None:
 def test_every_step_is_an_action() -> None:
     assert {step[0] for scenario in SCENARIOS for step in scenario.fault + scenario.heal} <= ACTIONS.keys()
     assert len({scenario.name for scenario in SCENARIOS}) == len(SCENARIOS)
+
+
+def test_a_guest_that_libvirt_prepares_for_long_is_seen(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Sampler, "_look", lambda _self: None)
+    sampler = Sampler("lab")
+    sampler._place = re.compile("()")
+    script = 'echo; read -r line; exec -a qemu-system-x86_64 sh -c "echo; read -r line" -name guest=late'
+    pipe = subprocess.PIPE
+    with subprocess.Popen(("libvirtd", "-c", script), executable="bash", stdin=pipe, stdout=pipe, bufsize=0) as child:
+        assert child.stdin
+        assert child.stdout
+        child.stdout.readline()
+        for second in range(10):
+            sampler._find(second)
+        child.stdin.write(b"\n")
+        child.stdout.readline()
+        sampler._find(10)
+        assert sampler.pids("late") == [child.pid]
