@@ -171,7 +171,7 @@ class Cluster:
         tries: list[Any] = []
 
         def attempt() -> list[str]:
-            tries.append(self.on(name, command, stdin=stdin, seconds=120))
+            tries.append(self.on(name, command, stdin=stdin, seconds=SSH_SECONDS))
             return [f"{name} does not answer on SSH"] if tries[-1].returncode == SSH_FAILED else []
 
         wait(attempt, SSH_SECONDS)
