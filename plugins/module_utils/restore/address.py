@@ -12,24 +12,25 @@ import json
 import secrets
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.records import FETCHED
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import client_here
 
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": 30}
 PORT = 7480
-# The object in the VMs' pool that has the images being fetched, and an attribute with the unguessable part of the
-# addresses. That must not change while anything is being fetched, so it is not derived from the password.
-OBJECT, WORD = "cairn.restore", "word"
+# The attribute with the unguessable part of the addresses. That must not change while anything is being fetched, so it
+# is not derived from the password.
+WORD = "word"
 
 
 def secret_word(ioctx: Any) -> str:
     """Return the unguessable part of the addresses, the same on all nodes; created at the first use."""
     rados = librados()
     try:
-        return str(ioctx.get_xattr(OBJECT, WORD).decode())
+        return str(ioctx.get_xattr(FETCHED, WORD).decode())
     except (rados.ObjectNotFound, rados.NoData):
-        ioctx.set_xattr(OBJECT, WORD, secrets.token_urlsafe(24).encode())
-        return str(ioctx.get_xattr(OBJECT, WORD).decode())
+        ioctx.set_xattr(FETCHED, WORD, secrets.token_urlsafe(24).encode())
+        return str(ioctx.get_xattr(FETCHED, WORD).decode())
 
 
 def source(word: str, backup: str, folder: str) -> str:

@@ -18,7 +18,12 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.records import current_time, iso_time, write_backup
+from ansible_collections.cairn.hci.plugins.module_utils.backup.records import (
+    FETCHED,
+    current_time,
+    iso_time,
+    write_backup,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
@@ -28,7 +33,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, w
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     CONNECTION,
-    OBJECT,
     secret_word,
     source,
 )
@@ -48,7 +52,7 @@ def records(ioctx: Any) -> dict[str, Object]:
 
     Each has `vm` (whose backup it is), `backup`, `folder`, `bytes`, `at` and `problem`.
     """
-    return {path: json.loads(text) for path, text in read_omap(ioctx, OBJECT).items()}
+    return {path: json.loads(text) for path, text in read_omap(ioctx, FETCHED).items()}
 
 
 def needed_backups(ioctx: Any) -> set[str]:
@@ -63,7 +67,7 @@ def write_record(ioctx: Any, path: str, record: Object | None) -> None:
             ioctx.remove_omap_keys(operation, (path,))
         else:
             ioctx.set_omap(operation, (path,), (json.dumps(record).encode(),))
-        ioctx.operate_write_op(operation, OBJECT)
+        ioctx.operate_write_op(operation, FETCHED)
 
 
 def fetching(pools: Pools, pool: str) -> dict[str, Object]:
