@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -13,6 +14,12 @@ OLD = {"vm_from", "vm_images"}
 # Two VMs can't share them.
 UNIQUE = ("address", "floating", "gateway", "mac")
 OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices")
+LOGIN = ("ansible_host", "ansible_user")
+
+
+def is_harmless(name: str, value: Any) -> bool:
+    """Whether a variable only describes a VM. A forged backup could have one that runs commands on the controller."""
+    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:-]*", str(value)) is not None)
 
 
 def restored_variables(variables: dict[str, Any], vm: str, name: str, network: bool = True) -> dict[str, Any]:
@@ -20,7 +27,11 @@ def restored_variables(variables: dict[str, Any], vm: str, name: str, network: b
 
     A copy with another name gets addresses of its own. Without `network`, it has no interfaces.
     """
-    found = {key: value for key, value in variables.items() if value is not None and key not in OLD}
+    found = {
+        key: value
+        for key, value in variables.items()
+        if value is not None and key not in OLD and is_harmless(key, value)
+    }
     if name != vm:
         for variable in OWN:
             found.pop(variable, None)

@@ -163,9 +163,12 @@ class Restic:
 
 
 def to_point(snapshot: Object) -> Object | None:
-    """Describe a snapshot of restic; None if files are missing in it. restic 0.14 doesn't count them."""
+    """Describe a snapshot of restic; None if it is not ours, or lacks files. restic 0.14 doesn't count them."""
     tags = dict(tag.split("=", 1) for tag in snapshot.get("tags") or [] if "=" in tag)
     summary = snapshot.get("summary") or {}
+    # An intruder can add such a snapshot to an append-only repository, and no node could remove it.
+    if not all(re.fullmatch(r"[0-9]{1,20}", tags.get(name, "0")) for name in ("files", "number", "size")):
+        return None
     if "files" in tags and summary and summary["total_files_processed"] != int(tags["files"]):
         return None
     return {

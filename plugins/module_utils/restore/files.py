@@ -42,6 +42,16 @@ SAFE = "ro,nodev,nosuid,noexec"
 PRIVATE = "CAIRN_PRIVATE"
 
 
+def copy_name(path: str) -> str:
+    """Return the name that the copy of a path gets."""
+    return Path(path).name or "disk"
+
+
+def hand_over(staging: Path, path: str, target: Path) -> None:
+    """Move the copy of a path into the folder `target`, and nothing else: a guest can have a file called ../.bashrc."""
+    (staging / Path(path).name).rename(target / copy_name(path))
+
+
 class Extended:
     """A file system of the kind ext2, ext3 or ext4, read by debugfs."""
 
@@ -81,20 +91,21 @@ class Extended:
             tempfile.TemporaryDirectory(dir=target, prefix=".cairn-") as staging,
             tempfile.TemporaryDirectory(prefix="cairn-out-") as place,
         ):
-            os.chown(staging, NOBODYS, NOBODYS)
+            found = Path(staging, "out")
+            found.mkdir()
+            os.chown(found, NOBODYS, NOBODYS)
             Path(place).chmod(0o755)
             # nobody may not be able to reach the folder otherwise.
             inner = Path(place, "out")
             inner.mkdir()
-            run("mount", "--bind", staging, str(inner))
+            run("mount", "--bind", str(found), str(inner))
             try:
                 whole = self.kind(path) == "directory"
                 self.ask(*(("rdump", path, str(inner)) if whole else ("dump -p", path, str(inner / Path(path).name))))
             finally:
                 run("umount", "--lazy", str(inner))
             run("chown", "--recursive", "--no-dereference", "root:root", staging)
-            for found in Path(staging).iterdir():
-                found.rename(target / found.name)
+            hand_over(found, path, target)
 
 
 class Mounted:
@@ -134,8 +145,7 @@ class Mounted:
             run("cp", *kept, "--no-target-directory", str(self.inside(path)), place, seconds=LONG)
             run("find", str(inner), "(", "-type", "b", "-o", "-type", "c", ")", "-delete", seconds=LONG)
             run("chmod", "--recursive", "u-s,g-s", str(inner), seconds=LONG)
-            for found in inner.iterdir():
-                found.rename(target / found.name)
+            hand_over(inner, path, target)
 
 
 @contextmanager
@@ -172,8 +182,8 @@ def look(systems: list[Extended | Mounted], path: str, target: Path | None) -> b
     for system in systems:
         if kind := system.kind(path):
             if target is not None:
-                if (target / (Path(path).name or "disk")).exists():
-                    raise ResourceError(f"{target / Path(path).name} exists already; choose another folder.")
+                if os.path.lexists(copy := target / copy_name(path)):
+                    raise ResourceError(f"{copy} exists already; choose another folder.")
                 system.copy(path, target)
             elif kind == "directory":
                 say("\n".join(system.list(path)))

@@ -37,6 +37,7 @@ PERIODS = {"weekly": timedelta(days=7), "monthly": timedelta(days=30)}
 GRACE = timedelta(days=3)
 # Seconds that a guest may take to boot. An emulated one takes minutes.
 PATIENCE = 1800
+AGENT_SECONDS = 10
 # Seconds to wait for a backup that is just writing the same record.
 BUSY = 600
 KIB = 1024
@@ -129,6 +130,8 @@ class Proof:
         with closing(connect("qemu:///system")) as connection:
             try:
                 domain = connection.createXML(text, libvirt.VIR_DOMAIN_START_AUTODESTROY)
+                # libvirt would wait for ever, and no other backup would be tested.
+                domain.agentSetResponseTimeout(AGENT_SECONDS)
                 deadline = time.monotonic() + PATIENCE
                 while time.monotonic() < deadline:
                     if guest_answers(domain, console):

@@ -21,3 +21,8 @@ def test_a_copy_gets_addresses_of_its_own() -> None:
 
 def test_a_lost_vm_gets_everything_back() -> None:
     assert restored_variables(OLD | OUTDATED, "web1", "web1") == OLD
+
+
+def test_a_forged_backup_runs_nothing_on_the_controller() -> None:
+    forged = {"groupname": "nodes", "ansible_ssh_common_args": "-oProxyCommand=id", "ansible_host": "-oProxyCommand=id"}
+    assert restored_variables(forged | {"vm_vcpus": 2}, "web1", "web1") == {"vm_vcpus": 2}

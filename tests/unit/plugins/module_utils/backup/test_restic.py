@@ -60,3 +60,8 @@ def test_a_snapshot_with_missing_files_is_no_backup(processed: int, good: bool) 
     tags = ["vm", "snapshot=backup-1", "files=12", "size=4096"]
     point = restic.to_point({"short_id": "ab", "time": "2026-12-10T22:00:00Z", "tags": tags, "summary": summary})
     assert (point is not None) is good
+
+
+@pytest.mark.parametrize("tag", ["number=x", "files=", "size=-1"])
+def test_a_forged_snapshot_does_not_hide_the_others(tag: str) -> None:
+    assert restic.to_point({"short_id": "ab", "time": "2026-12-10T22:00:00Z", "tags": ["vm", tag]}) is None

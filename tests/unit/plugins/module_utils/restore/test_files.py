@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.restore.files import Mounted
+from ansible_collections.cairn.hci.plugins.module_utils.restore.files import Mounted, hand_over
 
 
 def test_root_in_the_guest_does_not_become_root_here(tmp_path: Path) -> None:
@@ -20,3 +20,15 @@ def test_root_in_the_guest_does_not_become_root_here(tmp_path: Path) -> None:
     assert [(target / name).stat().st_mode & 0o7777 for name in ("home/sub/sh", "sh")] == [0o755, 0o755]
     assert (target / "home/link").readlink() == Path("/etc/shadow")
     assert sorted(path.name for path in target.iterdir()) == ["home", "sh"]
+
+
+def test_only_what_was_asked_for_reaches_the_folder(tmp_path: Path) -> None:
+    """debugfs follows a name such as ../.bashrc in a folder of the guest."""
+    staging, target = tmp_path / "staging", tmp_path / "target"
+    (staging / "nginx").mkdir(parents=True)
+    target.mkdir()
+    (staging / ".bashrc").touch()
+    hand_over(staging, "/etc/nginx", target)
+    assert [path.name for path in target.iterdir()] == ["nginx"]
+    hand_over(staging, "/", target)
+    assert sorted(path.name for path in target.iterdir()) == ["disk", "nginx"]
