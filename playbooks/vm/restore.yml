@@ -17,6 +17,7 @@
     # The verb restore_over only asks for `over`.
     restore_vm: "{{ vm | default(over | default(''), true) }}"
     restore_name: "{{ over | default(new_name | default(restore_vm ~ '-restored', true), true) }}"
+    restore_network: "{{ network | default(true) | string | default(true, true) | bool }}"
   tasks:
     - name: Fail if no VM is given
       ansible.builtin.assert:
@@ -25,6 +26,12 @@
           - over | default(restore_vm, true) == restore_vm
         fail_msg: >-
           Nothing was changed. Pass the VM whose backup you need, such as -e vm=web1. To replace its disks, name it twice: -e vm=web1 -e over=web1.
+        quiet: true
+
+    - name: Fail if the old VM should lose its network
+      ansible.builtin.assert:
+        that: restore_network or over | default('', true) | length == 0
+        fail_msg: Nothing was changed, because {{ restore_vm }} would keep its network. Leave out over=, and look at a copy without one.
         quiet: true
 
     - name: Fail if there are no backups
@@ -61,9 +68,7 @@
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
         restore_from: "{{ restore_found.stdout | from_json }}"
-        restore_vars: >-
-          {{ (restore_found.stdout | from_json).variables
-             | cairn.hci.restored_variables(restore_vm, restore_name, network | default(true) | string | default(true, true) | bool) }}
+        restore_vars: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_network) }}"
       no_log: true
 
     - name: Fail if the new VM exists
@@ -113,9 +118,11 @@
   tasks:
     - name: Show the lines for the inventory
       ansible.builtin.debug:
-        msg: "{{ restore_said + ({restore_new: restore_vars} | cairn.hci.inventory_lines).splitlines() }}"
+        msg: "{{ restore_said + ({restore_new: restore_vars | combine(restore_origin)} | cairn.hci.inventory_lines).splitlines() }}"
       vars:
         restore_new: "{{ new_name | default(vm ~ '-restored', true) }}"
+        # It gives a copy its own machine ID.
+        restore_origin: "{{ (restore_new == vm) | ternary({}, {'vm_from': 'backup:' ~ vm}) }}"
         restore_said:
           - "{{ restore_new }} runs from the backup of {{ restore_from.at[:16] }} UTC, while its disks are being copied."
           - "To keep it, add this to the inventory:"

@@ -173,7 +173,7 @@ class VmPlan:
         keys = vm.get("vm_ssh_keys")
         user_data = cloud_init.user_data(vm, self.inventory.ssh_keys if keys is None else keys)
         source = origin(vm)
-        if source is not None and source.kind != BACKUP:
+        if source is not None and source.vm != vm.name:
             user_data = cloud_init.merge_documents(user_data, cloud_init.NEW_IDENTITY)
         if vm.get("vm_monitoring"):
             clients = [str(manager.address) for manager in self.inventory.managers.values() if manager.address]

@@ -75,3 +75,10 @@ def test_a_clone_needs_its_origin(world: Any, there: bool) -> None:
     assert (
         there or "web1 has no disks in the cluster; correct the name, or add db1 after a run that has" in sentences[0]
     )
+
+
+def test_only_a_copy_of_another_vm_gets_a_new_machine_id(world: Any) -> None:
+    """Otherwise, DHCP would give it the address of that VM."""
+    world.vms["vm_from"] = "backup:web1"
+    seeds = {seed["name"]: "machine-id" in str(seed["user_data"]) for seed in world.judge()[1]["seeds"]}
+    assert seeds == {"web1.seed": False, "db1.seed": True}
