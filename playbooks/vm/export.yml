@@ -47,14 +47,15 @@
             dest: "{{ export_to.path }}/"
             flat: true
           loop: "{{ export_result.files }}"
-          become: false
+          # The keyword would lose against a variable in the inventory.
+          vars: &unprivileged {ansible_become: false}
 
         - name: Free the space of zeros
           ansible.builtin.command:
             argv: [fallocate, --dig-holes, "{{ export_to.path }}/{{ item | basename }}"]
           loop: "{{ export_result.files | select('search', '[.]raw$') }}"
           delegate_to: localhost
-          become: false
+          vars: *unprivileged
           changed_when: true
       always:
         - name: Remove the files from the node

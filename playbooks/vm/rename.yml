@@ -40,4 +40,7 @@
   gather_facts: false
   any_errors_fatal: true
   roles:
+    # The nodes' schedules know VMs by name.
+    - {role: cairn.hci.backup, tags: backup}
+    - {role: cairn.hci.mirror, tags: mirror}
     - {role: cairn.hci.vm, tags: vm}
