@@ -58,3 +58,4 @@ action_groups:
     - vm_power
     - vm_rename
     - vm_snapshot
+    - vm_snapshot_info

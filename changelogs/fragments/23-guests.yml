@@ -14,5 +14,6 @@ minor_changes:
     domain, vm - New options ``secure_boot``, ``nvram``, ``tpm``, ``clock``, ``hyperv``, ``pinned_cpus``, ``numa_nodes``, ``hugepages``,
     ``usb_devices`` and ``cdroms``.
   - cloud_init_seed - The new option ``files`` writes other files, for installers without cloud-init.
+  - power.yml, vm_power - ``power=from_cd`` restarts a VM, once from its CD.
 bugfixes:
   - domain, vm - Added vCPUs are switched on through the guest agent, and a warning names VMs whose system does not use them.

@@ -7,3 +7,4 @@ minor_changes:
   - Modules ``vm_snapshot``, ``vm_clone`` and ``vm_rename``.
   - rename.yml - Renames a VM with its disks and snapshots.
   - vm - A VM whose disks have clones is refused before anything of it is removed.
+  - snapshots.yml, vm_snapshot_info - List snapshots with the space that they hold.

@@ -12,7 +12,7 @@ verbs:
     changes: false
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
-      - {name: power, title: Power, type: choice, choices: [running, stopped, paused, restarted], required: true}
+      - {name: power, title: Power, type: choice, choices: [running, stopped, paused, restarted, from_cd], required: true}
 
   - name: migrate
     title: Move VMs to another node
@@ -46,6 +46,17 @@ verbs:
       - {name: snapshot, title: Name, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
       - *lock
+
+  - name: snapshots
+    title: List snapshots with their space
+    playbook: vm/snapshots.yml
+    help: Shows how much space each snapshot holds. Changes nothing.
+    page: vms/snapshots
+    role: look
+    done: "Snapshots: listed"
+    changes: false
+    questions:
+      - {name: vms, title: VMs, type: vms, help: All by default.}
 
   - name: remove_snapshot
     title: Remove a snapshot
@@ -146,8 +157,8 @@ verbs:
     title: Import a VM
     playbook: vm/import.yml
     help: >-
-      From VMware, Proxmox VE, libvirt or a disk image. It starts within seconds, and its disks are copied while it runs. A machine that still
-      runs elsewhere is shut down first.
+      From VMware, Proxmox VE, libvirt or a disk image. Its disks are copied while it runs. A machine that still runs elsewhere is shut down
+      first.
     page: vms/import
     role: change
     done: "{vm}: imported from {source}"
@@ -162,6 +173,8 @@ verbs:
       - {name: firmware, title: Firmware, type: choice, choices: [bios, uefi], help: The default is that of the old machine., advanced: true}
       - {name: memory, title: Memory, help: "With its unit, such as 4GiB. The default is that of the old machine.", advanced: true}
       - {name: vcpus, title: Processors, type: integer, advanced: true}
+      - {name: url_username, title: User for the URL, advanced: true}
+      - {name: url_password, title: Password for the URL, type: secret, advanced: true}
       - {name: shutdown_timeout, title: Seconds that the old machine may take to shut down, type: integer, default: 300, advanced: true}
       - *lock
 
@@ -171,6 +184,7 @@ verbs:
     help: Writes it to files while it keeps running.
     page: vms/import
     about: vm
+    role: change  # It writes files as root.
     done: "{vm}: exported to {to}"
     changes: false
     questions:

@@ -25,7 +25,7 @@
         import_from: "{{ source | cairn.hci.import_source(groups['nodes']) }}"
 
     - name: Read the old machine
-      ansible.builtin.include_tasks: foreign/{{ (import_from.kind in ['libvirt', 'proxmox']) | ternary('read_host', 'read_file') }}.yml
+      ansible.builtin.include_tasks: "{{ (import_from.kind in ['libvirt', 'proxmox']) | ternary('foreign/read_host.yml', 'foreign/read_file.yml') }}"
 
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:

@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/vm/power.yml -e vms=web1,web2 -e power=stopped   (or running, paused, restarted)
+# ansible-playbook playbooks/vm/power.yml -e vms=web1,web2 -e power=stopped   (or running, paused, restarted, from_cd)
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: ../steps/whole.yml
 
@@ -13,6 +13,13 @@
     ansible_python_interpreter: /usr/bin/python3
     power_names: "{{ vms | default([]) | cairn.hci.comma_separated }}"
   tasks:
+    - name: Fail if a VM has no CD
+      ansible.builtin.fail:
+        msg: Nothing was changed, because only VMs with vm_cdroms can start from a CD; set it, and run site.yml.
+      when:
+        - power | default('') == 'from_cd'
+        - power_names | select('in', hostvars) | map('extract', hostvars) | map(attribute='vm_cdroms', default=[]) | reject | length > 0
+
     - name: Change the power of the VMs
       cairn.hci.vm_power:
         vms: "{{ power_names | cairn.hci.named({'power': power | default('')}) }}"

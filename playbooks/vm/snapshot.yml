@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/vm/snapshot.yml -e vms=web1,db1 [-e snapshot=before-upgrade] [-e reason="Debian 14"]
+# ansible-playbook playbooks/vm/snapshot.yml -e vms=web1,db1 [-e snapshot=before-upgrade] [-e 'reason="Debian 14"']
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../ask.yml
   vars:

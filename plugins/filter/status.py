@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.units import human, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.controller import complaint
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import network_tables
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import is_hidden, through
@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.status import (
     ceph_problems,
     expiring,
     status,
+    table,
     update_warnings,
     vm_problems,
 )
@@ -139,6 +140,17 @@ def unanswered(hostvars: Mapping[str, Object], names: Iterable[str]) -> list[str
     return list(found.values())
 
 
+def snapshot_table(vms: list[Object]) -> list[str]:
+    """Return the lines of a table of snapshots, from the result of vm_snapshot_info."""
+    found = [one for vm in vms for one in vm["snapshots"]]
+    rows = [
+        (one["vm"], one["name"], one["at"][:16].replace("T", " "), human(one["held"]), one["reason"] or one["kind"])
+        for one in found
+    ]
+    total = f"Together they hold {human(sum(one['held'] for one in found))}, without Ceph's copies."
+    return [*table(("VM", "SNAPSHOT", "TAKEN (UTC)", "HOLDS", "REASON"), rows), total] if rows else ["No snapshots."]
+
+
 class FilterModule:
     """Ansible's entry point."""
 
@@ -146,6 +158,7 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "status_table": status_table,
+            "snapshot_table": snapshot_table,
             "cluster_problems": cluster_problems,
             "ending": ending,
             "waiting_updates": waiting_updates,

@@ -25,8 +25,9 @@ options:
   power: &power
     description:
       - V(restarted) shuts the VM down and starts it again. A VM that is off is only started.
+      - V(from_cd) does the same, and boots the VM from its first CD. Its next boot is an ordinary one again.
     type: str
-    choices: [running, stopped, paused, restarted]
+    choices: [running, stopped, paused, restarted, from_cd]
     default: running
   vms:
     description: List of VMs to manage in one call, each with the options above. Mutually exclusive with O(name).
@@ -83,7 +84,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import P
 
 OPTIONS = {
     "name": {"type": "str", "required": True},
-    "power": {"type": "str", "choices": ["running", "stopped", "paused", "restarted"], "default": "running"},
+    "power": {"type": "str", "choices": ["running", "stopped", "paused", "restarted", "from_cd"], "default": "running"},
 }
 COMMON = {
     "nodes": {"type": "list", "elements": "str", "default": []},

@@ -69,6 +69,7 @@ options:
     type: int
     default: 120
 seealso:
+  - module: cairn.hci.vm_snapshot_info
   - module: cairn.hci.rbd_image
 """
 

@@ -8,12 +8,16 @@ Private to the collection.
 
 from __future__ import annotations
 
+import importlib
+import json
 import time
 from typing import Any
+from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Seconds between two shutdown requests, because a booting guest misses the first.
 ASK_AGAIN = 15.0
@@ -65,6 +69,31 @@ class Guest:
             self.domain.pMWakeup()
         elif state == self.libvirt.VIR_DOMAIN_PAUSED:
             self.domain.resume()
+
+    def reset_to_cd(self) -> None:
+        """Reset the guest, so that it boots from its first CD drive, this time only.
+
+        The firmware gets the boot order at each reset, so it can be put back at once. The definition stays as it is.
+        """
+        drive = ET.fromstring(self.domain.XMLDesc()).find(f"devices/disk/alias[@name='{CDROM_ALIAS}0']/../source")
+        if drive is None or not drive.attrib.keys() & {"file", "name"}:
+            raise ResourceError(f"{self.name} has no CD, so it starts from its disk; set vm_cdroms, and run site.yml.")
+        place = {"path": f"/machine/peripheral/{CDROM_ALIAS}0", "property": "bootindex"}
+        usual = self.ask_qemu("qom-get", place)
+        # libvirt counts from 1.
+        self.ask_qemu("qom-set", place | {"value": 0})
+        try:
+            self.domain.reset()
+        finally:
+            self.ask_qemu("qom-set", place | {"value": usual})
+
+    def ask_qemu(self, command: str, arguments: Object) -> Any:
+        """Run a command of QEMU's monitor, for what libvirt can't do."""
+        text = json.dumps({"execute": command, "arguments": arguments})
+        answer = json.loads(importlib.import_module("libvirt_qemu").qemuMonitorCommand(self.domain, text, 0))
+        if "error" in answer:
+            raise ResourceError(f"domain {self.name}: {answer['error']['desc']}")
+        return answer["return"]
 
     def ask_to_stop(self) -> None:
         """Ask the guest to shut down; a paused one is resumed first."""

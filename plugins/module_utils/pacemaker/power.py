@@ -35,7 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
 
 # Seconds that Pacemaker may take in addition to the guests' time, and for the election of its coordinator.
 PATIENCE, ELECTION = 180.0, 10.0
-OFF = {"stopped", "restarted"}
+OFF = {"stopped", "restarted", "from_cd"}
 
 
 class PoweredVms(Resource):
@@ -89,7 +89,7 @@ class PoweredVms(Resource):
         """Return the nodes whose libvirt must be asked: it alone has the other VMs, and knows whether one is paused."""
         if names > self.managed:
             return {name for name in self.params["nodes"] if nodes.get(name, {"online": True})["online"]}
-        if {item["power"] for item in self.wanted} <= OFF:
+        if {item["power"] for item in self.wanted} <= OFF - {"from_cd"}:
             return set()
         return {node for node in homes.values() if node}
 
@@ -129,8 +129,19 @@ class PoweredVms(Resource):
         """Tell all VMs at once, then wait for them."""
         powers = {wanted["name"]: wanted["power"] for _current, wanted, _changes in work}
         self.turn(powers)
-        if restarted := {name: "running" for name, power in powers.items() if power == "restarted"}:
+        if restarted := {name: "running" for name, power in powers.items() if power in OFF - {"stopped"}}:
             self.turn(restarted)
+        if names := [name for name, power in powers.items() if power == "from_cd"]:
+            self.reset_to_cd(names)
+
+    def reset_to_cd(self, names: list[str]) -> None:
+        """Let VMs that have just been started boot from their CDs."""
+        self.read(self.wanted)
+        for name in names:
+            if name not in self.guests:
+                raise ResourceError(f"{name} starts from its disk, because its node does not answer; try again.")
+            with explained(f"domain {name}"):
+                self.guests[name].reset_to_cd()
 
     def turn(self, powers: dict[str, str]) -> None:
         """Bring VMs into a state."""

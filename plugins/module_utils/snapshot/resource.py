@@ -9,9 +9,11 @@ Private to the collection.
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 
 from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create, remove
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
@@ -60,6 +62,19 @@ class FinderResource(CephResource):
         return self.finder
 
 
+class SnapshotsByVm(CephResource):
+    """The snapshots of each VM, with the space that they hold. They can only be read."""
+
+    plural = "vms"
+
+    def read(self, wanted: list[Object] | None) -> dict[str, Object]:
+        """Return the VMs that have snapshots."""
+        names = None if wanted is None else [item["name"] for item in wanted]
+        with closing(Pools(self.cluster)) as pools:
+            there = list_snapshots(pools, names, space=True)
+        return {vm: {"name": vm, "snapshots": snapshots} for vm, snapshots in there.items()}
+
+
 class VmSnapshots(FinderResource):
     """Snapshots, read with one operation on each first disk."""
 
@@ -73,7 +88,7 @@ class VmSnapshots(FinderResource):
         """Return the snapshots that exist. Find the VMs of new ones, so that the plan can refuse."""
         finder = self.connected()
         names = None if wanted is None else {item["vm"] for item in wanted}
-        there = list_snapshots(finder.pools, names, space=wanted is None)
+        there = list_snapshots(finder.pools, names)
         found = {self.identity(one): one for snapshots in there.values() for one in snapshots}
         new = [item["vm"] for item in wanted or [] if self.identity(item) not in found and item["state"] == "present"]
         self.vms = finder.find(new) if new else {}

@@ -132,6 +132,6 @@ def _check_node(vm: Machine, node: Machine) -> Iterator[str]:
         needed = -(-parse_size(vm.get("vm_memory")) // parse_size(size))
         if pages < needed:
             yield (
-                f"vm_hugepages: it needs {needed} pages of {size}, but {node.name} has reserved {pages}; reserve more "
-                "with base_kernel_options, such as [hugepagesz=1G, hugepages=16]."
+                f"vm_hugepages: it needs {needed} pages of {size}, but {node.name} has reserved {pages}; first set "
+                "base_kernel_options, such as [hugepagesz=1G, hugepages=16], and run site.yml and rolling_reboot.yml."
             )

@@ -72,7 +72,16 @@ def test_answers(verb: str, given: dict[str, Any], found: dict[str, Any]) -> Non
         ("drain", {"node": ""}, {"node": "Node: an answer is missing."}),
         ("drain", {"node": "node1,node2"}, {"node": "Node: enter one name."}),
         ("drain", {"node": "all:!node1"}, {"node": "Node: all:!node1 is not a name."}),
-        ("power", {"vms": "web1", "power": "off"}, {"power": "Power: choose running, stopped, paused or restarted."}),
+        (
+            "power",
+            {"vms": "web1", "power": "off"},
+            {"power": "Power: choose running, stopped, paused, restarted or from_cd."},
+        ),
+        (
+            "import",
+            {"vm": "web9", "source": "https://root:secret@esxi1/web9.ova"},
+            {"source": "Old machine: leave the password out of the URL, which all users can see."},
+        ),
         ("status", {"node": "x"}, {"node": "node is not a question of status; remove it."}),
         (
             "replace_disk",

@@ -1,0 +1,20 @@
+---
+# ansible-playbook playbooks/vm/snapshots.yml [-e vms=web1,db1]
+- name: Get the state of the nodes
+  ansible.builtin.import_playbook: ../ask.yml
+  vars:
+    need_pacemaker: false
+    cluster_lock: false
+
+- name: List the snapshots of VMs
+  hosts: speakers[0]
+  gather_facts: false
+  tasks:
+    - name: Get the snapshots
+      cairn.hci.vm_snapshot_info:
+        name: "{{ vms | default([]) | cairn.hci.comma_separated or omit }}"
+      register: snapshots_found
+
+    - name: Show the snapshots
+      ansible.builtin.debug:
+        msg: "{{ snapshots_found.vms | cairn.hci.snapshot_table }}"
