@@ -6,11 +6,13 @@ import re
 import time
 from typing import Any
 
+from cluster import wait
 from data_life import LOGIN, clear_console, end_witness, live_through, shows
 from nodes import Site, expect
 
 FOLDER = "/var/tmp/cairn-acceptance"
 OLD, NEW, MOVED, POOL = "web1", "ova1", "db1", "fast"
+GROW_SECONDS = 180.0
 
 
 def ova(site: Site) -> str:
@@ -73,4 +75,18 @@ def disks(site: Site) -> str:
     return f"there {figures[0]}; back {figures[1]}"
 
 
-STEPS = {step.__name__: step for step in (ova, broken, disks)}
+def grown(site: Site) -> str:
+    """Grow the disk of a running guest, whose file system must follow by itself."""
+
+    def size() -> int:
+        return int(site.cluster.on(OLD, "df --output=size --block-size=1M / | tail -n 1").stdout or 0)
+
+    before, disk = size(), site.tree["vms"]["hosts"][OLD]["vm_disks"][0]
+    expect(before, f"{OLD} does not answer")
+    disk["size"] = f"{int(disk['size'].removesuffix('GiB')) + 1}GiB"
+    site.succeed("site", "--tags", "vm")
+    wait(lambda: [] if size() > before else [f"/ still has {before} MiB"], GROW_SECONDS)
+    return f"/ has grown from {before} to {size()} MiB"
+
+
+STEPS = {step.__name__: step for step in (ova, broken, disks, grown)}
