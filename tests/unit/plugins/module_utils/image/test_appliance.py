@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+import json
+import random
+import shutil
 import struct
 import tarfile
 from pathlib import Path
@@ -11,10 +14,13 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import factor, parse_ovf
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
+from ansible_collections.cairn.hci.plugins.module_utils.image.serve import block_device
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import vmdk_parts
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 MIB = 1024**2
+needs_qemu = pytest.mark.skipif(not shutil.which("qemu-img"), reason="needs qemu-img")
 MACHINE: Object = {
     "name": "Büro & <1>",
     "vcpus": 2,
@@ -115,3 +121,54 @@ def test_a_vmdk_that_depends_on_others(tmp_path: Path, place: tuple[int, int]) -
     )
     with pytest.raises(ResourceError, match="needs other files"):
         read_machine(str(tmp_path / "a.vmdk"))
+
+
+@needs_qemu
+@pytest.mark.parametrize(
+    "options",
+    [
+        "qcow2",
+        "qcow2 -c",
+        "qcow2 -o compat=0.10,cluster_size=4096",
+        "qcow2 -o extended_l2=on",
+        "qcow2 -o preallocation=metadata",
+        "vmdk",
+        "vmdk -o subformat=streamOptimized",
+        "vdi",
+        "vdi -o static=on",
+    ],
+)
+def test_a_truncated_disk(tmp_path: Path, options: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    raw, path = tmp_path / "raw", tmp_path / "a.img"
+    # With a hole, and an end in the middle of a cluster.
+    raw.write_bytes(bytes(MIB) + random.Random(1).randbytes(MIB).hex().encode()[:-4096])
+    qemu_img("convert", "-f", "raw", "-O", *options.split(), str(raw), str(path))
+    whole = path.read_bytes()
+    # The controller may not have qemu-img.
+    monkeypatch.setenv("PATH", "")
+    assert read_machine(str(path))["disks"][0]["length"] == len(whole)
+    assert read_machine(pack(tmp_path / "a.ova", parts() | {"b.vmdk": whole}))["disks"][1]["length"] == len(whole)
+    for length in (len(whole.rstrip(b"\0")) - 1024, len(whole) // 2, 16384):
+        path.write_bytes(whole[:length])
+        with pytest.raises(ResourceError, match=r"a\.img is truncated: .* copy the file again\.$"):
+            read_machine(str(path))
+
+
+@pytest.mark.parametrize("missing", [512, 1536, 4096])
+def test_a_truncated_disk_in_a_complete_ova(tmp_path: Path, missing: int) -> None:
+    with pytest.raises(ResourceError, match=r"has 'b\.vmdk', which is truncated"):
+        read_machine(pack(tmp_path / "a.ova", parts() | {"b.vmdk": disk(MIB)[:-missing]}))
+
+
+@needs_qemu
+@pytest.mark.parametrize("options", ["qcow2", "qcow2 -o preallocation=metadata", "vmdk", "vdi"])
+def test_a_disk_without_data_is_complete(tmp_path: Path, options: str) -> None:
+    qemu_img("create", "-f", *options.split(), str(tmp_path / "a.img"), str(MIB + 512))
+    assert read_machine(str(tmp_path / "a.img"))["disks"][0]["size"] == MIB + 512
+
+
+@needs_qemu
+def test_qemu_reads_what_we_export(tmp_path: Path) -> None:
+    found = read_machine(pack(tmp_path / "a.ova", parts()))["disks"][1]
+    qemu_img("convert", "-O", "raw", f"json:{json.dumps(block_device(found))}", str(tmp_path / "raw"))
+    assert (tmp_path / "raw").read_bytes() == (bytes(65536) + b"data" * 16384).ljust(MIB, b"\0")
