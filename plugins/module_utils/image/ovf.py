@@ -17,7 +17,9 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Resource types (DMTF DSP1033).
-CPU, MEMORY, NIC, DISK = "3", "4", "10", "17"
+CPU, MEMORY, NIC = "3", "4", "10"
+# A disk drive, and a logical disk.
+DISKS = {"17", "31"}
 # oVirt's BiosType with UEFI, and with Secure Boot.
 OVIRT_UEFI = {"3", "4"}
 WORDS = {"byte": 0, "kilobyte": 10, "megabyte": 20, "gigabyte": 30, "terabyte": 40}
@@ -122,7 +124,7 @@ def described_disks(root: ET.Element, items: list[dict[str, str]]) -> Iterator[O
         words = (parent.get("ResourceType", ""), parent.get("Address", ""), item.get("AddressOnParent", ""))
         return tuple_of(words)
 
-    for item in sorted((item for item in items if item.get("ResourceType") == DISK), key=place):
+    for item in sorted((item for item in items if item.get("ResourceType") in DISKS), key=place):
         kind, _slash, name = item.get("HostResource", "").removeprefix("ovf:").strip("/").partition("/")
         disk = disks.get(name) if kind == "disk" else {"fileRef": name}
         if disk is None or (disk.get("fileRef") and disk["fileRef"] not in files):

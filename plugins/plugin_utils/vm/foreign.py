@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import to_dict
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
@@ -52,6 +52,7 @@ def from_libvirt(text: str) -> Object:
     """Return the machine that `virsh dumpxml` describes."""
     root = ET.fromstring(text)
     domain, clock = to_dict(root), root.find("clock")
+    found = [disk_to_dict(one) for one in root.findall("devices/disk") if is_disk(one) or one.get("device") == "lun"]
     disks = [
         {
             "place": disk.get("file") or disk.get("device") or "",
@@ -59,7 +60,8 @@ def from_libvirt(text: str) -> Object:
             "bus": disk["bus"],
             "name": disk["target"],
         }
-        for disk in domain["disks"]
+        # The VM boots from its first disk.
+        for disk in sorted(found, key=lambda disk: (not disk["boot_order"], disk["boot_order"]))
     ]
     nics = [
         {"mac": nic["mac"], "network": nic.get("bridge") or nic.get("network"), "model": nic["model"]}
@@ -91,7 +93,9 @@ def from_proxmox(text: str) -> Object:
     """Return the machine that `qm config` describes. The `place` of a disk is the name of its volume."""
     settings = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"\w+: ", line))
     disks, nics = [], []
-    for key, value in sorted(settings.items(), key=boot_place(settings.get("boot", ""))):
+    # Before version 6.3, Proxmox named the disk in a setting of its own.
+    boot = f"{settings.get('boot', '')} {settings.get('bootdisk', '')}"
+    for key, value in sorted(settings.items(), key=boot_place(boot)):
         place, _comma, rest = value.partition(",")
         match = PROXMOX_DISK.fullmatch(key)
         if match and "media=cdrom" not in rest and place != "none":
@@ -133,6 +137,8 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
     """
     found = PLAIN | {key: value for key, value in machine.items() if value is not None}
     found |= {key: value for key, value in choices.items() if value not in (None, "")}
+    if not found["disks"]:
+        raise ResourceError("The old machine has no disks, so there is nothing to import; check the source.")
     return {
         # A template may set an image for all VMs, with cloud-init.
         "vm_image": "",

@@ -172,3 +172,8 @@ def test_qemu_reads_what_we_export(tmp_path: Path) -> None:
     found = read_machine(pack(tmp_path / "a.ova", parts()))["disks"][1]
     qemu_img("convert", "-O", "raw", f"json:{json.dumps(block_device(found))}", str(tmp_path / "raw"))
     assert (tmp_path / "raw").read_bytes() == (bytes(65536) + b"data" * 16384).ljust(MIB, b"\0")
+
+
+@pytest.mark.parametrize("kind", [b">17<", b">31<"])
+def test_the_resource_types_of_disks(kind: bytes) -> None:
+    assert [one["size"] for one in parse_ovf(write_ovf(MACHINE).replace(b">17<", kind))["disks"]] == [2 * MIB, MIB]

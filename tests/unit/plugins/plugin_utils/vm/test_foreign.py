@@ -127,3 +127,26 @@ def test_disks_and_images() -> None:
         import_tasks(disks, [images[0] | {"size": "512MiB"}, images[1]])
     with pytest.raises(ResourceError, match="has 2 disks, but the VM has 1"):
         import_tasks(disks, images[:1])
+
+
+LUN = "<disk type='block' device='lun'><source dev='/dev/sdx'/><target dev='sdb' bus='scsi'/>{}</disk></devices>"
+
+
+@pytest.mark.parametrize(
+    ("boot", "names"), [("", ["vda", "sdb"]), ("<boot order='2'/>", ["sdb", "vda"])], ids=["lun", "boot order"]
+)
+def test_the_disks_of_libvirt(boot: str, names: list[str]) -> None:
+    assert [disk["name"] for disk in from_libvirt(LIBVIRT.replace("</devices>", LUN.format(boot)))["disks"]] == names
+
+
+@pytest.mark.parametrize(
+    ("boot", "first"),
+    [("", "ide0"), ("boot: cdn\nbootdisk: virtio0", "virtio0"), ("boot: order=sata0\nbootdisk: virtio0", "sata0")],
+)
+def test_the_boot_disk_of_proxmox(boot: str, first: str) -> None:
+    assert from_proxmox(f"ide0: a:1\nsata0: a:2\nvirtio0: a:3\n{boot}")["disks"][0]["name"] == first
+
+
+def test_a_machine_without_disks() -> None:
+    with pytest.raises(ResourceError, match="The old machine has no disks"):
+        host_variables(from_proxmox("ide2: none,media=cdrom"), ["lan"], {})
