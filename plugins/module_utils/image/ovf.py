@@ -73,13 +73,10 @@ def parse_ovf(data: bytes) -> Object:
     systems = list(below(root, "VirtualSystem"))
     if local(root.tag) != "Envelope" or len(systems) != 1:
         raise ResourceError(f"describes {len(systems)} machines instead of one; export each machine by itself")
-    items = [
-        {local(field.tag): (field.text or "").strip() for field in item}
-        for section in below(systems[0], "VirtualHardwareSection")
-        for item in section
-        if local(item.tag).endswith("Item")
-    ]
-    amounts = {kind: next((item for item in items if item.get("ResourceType") == kind), {}) for kind in (CPU, MEMORY)}
+    items = default_items(root, systems[0])
+    # An item of the configuration takes precedence over a general one.
+    ranked = sorted(items, key=lambda item: "configuration" not in item)
+    amounts = {kind: next((item for item in ranked if item.get("ResourceType") == kind), {}) for kind in (CPU, MEMORY)}
     memory = amounts[MEMORY]
     return {
         "name": (systems[0].findtext("{*}Name") or fields_of(systems[0]).get("id", "")).strip(),
@@ -94,6 +91,27 @@ def parse_ovf(data: bytes) -> Object:
             if item.get("ResourceType") == NIC
         ],
     }
+
+
+def default_items(root: ET.Element, system: ET.Element) -> list[dict[str, str]]:
+    """Return the hardware of the default configuration (deployment size), or else of the first."""
+    offered = [fields_of(one) for one in root.iterfind("{*}DeploymentOptionSection/{*}Configuration")]
+    chosen = min(offered, key=lambda one: one.get("default") not in {"true", "1"}, default={}).get("id")
+    items: list[dict[str, str]] = []
+    for element in (one for section in below(system, "VirtualHardwareSection") for one in section):
+        item = fields_of(element) | {local(field.tag): (field.text or "").strip() for field in element}
+        only = item.get("configuration", "").split()
+        # An item with a bound is a limit, not a device.
+        if not local(element.tag).endswith("Item") or item.get("bound") in {"min", "max"}:
+            continue
+        if only and chosen and chosen not in only:
+            continue
+        same = [one for one in items if only and one.get("InstanceID") == item.get("InstanceID", "")]
+        if same:
+            same[0].update(item)
+        else:
+            items.append(item)
+    return items
 
 
 def has_uefi(system: ET.Element) -> bool:
@@ -132,11 +150,17 @@ def described_disks(root: ET.Element, items: list[dict[str, str]]) -> Iterator[O
         file = files.get(disk.get("fileRef", ""), {})
         if file.get("compression", "identity") not in {"", "identity"} or file.get("chunkSize"):
             raise ResourceError(f"has {file.get('href')!r} compressed or in pieces; export it without that option")
-        size = disk.get("capacity")
+        # ${name} refers to a property that is asked for at deployment.
+        size = None if disk.get("capacity", "").startswith("$") else disk.get("capacity")
+        if not size and not file.get("href"):
+            raise ResourceError(
+                f"has an empty disk {name or item.get('ElementName', '')!r} without a fixed size; "
+                "set its ovf:capacity to a number"
+            )
         unit = factor(disk.get("capacityAllocationUnits") or "byte")
         yield {
             "file": file.get("href"),
-            "size": number(size, "size of a disk") * unit if size and not size.startswith("$") else None,
+            "size": number(size, "size of a disk") * unit if size else None,
         }
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import factor, parse_ovf
-from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import item, write_ovf
 from ansible_collections.cairn.hci.plugins.module_utils.image.serve import block_device
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import vmdk_parts
@@ -177,3 +177,32 @@ def test_qemu_reads_what_we_export(tmp_path: Path) -> None:
 @pytest.mark.parametrize("kind", [b">17<", b">31<"])
 def test_the_resource_types_of_disks(kind: bytes) -> None:
     assert [one["size"] for one in parse_ovf(write_ovf(MACHINE).replace(b">17<", kind))["disks"]] == [2 * MIB, MIB]
+
+
+def sized(default: str, memory_id: int) -> bytes:
+    """A description with two deployment sizes; the large one has more memory and another interface."""
+    options = f'<Configuration ovf:id="small"/><Configuration ovf:id="large" {default}/>'
+    items = [
+        item(InstanceID=memory_id, ResourceType=4, VirtualQuantity=2048),
+        item(InstanceID=51, ResourceType=10, Connection="b"),
+    ]
+    large = "".join(items).replace("<Item>", '<Item ovf:configuration="huge large">')
+    limit = item(InstanceID=2, ResourceType=4, VirtualQuantity=9).replace(">", ' ovf:bound="min">', 1)
+    text = write_ovf(MACHINE).decode().replace("</VirtualHardwareSection>", f"{large}{limit}</VirtualHardwareSection>")
+    return text.replace("<DiskS", f"<DeploymentOptionSection>{options}</DeploymentOptionSection><DiskS").encode()
+
+
+@pytest.mark.parametrize(
+    ("default", "memory_id", "memory", "nics"),
+    [("", 2, 512, 1), ('ovf:default="true"', 2, 2048, 2), ('ovf:default="true"', 50, 2048, 2)],
+)
+def test_the_default_deployment_size(default: str, memory_id: int, memory: int, nics: int) -> None:
+    machine = parse_ovf(sized(default, memory_id))
+    assert (machine["memory"], len(machine["nics"])) == (memory * MIB, nics)
+
+
+def test_a_size_that_is_chosen_at_deployment() -> None:
+    text = write_ovf(MACHINE).replace(b'capacity="1048576"', b'capacity="${size}"')
+    assert parse_ovf(text)["disks"][1] == {"file": "b.vmdk", "size": None}
+    with pytest.raises(ResourceError, match="has an empty disk 'vmdisk1' without a fixed size"):
+        parse_ovf(text.replace(b'ovf:fileRef="file1"', b""))
