@@ -85,11 +85,7 @@ def parse_ovf(data: bytes) -> Object:
         "firmware": "uefi" if has_uefi(systems[0]) else "bios",
         "clock": "localtime" if has_windows(systems[0]) else "utc",
         "disks": list(described_disks(root, items)),
-        "nics": [
-            {"mac": item.get("Address", "").lower(), "network": item.get("Connection", "")}
-            for item in items
-            if item.get("ResourceType") == NIC
-        ],
+        "nics": list(described_nics(systems[0], items)),
     }
 
 
@@ -129,6 +125,15 @@ def has_windows(system: ET.Element) -> bool:
     parts = [one for name in ("OperatingSystemSection", "OSType") for one in below(system, name)]
     words = [word for part in parts for one in part.iter() for word in (one.text or "", *one.attrib.values())]
     return any("windows" in word.lower() for word in words)
+
+
+def described_nics(system: ET.Element, items: list[dict[str, str]]) -> Iterator[Object]:
+    """Yield the interfaces. VirtualBox has their MAC addresses in a section of its own, in the same order."""
+    adapters = (one.get("MACAddress", "") for one in below(system, "Adapter") if one.get("enabled") == "true")
+    for item in items:
+        if item.get("ResourceType") == NIC:
+            other = ":".join(re.findall("..", next(adapters, "")))
+            yield {"mac": (item.get("Address") or other).lower(), "network": item.get("Connection", "")}
 
 
 def described_disks(root: ET.Element, items: list[dict[str, str]]) -> Iterator[Object]:

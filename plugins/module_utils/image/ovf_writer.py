@@ -21,6 +21,9 @@ CIM = "http://schemas.dmtf.org/wbem/wscim/1/cim-schema/2"
 FORMAT = "http://www.vmware.com/interfaces/specifications/vmdk.html#streamOptimized"
 # The instance ID of the disks' controller.
 CONTROLLER = 3
+# OVF has no setting for the clock: importers choose local time for Windows.
+LINUX = 'ovf:id="101" vmw:osType="otherLinux64Guest"'
+WINDOWS = 'ovf:id="103" vmw:osType="windows9Server64Guest"'
 ENVELOPE = """\
 <?xml version="1.0" encoding="UTF-8"?>
 <Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1" xmlns:ovf="http://schemas.dmtf.org/ovf/envelope/1" \
@@ -40,7 +43,7 @@ xmlns:vmw="http://www.vmware.com/schema/ovf">
   <VirtualSystem ovf:id={identity}>
     <Info>A virtual machine</Info>
     <Name>{name}</Name>
-    <OperatingSystemSection ovf:id="101" vmw:osType="otherLinux64Guest">
+    <OperatingSystemSection {system}>
       <Info>The operating system</Info>
     </OperatingSystemSection>
     <VirtualHardwareSection>
@@ -96,6 +99,7 @@ def hardware(machine: Object) -> Iterator[str]:
         )
     for number, nic in enumerate(machine["nics"]):
         yield item(
+            **({"Address": nic["mac"]} if nic.get("mac") else {}),
             AddressOnParent=7 + number,
             AutomaticAllocation="true",
             Connection=nic["network"],
@@ -115,6 +119,7 @@ def write_ovf(machine: Object) -> bytes:
         cim=CIM,
         identity=quoteattr(machine["name"]),
         name=xml_escape(machine["name"]),
+        system=WINDOWS if machine.get("clock") == "localtime" else LINUX,
         files="\n".join(
             f'    <File ovf:href={quoteattr(disk["file"])} ovf:id="file{n}" ovf:size="{disk["length"]}"/>'
             for n, disk in disks

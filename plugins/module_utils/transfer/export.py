@@ -135,9 +135,9 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
     """Write an OVA. Its description comes first, and gets the sizes of the disks when they are known."""
     described = to_dict(ET.fromstring(vm.text))
     machine: Object = {
-        **{key: described[key] for key in ("name", "vcpus", "firmware")},
+        **{key: described[key] for key in ("name", "vcpus", "firmware", "clock")},
         "memory": parse_size(described["memory"]),
-        "nics": [{"network": network_of(nic)} for nic in described["nics"]],
+        "nics": [{"network": network_of(nic), "mac": nic["mac"]} for nic in described["nics"]],
         "disks": [{"file": f"{vm.name}-{name}.vmdk", "length": 0, "size": 0} for name in disks],
     }
     # Room for the numbers.

@@ -206,3 +206,23 @@ def test_a_size_that_is_chosen_at_deployment() -> None:
     assert parse_ovf(text)["disks"][1] == {"file": "b.vmdk", "size": None}
     with pytest.raises(ResourceError, match="has an empty disk 'vmdisk1' without a fixed size"):
         parse_ovf(text.replace(b'ovf:fileRef="file1"', b""))
+
+
+@pytest.mark.parametrize("clock", ["utc", "localtime"])
+def test_an_export_keeps_mac_address_and_clock(clock: str) -> None:
+    nics = [{"network": "lan", "mac": "52:54:00:00:00:01"}]
+    machine = parse_ovf(write_ovf(MACHINE | {"clock": clock, "nics": nics}))
+    assert (machine["clock"], machine["nics"]) == (clock, nics)
+
+
+@pytest.mark.parametrize(
+    ("adapters", "mac"),
+    [
+        ('<Adapter slot="0" enabled="true" MACAddress="080027AB0001"/>', "08:00:27:ab:00:01"),
+        ('<Adapter MACAddress="080027AB0001"/><Adapter enabled="true" MACAddress="080027AB0002"/>', "08:00:27:ab:00:02"),
+        ('<Adapter slot="0" enabled="true"/>', ""),
+    ],
+)
+def test_the_mac_addresses_of_virtualbox(adapters: str, mac: str) -> None:
+    own = f"<Machine><Hardware><Network>{adapters}</Network></Hardware></Machine></VirtualSystem>"
+    assert parse_ovf(write_ovf(MACHINE).replace(b"</VirtualSystem>", own.encode()))["nics"][0]["mac"] == mac
