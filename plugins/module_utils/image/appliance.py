@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import parse_ovf
 from ansible_collections.cairn.hci.plugins.module_utils.image.serve import block_device
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
-from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import check_complete
+from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import refuse_missing_end
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 BLOCK = 1024 * 1024
@@ -112,7 +112,7 @@ def read_disk(part: Part, wanted: str = "auto") -> Object:
     """Return format, size and place of a disk image."""
     kind, size = inspect(b"".join(part.blocks(HEAD)), part.length, wanted)
     with open(part.path, "rb") as file:
-        check_complete(kind, lambda at, count: os.pread(file.fileno(), count, part.offset + at), part.length)
+        refuse_missing_end(kind, lambda at, count: os.pread(file.fileno(), count, part.offset + at), part.length)
     disk = {"path": part.path, "offset": part.offset, "length": part.length, "format": kind}
     return disk | {"size": size or measure(disk)}
 

@@ -26,7 +26,7 @@ LARGEST_TABLE = 128 * 1024 * 1024
 OFFSET, COMPRESSED, ZEROS = (1 << 56) - SECTOR, 1 << 62, 1
 
 
-def check_complete(kind: str, read: ReadAt, length: int) -> None:
+def refuse_missing_end(kind: str, read: ReadAt, length: int) -> None:
     """Raise ResourceError if an image of `length` bytes refers to a table or data beyond its end."""
 
     def within(at: int, count: int) -> bytes:
@@ -36,8 +36,8 @@ def check_complete(kind: str, read: ReadAt, length: int) -> None:
             raise ResourceError(TRUNCATED)
         return read(at, count)
 
-    ends = {"qcow2": qcow2_end, "vmdk": lambda part: vmdk_end(part, length), "vdi": vdi_end}
-    if kind in ends and ends[kind](within) > length:
+    ends: dict[str, Callable[[ReadAt, int], int]] = {"qcow2": qcow2_end, "vmdk": vmdk_end, "vdi": vdi_end}
+    if kind in ends and ends[kind](within, length) > length:
         raise ResourceError(TRUNCATED)
 
 
@@ -46,8 +46,8 @@ def table_at(read: ReadAt, at: int, count: int, code: str) -> tuple[int, ...]:
     return struct.unpack(f"{code[0]}{count}{code[1]}", read(at, count * struct.calcsize(code)))
 
 
-def qcow2_end(read: ReadAt) -> int:
-    """Return where the data of a qcow2 image ends (QEMU's docs/interop/qcow2.txt)."""
+def qcow2_end(read: ReadAt, length: int) -> int:
+    """Return where the data of a qcow2 image ends, if that is near `length` (QEMU's docs/interop/qcow2.txt)."""
     version, bits, size, count, first, features = struct.unpack(">4xI12xIQ4xIQ24xQ", read(0, 80))
     if not 9 <= bits <= 21:
         raise ResourceError("is a damaged qcow2 image")
@@ -57,6 +57,9 @@ def qcow2_end(read: ReadAt) -> int:
     tables = {entry & OFFSET: number for number, entry in enumerate(table_at(read, first, count, ">Q"))}
     for at, number in tables.items():
         table = table_at(read, at, cluster // 8, ">Q") if at else ()
+        # For speed, skip a table whose data is far from the end; a compressed cluster takes at most two.
+        if max(map(((1 << min(split, 56)) - 1).__and__, table[::step]), default=0) + 2 * cluster <= length:
+            continue
         for index, entry in enumerate(table[::step]):
             if entry & COMPRESSED:
                 # The last sector may be incomplete.
@@ -91,7 +94,7 @@ def vmdk_end(read: ReadAt, length: int) -> int:
     return int(last + (sectors % grain or grain)) * SECTOR
 
 
-def vdi_end(read: ReadAt) -> int:
+def vdi_end(read: ReadAt, _length: int) -> int:
     """Return where the data of a VirtualBox image ends."""
     start, size, block, blocks = struct.unpack("<I20xQI8xI", read(0x158, 48))
     # The last block of the disk may be shorter.

@@ -219,7 +219,10 @@ def test_an_export_keeps_mac_address_and_clock(clock: str) -> None:
     ("adapters", "mac"),
     [
         ('<Adapter slot="0" enabled="true" MACAddress="080027AB0001"/>', "08:00:27:ab:00:01"),
-        ('<Adapter MACAddress="080027AB0001"/><Adapter enabled="true" MACAddress="080027AB0002"/>', "08:00:27:ab:00:02"),
+        (
+            '<Adapter MACAddress="080027AB0001"/><Adapter enabled="true" MACAddress="080027AB0002"/>',
+            "08:00:27:ab:00:02",
+        ),
         ('<Adapter slot="0" enabled="true"/>', ""),
     ],
 )
