@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, to_dict
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, nics_of, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
@@ -63,10 +63,6 @@ def from_libvirt(text: str) -> Object:
         # The VM boots from its first disk.
         for disk in sorted(found, key=lambda disk: (not disk["boot_order"], disk["boot_order"]))
     ]
-    nics = [
-        {"mac": nic["mac"], "network": nic.get("bridge") or nic.get("network"), "model": nic["model"]}
-        for nic in domain["nics"]
-    ]
     return {
         "name": domain["name"],
         "vcpus": domain["vcpus"],
@@ -74,8 +70,21 @@ def from_libvirt(text: str) -> Object:
         "firmware": domain["firmware"],
         "clock": "utc" if clock is None else clock.get("offset", "utc"),
         "disks": local_disks(domain["name"], disks),
-        "nics": nics,
+        "nics": [libvirt_nic(domain["name"], nic, element) for nic, element in nics_of(root)],
     }
+
+
+def libvirt_nic(name: str, nic: Object, element: ET.Element) -> Object:
+    """Return an interface of libvirt. Raise ResourceError for one with several VLANs."""
+    if nic["vlan"] is None:
+        raise ResourceError(
+            f"{name}: its interface {nic['mac']} is a VLAN trunk, which can't be imported; give it a single VLAN or "
+            "none with virsh edit."
+        )
+    # With macvtap, the host's device stands for the network.
+    device = next((source.get("dev") for source in element.findall("source")), None)
+    network = nic.get("bridge") or nic.get("network") or device
+    return {"network": network} | {key: nic[key] for key in ("mac", "model", "vlan", "link")}
 
 
 def local_disks(name: str, disks: list[Object]) -> list[Object]:
@@ -104,7 +113,8 @@ def from_proxmox(text: str) -> Object:
         elif re.fullmatch(r"net\d+", key):
             model, _equals, mac = place.partition("=")
             options = dict(one.split("=", 1) for one in rest.split(",") if "=" in one)
-            nic = {"mac": mac.lower(), "network": options.get("bridge", ""), "model": model}
+            nic: Object = {"mac": mac.lower(), "network": options.get("bridge", ""), "model": model}
+            nic["link"] = options.get("link_down", "0") in {"0", "no", "off", "false"}
             nics.append(nic | ({"vlan": int(options["tag"])} if options.get("tag") else {}))
     return {
         "name": settings.get("name", ""),
@@ -139,6 +149,7 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
     found |= {key: value for key, value in choices.items() if value not in (None, "")}
     if not found["disks"]:
         raise ResourceError("The old machine has no disks, so there is nothing to import; check the source.")
+    several = len({nic.get("network") for nic in found["nics"]}) > 1
     return {
         # A template may set an image for all VMs, with cloud-init.
         "vm_image": "",
@@ -148,7 +159,7 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
         "vm_firmware": found["firmware"],
         **({"vm_clock": "localtime"} if found.get("clock") == "localtime" else {}),
         "vm_disks": [disk_variables(disk, choices.get("bus")) for disk in found["disks"]],
-        "vm_nics": [nic_variables(nic, networks, choices) for nic in found["nics"]],
+        "vm_nics": [nic_variables(nic, networks, choices, several=several) for nic in found["nics"]],
     }
 
 
@@ -198,10 +209,16 @@ def disk_variables(disk: Object, bus: str | None) -> Object:
     return {"size": format_size(disk["size"])} | ({} if chosen == "virtio" else {"bus": chosen})
 
 
-def nic_variables(nic: Object, networks: Sequence[str], choices: Mapping[str, Any]) -> Object:
-    """Return an item of vm_nics, with the old MAC address."""
+def nic_variables(nic: Object, networks: Sequence[str], choices: Mapping[str, Any], *, several: bool) -> Object:
+    """Return an item of vm_nics, with the old MAC address. A machine's `several` networks are not joined unasked."""
     old = nic.get("network") or ""
     new = (choices.get("networks") or {}).get(old) or choices.get("network") or (old if old in networks else "")
+    if not new and several:
+        example = json.dumps({"networks": {old: networks[0] if networks else "lan"}}, ensure_ascii=False)
+        raise ResourceError(
+            f"The old machine is in the network {old!r}, which isn't here; choose a new one for each of its networks, "
+            f"such as -e '{example}'."
+        )
     if not new and len(networks) == 1:
         new = networks[0]
     if not new:
@@ -213,4 +230,4 @@ def nic_variables(nic: Object, networks: Sequence[str], choices: Mapping[str, An
     kept = {key: nic[key] for key in ("mac", "vlan") if nic.get(key)}
     if model and not model.startswith("virtio"):
         kept["model"] = model if model in NIC_MODELS else "e1000e"
-    return {"network": new} | kept
+    return {"network": new} | kept | ({} if nic.get("link", True) else {"link": False})

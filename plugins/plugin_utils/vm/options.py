@@ -75,7 +75,7 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
         found.append(
             {
                 "name": names[number],
-                **{key: nic.get(key) for key in ("network", "vlan", "queues", "model", "floating")},
+                **{key: nic.get(key) for key in ("network", "vlan", "queues", "model", "link", "floating")},
                 "groups": nic.get("groups") or [],
                 "mac": mac,
                 # Firewall rules know a protected interface by its address, so it must have that one.

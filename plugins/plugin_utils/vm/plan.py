@@ -324,6 +324,7 @@ class VmPlan:
                     mtu=nic["mtu"],
                     queues=nic["queues"],
                     model=nic["model"],
+                    link=nic["link"],
                 )
                 for nic in vm_options.vm_nics(vm, self.networks)
             ],

@@ -183,6 +183,9 @@ argument_specs:
             type: str
             choices: [virtio, e1000e, e1000, rtl8139]
             description: The model of the interface. The default is V(virtio). The others suit systems without its drivers, from new to old.
+          link:
+            type: bool
+            description: Whether the cable is plugged in. By default, a new interface is connected, and an existing one stays as it is.
       vm_user:
         type: str
         description: The user that cloud-init creates, with sudo rights. The default is the VM's C(ansible_user), or else V(debian).

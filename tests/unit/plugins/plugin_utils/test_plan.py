@@ -57,6 +57,13 @@ def test_what_the_modules_are_given_is_what_they_take(world: Any, plan: Plan) ->
             assert validator.validate(item).error_messages == [], module
 
 
+@pytest.mark.parametrize("link", [{}, {"link": False}, {"link": True}])
+def test_the_link_of_an_interface(world: Any, plan: Plan, link: dict[str, bool]) -> None:
+    world.hosts["web1"] |= {"vm_nics": [{"network": "lan"} | link], "vm_node": "node1"}
+    web1 = next(item for item in plan()["domains"]["node1"] if item["name"] == "web1")
+    assert web1["nics"][0].get("link") == link.get("link")
+
+
 def test_a_vm_that_should_be_off_does_not_start_with_its_node(world: Any, plan: Plan) -> None:
     world.hosts["web1"] |= {"vm_power": "stopped", "vm_node": "node1"}
     world.hosts["db1"] |= {"vm_node": "node1"}

@@ -150,3 +150,57 @@ def test_the_boot_disk_of_proxmox(boot: str, first: str) -> None:
 def test_a_machine_without_disks() -> None:
     with pytest.raises(ResourceError, match="The old machine has no disks"):
         host_variables(from_proxmox("ide2: none,media=cdrom"), ["lan"], {})
+
+
+def nics_here(machine: dict[str, Any], bridges: list[str], **choices: Any) -> list[dict[str, Any]]:
+    """The interfaces that a machine gets, without their MAC addresses."""
+    nics = host_variables(machine | {"disks": [{"size": GIB}]}, bridges, choices)["vm_nics"]
+    return [{key: value for key, value in nic.items() if key != "mac"} for nic in nics]
+
+
+def libvirt_with(setting: str) -> dict[str, Any]:
+    """The machine of libvirt, with a setting of its interface."""
+    return from_libvirt(LIBVIRT.replace("</interface>", f"{setting}</interface>"))
+
+
+@pytest.mark.parametrize(
+    ("machine", "kept"),
+    [
+        (libvirt_with("<vlan><tag id='30'/></vlan>"), {"vlan": 30}),
+        (libvirt_with("<link state='down'/>"), {"link": False}),
+        (from_proxmox("net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,link_down=1"), {"link": False}),
+        (from_proxmox("net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,link_down=0"), {}),
+    ],
+)
+def test_vlan_and_link_are_kept(machine: dict[str, Any], kept: dict[str, Any]) -> None:
+    assert nics_here(machine, ["lan"]) == [{"network": "lan"} | kept]
+
+
+def test_a_vlan_trunk() -> None:
+    with pytest.raises(ResourceError, match="its interface 52:54:00:00:00:09 is a VLAN trunk"):
+        libvirt_with("<vlan trunk='yes'><tag id='30'/><tag id='31'/></vlan>")
+
+
+@pytest.mark.parametrize(
+    ("old", "choices", "refused"),
+    [
+        (["a", "a"], {}, ""),
+        (["a", "b"], {"network": "lan"}, ""),
+        (["a", "lan"], {"networks": {"a": "lan"}}, ""),
+        (["a", "b"], {}, "a"),
+        (["lan", "wan"], {}, "wan"),
+        (["a", "b"], {"networks": {"a": "lan"}}, "b"),
+    ],
+)
+def test_networks_are_only_joined_on_request(old: list[str], choices: dict[str, Any], refused: str) -> None:
+    machine = {"nics": [{"network": name} for name in old]}
+    if refused:
+        with pytest.raises(ResourceError, match=f"""network '{refused}', which isn't here; .*"{refused}": "lan"}}"""):
+            nics_here(machine, ["lan"], **choices)
+    else:
+        assert [nic["network"] for nic in nics_here(machine, ["lan"], **choices)] == ["lan", "lan"]
+
+
+def test_the_network_of_macvtap_is_its_device() -> None:
+    text = LIBVIRT.replace("type='bridge'", "type='direct'").replace("bridge='lan'", "dev='eno2'")
+    assert from_libvirt(text)["nics"][0]["network"] == "eno2"
