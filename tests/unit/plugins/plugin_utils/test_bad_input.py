@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
 
 Change = Callable[[Any], None]
 OTHER = "11111111-1111-4111-8111-111111111111"
@@ -165,6 +166,10 @@ CASES = {
             put("hosts", "db1", "vm_nics", [{"network": "lan", "mac": "52-54-00-aa-00-01"}]),
         ),
         "web1 and db1 have the same MAC address 52:54:00:aa:00:01; change one of them.",
+    ),
+    "an export imported next to its original": (
+        put("hosts", "db1", "vm_nics", [{"network": "lan", "mac": derive_mac("web1", "lan")}]),
+        f"web1 and db1 have the same MAC address {derive_mac('web1', 'lan')}; change one of them.",
     ),
     "two nodes with one MAC": (
         put("facts", "node2", "interfaces", 0, "mac", "52:54:00:00:01:01"),
