@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+import json
+import random
+import shutil
 import struct
 import tarfile
 from pathlib import Path
@@ -10,11 +13,14 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import factor, parse_ovf
-from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import item, write_ovf
+from ansible_collections.cairn.hci.plugins.module_utils.image.serve import block_device
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import vmdk_parts
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 MIB = 1024**2
+needs_qemu = pytest.mark.skipif(not shutil.which("qemu-img"), reason="needs qemu-img")
 MACHINE: Object = {
     "name": "Büro & <1>",
     "vcpus": 2,
@@ -115,3 +121,111 @@ def test_a_vmdk_that_depends_on_others(tmp_path: Path, place: tuple[int, int]) -
     )
     with pytest.raises(ResourceError, match="needs other files"):
         read_machine(str(tmp_path / "a.vmdk"))
+
+
+@needs_qemu
+@pytest.mark.parametrize(
+    "options",
+    [
+        "qcow2",
+        "qcow2 -c",
+        "qcow2 -o compat=0.10,cluster_size=4096",
+        "qcow2 -o extended_l2=on",
+        "qcow2 -o preallocation=metadata",
+        "vmdk",
+        "vmdk -o subformat=streamOptimized",
+        "vdi",
+        "vdi -o static=on",
+    ],
+)
+def test_a_truncated_disk(tmp_path: Path, options: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    raw, path = tmp_path / "raw", tmp_path / "a.img"
+    # With a hole, and an end in the middle of a cluster.
+    raw.write_bytes(bytes(MIB) + random.Random(1).randbytes(MIB).hex().encode()[:-4096])
+    qemu_img("convert", "-f", "raw", "-O", *options.split(), str(raw), str(path))
+    whole = path.read_bytes()
+    # The controller may not have qemu-img.
+    monkeypatch.setenv("PATH", "")
+    assert read_machine(str(path))["disks"][0]["length"] == len(whole)
+    assert read_machine(pack(tmp_path / "a.ova", parts() | {"b.vmdk": whole}))["disks"][1]["length"] == len(whole)
+    for length in (len(whole.rstrip(b"\0")) - 1024, len(whole) // 2, 16384):
+        path.write_bytes(whole[:length])
+        with pytest.raises(ResourceError, match=r"a\.img is truncated: .* copy the file again\.$"):
+            read_machine(str(path))
+
+
+@pytest.mark.parametrize("missing", [512, 1536, 4096])
+def test_a_truncated_disk_in_a_complete_ova(tmp_path: Path, missing: int) -> None:
+    with pytest.raises(ResourceError, match=r"has 'b\.vmdk', which is truncated"):
+        read_machine(pack(tmp_path / "a.ova", parts() | {"b.vmdk": disk(MIB)[:-missing]}))
+
+
+@needs_qemu
+@pytest.mark.parametrize("options", ["qcow2", "qcow2 -o preallocation=metadata", "vmdk", "vdi"])
+def test_a_disk_without_data_is_complete(tmp_path: Path, options: str) -> None:
+    qemu_img("create", "-f", *options.split(), str(tmp_path / "a.img"), str(MIB + 512))
+    assert read_machine(str(tmp_path / "a.img"))["disks"][0]["size"] == MIB + 512
+
+
+@needs_qemu
+def test_qemu_reads_what_we_export(tmp_path: Path) -> None:
+    found = read_machine(pack(tmp_path / "a.ova", parts()))["disks"][1]
+    qemu_img("convert", "-O", "raw", f"json:{json.dumps(block_device(found))}", str(tmp_path / "raw"))
+    assert (tmp_path / "raw").read_bytes() == (bytes(65536) + b"data" * 16384).ljust(MIB, b"\0")
+
+
+@pytest.mark.parametrize("kind", [b">17<", b">31<"])
+def test_the_resource_types_of_disks(kind: bytes) -> None:
+    assert [one["size"] for one in parse_ovf(write_ovf(MACHINE).replace(b">17<", kind))["disks"]] == [2 * MIB, MIB]
+
+
+def sized(default: str, memory_id: int) -> bytes:
+    """A description with two deployment sizes; the large one has more memory and another interface."""
+    options = f'<Configuration ovf:id="small"/><Configuration ovf:id="large" {default}/>'
+    items = [
+        item(InstanceID=memory_id, ResourceType=4, VirtualQuantity=2048),
+        item(InstanceID=51, ResourceType=10, Connection="b"),
+    ]
+    large = "".join(items).replace("<Item>", '<Item ovf:configuration="huge large">')
+    limit = item(InstanceID=2, ResourceType=4, VirtualQuantity=9).replace(">", ' ovf:bound="min">', 1)
+    text = write_ovf(MACHINE).decode().replace("</VirtualHardwareSection>", f"{large}{limit}</VirtualHardwareSection>")
+    return text.replace("<DiskS", f"<DeploymentOptionSection>{options}</DeploymentOptionSection><DiskS").encode()
+
+
+@pytest.mark.parametrize(
+    ("default", "memory_id", "memory", "nics"),
+    [("", 2, 512, 1), ('ovf:default="true"', 2, 2048, 2), ('ovf:default="true"', 50, 2048, 2)],
+)
+def test_the_default_deployment_size(default: str, memory_id: int, memory: int, nics: int) -> None:
+    machine = parse_ovf(sized(default, memory_id))
+    assert (machine["memory"], len(machine["nics"])) == (memory * MIB, nics)
+
+
+def test_a_size_that_is_chosen_at_deployment() -> None:
+    text = write_ovf(MACHINE).replace(b'capacity="1048576"', b'capacity="${size}"')
+    assert parse_ovf(text)["disks"][1] == {"file": "b.vmdk", "size": None}
+    with pytest.raises(ResourceError, match="has an empty disk 'vmdisk1' without a fixed size"):
+        parse_ovf(text.replace(b'ovf:fileRef="file1"', b""))
+
+
+@pytest.mark.parametrize("clock", ["utc", "localtime"])
+def test_an_export_keeps_mac_address_and_clock(clock: str) -> None:
+    nics = [{"network": "lan", "mac": "52:54:00:00:00:01"}]
+    machine = parse_ovf(write_ovf(MACHINE | {"clock": clock, "nics": nics}))
+    assert (machine["clock"], machine["nics"]) == (clock, nics)
+
+
+@pytest.mark.parametrize(
+    ("adapters", "mac"),
+    [
+        ('<Adapter slot="0" enabled="true" MACAddress="080027AB0001"/>', "08:00:27:ab:00:01"),
+        (
+            '<Adapter MACAddress="080027AB0001"/><Adapter enabled="true" MACAddress="080027AB0002"/>',
+            "08:00:27:ab:00:02",
+        ),
+        ('<Adapter slot="0" enabled="true"/>', ""),
+    ],
+)
+def test_the_mac_addresses_of_virtualbox(adapters: str, mac: str) -> None:
+    own = f"<Machine><Hardware><Network>{adapters}</Network></Hardware></Machine></VirtualSystem>"
+    assert parse_ovf(write_ovf(MACHINE).replace(b"</VirtualSystem>", own.encode()))["nics"][0]["mac"] == mac
