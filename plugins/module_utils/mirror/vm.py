@@ -34,6 +34,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
 
 # The VMs whose disks here are being given up, from before the first one until all are marked.
 RESYNCS = "cairn.resyncs"
+# Longer than Ceph takes to notice that a killed QEMU is gone.
+RELEASE_SECONDS = 60
 OPTIONS: Object = {
     "name": {"type": "str", "required": True},
     "role": {"type": "str", "choices": ["primary", "secondary"], "default": "primary"},
@@ -156,16 +158,20 @@ class MirroredVms(CephResource):
             "inventory": inventory,
             "defined": vm in registry.read(self.pools[self.pool])[0],
             "contact": contact() is not None,
-            "running": any(self.in_use(disk.image) for disk in disks if not disk.copy),
             "arrived": far == "primary" or all(self.given(disk) for disk in disks),
         }
 
     def in_use(self, name: str) -> bool:
-        """Whether a guest writes to a disk."""
+        """Whether somebody has locked a disk to write to it."""
         with open_image(self.pools, f"{self.pool}/{name}") as image:
             # A lock outlives a power cut, a watch does not.
             alive = {watcher["addr"] for watcher in image.watchers_list()}
             return any(lock["owner"] in alive for lock in image.lock_get_owners())
+
+    def await_unused(self, disks: list[Held], seconds: float) -> None:
+        """Raise ResourceError if a VM runs. What copies its disks locks them too, but only for moments."""
+        if not wait(lambda: not any(self.in_use(disk.image) for disk in disks if not disk.copy), seconds):
+            raise ResourceError(f"{disks[0].vm} is running; shut it down with playbooks/vm/power.yml first.")
 
     def given(self, disk: Held) -> bool:
         """Whether the other cluster has all that was written to a disk before it was given away."""
@@ -196,10 +202,11 @@ class MirroredVms(CephResource):
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Carry out all plans, then wait until the other cluster has what was given away."""
-        for current, wanted, _changes in work:
+        here = read_side(self.pools[self.pool])
+        for _current, wanted, _changes in work:
             # Not in the plan, because check mode comes before the VM is shut down.
-            if wanted["role"] == "secondary" and current and current["running"]:
-                raise ResourceError(f"{wanted['name']} is running; shut it down with playbooks/vm/power.yml first.")
+            if wanted["role"] == "secondary":
+                self.await_unused(here.get(wanted["name"], []), RELEASE_SECONDS)
         super().apply_all(work)
         if self.params["lost"] or any(change.action == "promote" for _c, _w, changes in work for change in changes):
             remember_contact(ANSWERS)

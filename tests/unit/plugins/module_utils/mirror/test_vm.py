@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import newest_common, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import Held, read_side, reason_to_stay_off
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import link_key
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.vm import plan_primary, plan_secondary
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.vm import MirroredVms, plan_primary, plan_secondary
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 from ....ceph import Ioctx, rados
@@ -105,3 +105,12 @@ def test_a_cluster_of_which_only_the_monitors_are_left_does_not_answer() -> None
 
     with pytest.raises(ResourceError, match="can't be read"):
         read_side(Lost(), "web1")
+
+
+def test_a_disk_that_is_locked_for_a_copy_is_no_running_vm(monkeypatch: pytest.MonkeyPatch) -> None:
+    vms, locked = object.__new__(MirroredVms), iter([True, True, False])
+    monkeypatch.setattr(vms, "in_use", lambda _name: next(locked, True))
+    disks = [Held("web1.disk0", "web1", copy=False)]
+    vms.await_unused(disks, 60)
+    with pytest.raises(ResourceError, match="web1 is running"):
+        vms.await_unused(disks, 0)
