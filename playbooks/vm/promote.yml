@@ -3,6 +3,17 @@
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../ask.yml
 
+# If a cluster is lost in the middle of a copy, rbd-mirror waits for it for ever, keeps its lock on the disk, and can't be stopped.
+- name: Let go of the lost cluster
+  hosts: answering
+  gather_facts: false
+  tasks:
+    # systemd starts it again, but without the reset only three times in half an hour.
+    - name: Restart the daemon that copies the disks
+      ansible.builtin.shell: systemctl reset-failed 'ceph-rbd-mirror@*' && systemctl kill --signal=KILL 'ceph-rbd-mirror@*'
+      changed_when: true
+      when: lost | default('', true) | length > 0 and vms | default('', true) | length > 0
+
 - name: Take VMs over
   hosts: speakers[0]
   gather_facts: false
