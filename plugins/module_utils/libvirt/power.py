@@ -14,13 +14,15 @@ import time
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
+from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Seconds between two shutdown requests, because a booting guest misses the first.
 ASK_AGAIN = 15.0
+FIRMWARE_SECONDS = 120
 
 
 class Guest:
@@ -73,10 +75,10 @@ class Guest:
     def reset_to_cd(self) -> None:
         """Reset the guest, so that it boots from its first CD drive, this time only.
 
-        The firmware gets the boot order at each reset, so it can be put back at once. The definition stays as it is.
+        The firmware gets the boot order at each reset. The definition stays as it is.
         """
-        drive = ET.fromstring(self.domain.XMLDesc()).find(f"devices/disk/alias[@name='{CDROM_ALIAS}0']/../source")
-        if drive is None or not drive.attrib.keys() & {"file", "name"}:
+        drive = ET.fromstring(self.domain.XMLDesc()).find(f"devices/disk/alias[@name='{CDROM_ALIAS}0']/..")
+        if drive is None or not source_of(drive):
             raise ResourceError(f"{self.name} has no CD, so it starts from its disk; set vm_cdroms, and run site.yml.")
         place = {"path": f"/machine/peripheral/{CDROM_ALIAS}0", "property": "bootindex"}
         usual = self.ask_qemu("qom-get", place)
@@ -84,6 +86,12 @@ class Guest:
         self.ask_qemu("qom-set", place | {"value": 0})
         try:
             self.domain.reset()
+            # The BIOS resets the machine once more.
+            target = child(drive, "target").get("dev")
+            reads = self.domain.blockStats(target)[0]
+            wait(
+                lambda: self.domain.blockStats(target)[0] > reads, FIRMWARE_SECONDS, f"{self.name} did not read its CD"
+            )
         finally:
             self.ask_qemu("qom-set", place | {"value": usual})
 
