@@ -27,7 +27,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import S
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 
-NAME, POOL, FOLDER = "backup-bench", "vms", "/var/tmp/backup-bench"
+# In memory, because a real repository doesn't share its disk with the OSDs, as all files of the lab do.
+NAME, POOL, FOLDER = "backup-bench", "vms", "/dev/shm/backup-bench"
 IMAGE = f"{NAME}.disk0"
 MIB, OBJECT = 1 << 20, 4 << 20
 OBJECTS = 200
