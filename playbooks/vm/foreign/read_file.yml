@@ -10,8 +10,8 @@
   ansible.builtin.get_url:
     url: "{{ import_from.path }}"
     dest: "{{ import_folder }}/{{ import_from.path | urlsplit('path') | basename }}"
-    url_username: "{{ url_username | default(omit) }}"
-    url_password: "{{ url_password | default(omit) }}"
+    url_username: "{{ url_username | default(omit, true) }}"
+    url_password: "{{ url_password | default(omit, true) }}"
     validate_certs: "{{ validate_certs | default(true) }}"
     mode: "0600"
     # An earlier attempt may have left another file of this name.

@@ -97,7 +97,12 @@ def hardware(machine: Object) -> Iterator[str]:
             Parent=CONTROLLER,
             ResourceType=17,
         )
-    for number, nic in enumerate(machine["nics"]):
+    yield from interface_items(machine["nics"])
+
+
+def interface_items(nics: list[Object]) -> Iterator[str]:
+    """Yield the items of the network interfaces."""
+    for number, nic in enumerate(nics):
         yield item(
             **({"Address": nic["mac"]} if nic.get("mac") else {}),
             AddressOnParent=7 + number,

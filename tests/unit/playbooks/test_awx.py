@@ -34,7 +34,7 @@ def test_a_survey_asks_what_the_playbook_needs() -> None:
     assert asked["leave_domains"]["choices"] == ["true", "false"]
     assert asked["leave_domains"]["default"] == "false"
     assert asked["drain_timeout"]["default"] == 3600
-    assert questions("power")["power"]["choices"] == ["running", "stopped", "paused", "restarted"]
+    assert questions("power")["power"]["choices"] == ["running", "stopped", "paused", "restarted", "from_cd"]
 
 
 def test_a_verb_without_questions_has_no_survey() -> None:
