@@ -17,7 +17,8 @@ from tests.unit.manager.demo.state import state
 from .screen import draw
 
 UNITS = {"MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40}
-POWER = {"running": VmState.RUNNING, "restarted": VmState.RUNNING, "stopped": VmState.STOPPED, "paused": VmState.PAUSED}
+POWER = {"stopped": VmState.STOPPED, "paused": VmState.PAUSED}
+POWER |= dict.fromkeys(("running", "restarted", "from_cd"), VmState.RUNNING)
 
 
 def parse(text: str) -> int:

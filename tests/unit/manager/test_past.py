@@ -25,6 +25,7 @@ def power(state: str, *vms: str, ended: RunState = RunState.DONE) -> Run:
         ([power("stopped", "web1", "web2", "web3")], {"web1": "stopped"}),
         ([power("stopped", "web1"), power("running", "web1")], {"web1": "running"}),
         ([power("restarted", "web1")], {}),
+        ([power("from_cd", "web1")], {}),
         ([power("stopped", "web1", ended=RunState.REFUSED)], {}),
         # Somebody has taken back the stop, or changed the VM in another way, which is about to be applied.
         ([power("stopped", "web1"), SITE.model_copy(update={"change": "c", "about": ["web1"]})], {}),

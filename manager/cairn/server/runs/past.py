@@ -15,6 +15,8 @@ NAME = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{6}")
 UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
 # So many runs are kept. Git has all changes.
 KEPT = 2000
+# A restart is not done again.
+LASTING = {"running", "stopped", "paused"}
 
 
 class Past:
@@ -73,4 +75,4 @@ def undone(run: Run, later: Iterable[Run]) -> dict[str, Run]:
         elif one.change and one.state == RunState.QUEUED:  # It is about to establish what the inventory says now.
             wanted = {name: other for name, other in wanted.items() if name not in one.about}
     touched = {note.partition(":")[0] for step in run.steps for note in step.notes if ": power " in note}
-    return {name: one for name, one in wanted.items() if name in touched and one.answers["power"] != "restarted"}
+    return {name: one for name, one in wanted.items() if name in touched and one.answers["power"] in LASTING}
