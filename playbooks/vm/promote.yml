@@ -8,11 +8,17 @@
   hosts: answering
   gather_facts: false
   tasks:
-    # systemd starts it again, but without the reset only three times in half an hour.
     - name: Restart the daemon that copies the disks
-      ansible.builtin.shell: systemctl reset-failed 'ceph-rbd-mirror@*' && systemctl kill --signal=KILL 'ceph-rbd-mirror@*'
-      changed_when: true
       when: lost | default('', true) | length > 0 and vms | default('', true) | length > 0
+      block:
+        # systemd would only start it again three times in half an hour.
+        - name: Reset the count of its restarts
+          ansible.builtin.command: systemctl reset-failed ceph-rbd-mirror@*
+          changed_when: false
+
+        - name: Kill the daemon, which systemd starts again
+          ansible.builtin.command: systemctl kill --signal=KILL ceph-rbd-mirror@*
+          changed_when: true
 
 - name: Take VMs over
   hosts: speakers[0]

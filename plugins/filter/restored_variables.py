@@ -19,7 +19,7 @@ LOGIN = ("ansible_host", "ansible_user")
 
 def is_harmless(name: str, value: Any) -> bool:
     """Whether a variable only describes a VM. A forged backup could have one that runs commands on the controller."""
-    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:-]*", str(value)) is not None)
+    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:@-]*", str(value)) is not None)
 
 
 def restored_variables(variables: dict[str, Any], vm: str, name: str, network: bool = True) -> dict[str, Any]:

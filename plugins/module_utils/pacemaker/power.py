@@ -135,13 +135,17 @@ class PoweredVms(Resource):
             self.reset_to_cd(names)
 
     def reset_to_cd(self, names: list[str]) -> None:
-        """Let VMs that have just been started boot from their CDs."""
-        self.read(self.wanted)
-        for name in names:
+        """Let VMs that have just started boot from their CDs; all at once, so that none is reset late in its boot."""
+
+        def reset_one(name: str) -> None:
             if name not in self.guests:
                 raise ResourceError(f"{name} starts from its disk, because its node does not answer; try again.")
             with explained(f"domain {name}"):
                 self.guests[name].reset_to_cd()
+
+        self.read(self.wanted)
+        with ThreadPoolExecutor(len(names)) as pool:
+            list(pool.map(reset_one, names))
 
     def turn(self, powers: dict[str, str]) -> None:
         """Bring VMs into a state."""

@@ -26,3 +26,7 @@ def test_a_lost_vm_gets_everything_back() -> None:
 def test_a_forged_backup_runs_nothing_on_the_controller() -> None:
     forged = {"groupname": "nodes", "ansible_ssh_common_args": "-oProxyCommand=id", "ansible_host": "-oProxyCommand=id"}
     assert restored_variables(forged | {"vm_vcpus": 2}, "web1", "web1") == {"vm_vcpus": 2}
+
+
+def test_a_clone_keeps_the_user_of_a_directory() -> None:
+    assert restored_variables({"ansible_user": "admin@corp"}, "web1", "web2") == {"ansible_user": "admin@corp"}
