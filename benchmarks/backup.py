@@ -25,7 +25,7 @@ def main() -> None:
     found = json.loads(next(line for line in lines if line.startswith("{")))
     stdin = bench.add("second backup by restic --stdin", [found["stdin"]], "s")
     export = bench.add("rbd export", [found["export"]], "s")
-    bench.add("first backup", [found["first"]], "s")
+    bench.add("first backup", found["first"], "s")
     bench.add("second backup, 1 % changed", [found["second"]], "s", against=stdin)
     bench.add("second backup, 1 % changed ", [found["second"]], "s", against=export)
     ratio = [found["read"] / found["changed"]]

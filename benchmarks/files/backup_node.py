@@ -6,6 +6,7 @@ The VM is never started. Its disk is written through librbd, as QEMU does it for
 from __future__ import annotations
 
 import json
+import multiprocessing
 import os
 import random
 import shutil
@@ -13,7 +14,6 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
-from threading import Event, Thread
 from typing import Any
 
 import rbd
@@ -32,6 +32,8 @@ NAME, POOL, FOLDER = "backup-bench", "vms", "/dev/shm/backup-bench"
 IMAGE = f"{NAME}.disk0"
 MIB, OBJECT = 1 << 20, 4 << 20
 OBJECTS = 200
+# The 99th percentile needs thousands of writes. Pauses, in seconds, and backups take turns, so noise hits both.
+ROUNDS, PAUSE = 3, 25
 DOMAIN = (
     f"<domain type='qemu'><name>{NAME}</name><memory>65536</memory><os><type>hvm</type></os>"
     f"<devices><disk type='network'><source protocol='rbd' name='{POOL}/{IMAGE}'/>"
@@ -54,26 +56,40 @@ def shell(command: str) -> None:
     )
 
 
-def latencies(disk: Any, until: Event) -> list[float]:
-    """Write 4 KiB fifty times a second into one object of a disk, and return how long each write took, in ms."""
-    found = []
-    while not until.wait(0.02):
-        data = os.urandom(4096)
-        at = random.randrange(OBJECT // 4096) * 4096
-        found.append(1000 * timed(lambda data=data, at=at: (disk.write(data, at), disk.flush())))
-    return found
+def guest(results: Any) -> None:
+    """Write 4 KiB fifty times a second into one object of the disk, and report when each write began and ended."""
+    # Like QEMU, it shares neither a process nor a session with the backup.
+    os.setsid()
+    with Cluster(CONNECTION) as cluster, cluster.ioctx(POOL) as ioctx, rbd.Image(ioctx, IMAGE) as disk:
+        while True:
+            time.sleep(0.02)
+            start = time.monotonic()
+            disk.write(os.urandom(4096), random.randrange(OBJECT // 4096) * 4096)
+            disk.flush()
+            results.put((start, time.monotonic()))
 
 
-def while_writing(disk: Any, action: Any) -> list[float]:
-    """Return the latencies of writes during an action."""
-    done, found = Event(), []
-    thread = Thread(target=lambda: found.extend(latencies(disk, done)))
-    thread.start()
+def first_backups(job: VmBackup, restic: Restic) -> dict[str, Any]:
+    """Make first backups, each after a pause, under a guest's writes. Return their times, and those of the writes."""
+    processes = multiprocessing.get_context("spawn")
+    results = processes.Queue()
+    writer = processes.Process(target=guest, args=(results,))
+    writer.start()
+    found: dict[str, list[float]] = {"first": [], "before": [], "during": []}
     try:
-        action()
+        results.get(timeout=60)
+        for _round in range(ROUNDS):
+            shutil.rmtree(restic.repository, ignore_errors=True)
+            restic.open()
+            pause = time.monotonic()
+            time.sleep(PAUSE)
+            begin = time.monotonic()
+            found["first"].append(timed(lambda: job.run(NAME)))
+            while (write := results.get(timeout=60))[0] < begin + found["first"][-1]:
+                if write[0] > pause:
+                    found["before" if write[1] < begin else "during"].append(1000 * (write[1] - write[0]))
     finally:
-        done.set()
-        thread.join()
+        writer.kill()
     return found
 
 
@@ -87,10 +103,9 @@ def measure(ioctx: Any, job: VmBackup, restic: Restic) -> dict[str, Any]:
     with rbd.Image(ioctx, IMAGE) as disk:
         for number in range(OBJECTS):
             disk.write(os.urandom(OBJECT // 2) + bytes(OBJECT // 2), number * OBJECT)
-        before = while_writing(disk, lambda: time.sleep(20))
-        during: list[float] = []
-        first = timed(lambda: during.extend(while_writing(disk, lambda: job.run(NAME))))
-        changed = OBJECTS // 100
+    found = first_backups(job, restic)
+    changed = OBJECTS // 100
+    with rbd.Image(ioctx, IMAGE) as disk:
         for number in range(50, 50 + changed):
             disk.write(os.urandom(4096), number * OBJECT)
     second = timed(lambda: job.run(NAME))
@@ -100,15 +115,15 @@ def measure(ioctx: Any, job: VmBackup, restic: Restic) -> dict[str, Any]:
     stdin = f"{export} | restic -r {FOLDER}/stdin backup --stdin --host {NAME}"
     shell(f"restic -r {FOLDER}/stdin init; {stdin}")
     return {
-        "first": first,
+        "first": found["first"],
         "second": second,
         # Four files describe the backup. One more object was changed by the writer.
         "read": summary["files_new"] + summary["files_changed"] - 4,
         "changed": changed + 1,
         "stdin": timed(lambda: shell(stdin)),
         "export": timed(lambda: shell(f"{export} > /dev/null")),
-        "before": percentile(before),
-        "during": percentile(during),
+        "before": percentile(found["before"]),
+        "during": percentile(found["during"]),
     }
 
 
@@ -122,7 +137,6 @@ def main() -> None:
     with Cluster(CONNECTION) as cluster, VmFinder(cluster, POOL, settings.nodes) as finder:
         ioctx = finder.pools[POOL]
         try:
-            restic.open()
             rbd.RBD().create(ioctx, IMAGE, 2 * OBJECTS * OBJECT)
             shell(f'echo "{DOMAIN}" > {FOLDER}/domain.xml; virsh -q define {FOLDER}/domain.xml')
             job = VmBackup(finder, restic, settings, lambda _done, _size: None)

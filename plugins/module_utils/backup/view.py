@@ -21,9 +21,10 @@ import stat
 import subprocess
 import sys
 import time
-from collections.abc import Callable
-from contextlib import ExitStack, closing
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, suppress
 from itertools import count
+from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Any
 
@@ -43,6 +44,8 @@ PATIENCE = 120
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": PATIENCE}
 FOLDER, FILE = stat.S_IFDIR | 0o755, stat.S_IFREG | 0o444
 SECOND = 10**9
+# Bytes of one read. A whole chunk would hold up the guests' writes for 35 ms on a link of 1 Gbit/s.
+PIECE = 256 << 10
 # Before it, restic's exit status is not known yet.
 RUNNING = -1
 
@@ -61,6 +64,13 @@ class Limit:
                 turn = max(self.free, time.monotonic())
                 self.free = turn + length / self.rate
             time.sleep(max(0.0, turn - time.monotonic()))
+
+    def pieces(self, at: int, length: int) -> Iterator[tuple[int, int]]:
+        """Yield the place and length of each piece of a part, when it is its turn."""
+        for start in range(at, at + length, PIECE):
+            size = min(PIECE, at + length - start)
+            self.pass_on(size)
+            yield start, size
 
 
 class Disk:
@@ -102,13 +112,13 @@ class Handle:
         return self.data[offset : offset + size]
 
 
-def read_snapshot(pools: Pools, image: Any, disk: Object, at: int, length: int) -> bytes:
+def read_snapshot(pools: Pools, image: Any, disk: Object, pieces: Iterator[tuple[int, int]]) -> bytes:
     """Return a part of a disk's open snapshot. Raise ResourceError if somebody has removed that.
 
     Ceph would then return zeros or newer data, not an error. A job that stood still for a minute loses its lock, and
     the node that takes over removes its snapshot.
     """
-    data = bytes(image.read(at, length))
+    data = b"".join(image.read(at, length) for at, length in pieces)
     if not read_omap(pools[disk["pool"]], f"rbd_header.{disk['id']}", f"snapshot_{disk['snapshot']:016x}"):
         raise ResourceError("its snapshot was removed meanwhile")
     return data
@@ -219,6 +229,10 @@ class Run:
 
 def main(_arguments: list[str]) -> int:
     """Mount, run restic, unmount."""
+    # Where the kernel shares the processors among sessions, the priority of a process only counts within its own.
+    with suppress(OSError):
+        os.setsid()
+        Path("/proc/self/autogroup").write_text("19", encoding="ascii")
     task = json.load(sys.stdin)
     settings = Settings(**task["settings"])
     run, limit = Run(Restic(settings), task["restic"]), Limit(settings.rate)
@@ -231,9 +245,8 @@ def main(_arguments: list[str]) -> int:
         images = [stack.enter_context(show(disk)) for disk in task["disks"]]
 
         def read(disk: int, at: int, length: int) -> bytes:
-            limit.pass_on(length)
             try:
-                return read_snapshot(pools, images[disk], task["disks"][disk], at, length)
+                return read_snapshot(pools, images[disk], task["disks"][disk], limit.pieces(at, length))
             except (pools.rbd.Error, librados().Error, ResourceError) as error:
                 name = task["disks"][disk]["image"]
                 run.end(f"chunk {at // chunks.CHUNK} of {name} can't be read ({error})")

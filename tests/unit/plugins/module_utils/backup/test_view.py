@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
-from ansible_collections.cairn.hci.plugins.module_utils.backup.view import View, read_snapshot
+from ansible_collections.cairn.hci.plugins.module_utils.backup.view import PIECE, Limit, View, read_snapshot
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 from .... import ceph
@@ -69,7 +69,11 @@ def test_zeros_from_a_snapshot_that_was_removed_are_no_data() -> None:
     image = SimpleNamespace(read=lambda _at, length: bytes(length))
     # As Ceph writes it.
     pool.objects["rbd_header.a1"] = {"snapshot_000000000000001a": b"..."}
-    assert read_snapshot(pools, image, disk, 0, 3) == bytes(3)
+    assert read_snapshot(pools, image, disk, Limit(0).pieces(0, 3)) == bytes(3)
     pool.objects["rbd_header.a1"] = {"snapshot_000000000000001b": b"..."}
     with pytest.raises(ResourceError, match="removed"):
-        read_snapshot(pools, image, disk, 0, 3)
+        read_snapshot(pools, image, disk, Limit(0).pieces(0, 3))
+
+
+def test_a_chunk_is_read_in_pieces() -> None:
+    assert list(Limit(0).pieces(CHUNK, PIECE + 5)) == [(CHUNK, PIECE), (CHUNK + PIECE, 5)]
