@@ -53,6 +53,7 @@ CLUSTER_WIDE = (
     "backup_password",
     "backup_environment",
     "backup_append_only",
+    "backup_replaces",
     "backup_window",
     "backup_rate",
     "preflight_allow_few_nodes",

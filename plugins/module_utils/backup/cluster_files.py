@@ -61,11 +61,13 @@ def collect(folder: Path, cluster: Cluster, pool: str) -> None:
 
 def back_up_cluster(restic: Restic, cluster: Cluster, pool: str) -> Object:
     """Back up the files, as those of the host `cluster`."""
+    restic.refuse_foreign(restic.points(HOST, HOST), cluster.fsid())
+    tags = f"{HOST},cluster={cluster.fsid()}"
     # In memory, because they have keys.
     folder = Path(tempfile.mkdtemp(prefix="cairn-", dir="/run"))
     try:
         collect(folder, cluster, pool)
-        restic.run("backup", ".", "--host", HOST, "--tag", HOST, cwd=str(folder), seconds=INDEX_SECONDS)
+        restic.run("backup", ".", "--host", HOST, "--tag", tags, cwd=str(folder), seconds=INDEX_SECONDS)
     finally:
         shutil.rmtree(folder)
     return {"points": [{key: one[key] for key in ("id", "at", "new", "size")} for one in restic.points(HOST, HOST)]}

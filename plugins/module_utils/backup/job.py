@@ -65,6 +65,7 @@ class VmBackup:
         points = self.restic.points(name)
         if not points:
             return None
+        self.restic.refuse_foreign(points, self.finder.cluster.fsid())
         self.number = points[-1]["number"]
         try:
             return self.restic.manifest(points[-1]["id"]) | {"id": points[-1]["id"]}
@@ -100,6 +101,7 @@ class VmBackup:
         return {
             **{key: record[key] for key in ("vm", "at", "clean", "why")},
             "snapshot": record["name"],
+            "cluster": self.finder.cluster.fsid(),
             "number": number,
             "full": record["at"] if full or last is None else last["full"],
             "chunk": chunks.CHUNK,

@@ -22,7 +22,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, records, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, LOCKED, RepositoryFault, Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import DAILY, NEVER, due, is_due
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import DAILY, NEVER, due, is_due, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
@@ -100,7 +100,8 @@ class Night:
             return name, wanted.get(name, "")
         # The check and the removal of old data come last, because they need the repository alone.
         last = records.REPOSITORY
-        idle = only in {None, last} and (only == last or last not in self.seen)
+        busy = any(there.get(name, {}).get("running") for name, how_often in often.items() if how_often != NEVER)
+        idle = not busy and only in {None, last} and (only == last or last not in self.seen)
         return (last, "") if idle and is_due(DAILY, there.get(last, {}), self.settings.window, now) else None
 
     def attempt(self, name: str, wanted: str) -> bool:
@@ -153,7 +154,7 @@ class Night:
                 self.restic, self.finder.cluster, self.settings.pool
             )
         if name == records.REPOSITORY:
-            return lambda _name, _record: upkeep.look_after(self.restic, self.settings, self.ioctx)
+            return lambda _name, record: upkeep.look_after(self.restic, self.settings, self.ioctx, record)
         return self.back_up
 
     def back_up(self, name: str, record: Object) -> Object:
@@ -169,7 +170,12 @@ class Night:
 
         report(0, 0)
         points = VmBackup(self.finder, self.restic, self.settings, report).run(name)
-        return {"points": records.merge_points(record.get("points", []), points)}
+        # From its first backup on, so that a VM that no node can ever test is reported, too.
+        first = proof_due(self.settings.vms[name].get("test", ""), records.current_time())
+        return {
+            "points": records.merge_points(record.get("points", []), points),
+            "test_due": first and (record.get("test_due") or first),
+        }
 
 
 def main(_arguments: list[str]) -> int:

@@ -152,6 +152,17 @@ class Restic:
         found = [point for one in self.snapshots(name, tag) if (point := to_point(one))]
         return sorted(found, key=lambda point: (point["number"], point["at"]))
 
+    def refuse_foreign(self, points: list[Object], cluster: str) -> None:
+        """Raise ResourceError if another cluster has made the last of some backups, unless this one replaces it.
+
+        A cluster that was restored for a drill would push the real backups out, and its own would be restored.
+        """
+        other = points[-1]["cluster"] if points else None
+        if other not in {None, cluster, self.settings.replaces}:
+            raise ResourceError(
+                f"another cluster has made the one before it. If that is gone for good, set backup_replaces: {other}"
+            )
+
     def snapshots(self, name: str, tag: str = "vm") -> list[Object]:
         """Return what the repository has of a VM, also incomplete backups."""
         return json.loads(self.run("snapshots", "--json", "--host", name, "--tag", tag) or "[]") or []
@@ -175,6 +186,7 @@ def to_point(snapshot: Object) -> Object | None:
         "id": snapshot["short_id"],
         "at": snapshot["time"],
         "snapshot": tags.get("snapshot"),
+        "cluster": tags.get("cluster"),
         "number": int(tags.get("number", 0)),
         "new": summary.get("data_added_packed", summary.get("data_added")),
         "size": int(tags["size"]) if "size" in tags else None,

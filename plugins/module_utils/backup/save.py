@@ -12,23 +12,51 @@ import json
 import subprocess
 import sys
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import asdict
+from threading import Timer
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import view
 from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHUNK
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, Restic, explain
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, INDEX_SECONDS, Restic, explain
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Dies with this process, and its mount and restic with it. Guests and OSDs come first.
 VIEW = (
-    *("setpriv", "--pdeathsig=KILL", "nice", "-n19", "ionice", "-c3", "unshare", "--mount", "--propagation=private"),
-    *(sys.executable, "-m", view.__name__),
+    *("setpriv", "--pdeathsig=KILL", "chrt", "--idle", "0", "ionice", "-c3"),
+    *("unshare", "--mount", "--propagation=private", sys.executable, "-m", view.__name__),
 )
 # Is told how many of how many bytes are done.
 Report = Callable[[int, int], None]
+
+
+class Watchdog:
+    """Kills a backup that stands still, as with a hanging NFS server. It would keep its node from all others."""
+
+    def __init__(self, process: subprocess.Popen[str]) -> None:
+        """Start to watch."""
+        self.process, self.fired = process, False
+        self.progress: object = None
+        self.timer = Timer(INDEX_SECONDS, self.fire)
+        self.timer.start()
+
+    def feed(self, progress: object) -> None:
+        """Start again if the backup has moved on. restic also reports while it hangs."""
+        if progress != self.progress:
+            self.close()
+            self.progress, self.timer = progress, Timer(INDEX_SECONDS, self.fire)
+            self.timer.start()
+
+    def fire(self) -> None:
+        """Kill the backup."""
+        self.fired = True
+        self.process.kill()
+
+    def close(self) -> None:
+        """Stop watching."""
+        self.timer.cancel()
 
 
 def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str | None, report: Report) -> None:
@@ -39,6 +67,7 @@ def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str |
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
     tags = ["vm", f"snapshot={manifest['snapshot']}", f"number={manifest['number']}", f"files={total}", f"size={size}"]
+    tags.append(f"cluster={manifest['cluster']}")
     words = ["backup", ".", "--json", "--host", manifest["vm"], *(word for tag in tags for word in ("--tag", tag))]
     words += ["--parent", parent] if parent else ["--force"]
     task: Object = {"disks": manifest["disks"], "snapshot": manifest["snapshot"], "files": files, "restic": words}
@@ -58,7 +87,7 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
     pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     messages: dict[str, Object] = {}
     words = []
-    with start(*VIEW, environment=environment, **pipes) as process:
+    with start(*VIEW, environment=environment, **pipes) as process, closing(Watchdog(process)) as watchdog:
         if process.stdin is None or process.stdout is None:
             raise ResourceError("the view has no pipes")
         with process.stdin as pipe:
@@ -74,7 +103,10 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
                     process.kill()
                 continue
             if message["message_type"] == "status":
+                watchdog.feed([message.get(key) for key in ("bytes_done", "files_done", "total_files")])
                 report(message.get("bytes_done", 0), max(message.get("total_bytes", 0), task["bytes"]))
+    if watchdog.fired:
+        raise restic.fault(f"no progress within {INDEX_SECONDS:g} s: timeout")
     if unreadable := messages.get("unreadable"):
         raise ResourceError(unreadable["problem"])
     if "summary" not in messages:

@@ -15,6 +15,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 HOURLY, DAILY, WEEKLY, NEVER = "hourly", "daily", "weekly", "never"
 # How old the last good backup may be before its VM counts as unprotected.
 LATEST = {HOURLY: timedelta(hours=4), DAILY: timedelta(hours=36), WEEKLY: timedelta(days=9)}
+# How often a VM's backup is booted, and how much later than planned that may be before the VM counts as unproven.
+TESTS = {WEEKLY: timedelta(days=7), "monthly": timedelta(days=30)}
+GRACE = timedelta(days=3)
 # A clock that is this far ahead was wrong.
 AHEAD = timedelta(hours=1)
 # After the first failure in a row, the second, and all others.
@@ -57,3 +60,8 @@ def is_due(how_often: str, record: Object, window: str, now: datetime) -> bool:
 def due(how_often: str, last: datetime) -> str | None:
     """Return when there must be another good backup after `last`, as written in records; None if the VM has none."""
     return (last + LATEST[how_often]).isoformat(timespec="seconds") if how_often in LATEST else None
+
+
+def proof_due(how_often: str, last: datetime) -> str | None:
+    """Return when a backup must have been booted again after `last`, as written in records; None if never."""
+    return (last + TESTS[how_often] + GRACE).isoformat(timespec="seconds") if how_often in TESTS else None

@@ -23,6 +23,7 @@ class Settings:
     """The settings. `vms` has those of each VM: `backup` (how often), `keep`, `inventory`, ...
 
     `pool` has the VMs' disks, `rate` is in bytes per second (0: no limit), `environment` are restic's credentials.
+    `replaces` is the ID of a cluster whose backups this one continues.
     """
 
     pool: str
@@ -34,6 +35,7 @@ class Settings:
     window: str
     rate: int
     vms: dict[str, Object]
+    replaces: str | None = None
 
 
 def read_settings(file: Path = FILE) -> Settings:

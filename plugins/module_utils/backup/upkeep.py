@@ -52,12 +52,15 @@ def forget(restic: Restic, settings: Settings, ioctx: Any) -> None:
             records.write_backup(ioctx, name, now | {"points": points})
 
 
-def look_after(restic: Restic, settings: Settings, ioctx: Any) -> Object:
-    """Remove old backups and the data that only they needed, and check the repository with a share of its data."""
+def look_after(restic: Restic, settings: Settings, ioctx: Any, record: Object) -> Object:
+    """Remove old backups and the data that only they needed, and check the repository with a share of its data.
+
+    That is the share after the last good one, so that damage is reported until it is repaired.
+    """
     if not settings.append_only:
         forget(restic, settings, ioctx)
         restic.run("forget", "--tag", "cluster", "--group-by", "host", "--keep-daily", "30", "--keep-monthly", "12")
         restic.run("prune", seconds=DAY)
-    share = records.current_time().toordinal() % SHARES + 1
+    share = record.get("share", 0) % SHARES + 1
     restic.run("check", f"--read-data-subset={share}/{SHARES}", seconds=DAY)
-    return {}
+    return {"share": share}

@@ -134,6 +134,10 @@ class Cluster:
             self.rados.shutdown()
             self.rados = None
 
+    def fsid(self) -> str:
+        """Return the cluster's ID."""
+        return str(self.rados.get_fsid())
+
     def command(self, command: Object, data: bytes = b"", *, manager: bool = False) -> Any:
         """Run `command`, such as {"prefix": "osd dump"}, on the monitors or the active manager.
 

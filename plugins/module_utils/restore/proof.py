@@ -18,8 +18,8 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault, Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import is_open
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import INDEX_SECONDS, RepositoryFault, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, is_open, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
@@ -32,9 +32,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import C
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX, isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 
-PERIODS = {"weekly": timedelta(days=7), "monthly": timedelta(days=30)}
-# How much later than planned a test may be before the VM counts as unproven.
-GRACE = timedelta(days=3)
 # Seconds that a guest may take to boot. An emulated one takes minutes.
 PATIENCE = 1800
 AGENT_SECONDS = 10
@@ -73,7 +70,7 @@ class Proof:
         now, there = records.current_time(), records.read_backups(self.ioctx)
         found = []
         for name, vm in self.settings.vms.items():
-            period, record = PERIODS.get(vm.get("test", "")), there.get(name, {})
+            period, record = TESTS.get(vm.get("test", "")), there.get(name, {})
             last = record.get("tested")
             if (
                 period
@@ -94,11 +91,10 @@ class Proof:
             return str(error)
         except ResourceError as error:
             problem = str(error)
-        period = PERIODS.get(self.settings.vms.get(name, {}).get("test", ""))
         result = {
             "tested": records.iso_time(started),
             "test_problem": problem,
-            "test_due": records.iso_time(started + period + GRACE) if period else None,
+            "test_due": proof_due(self.settings.vms.get(name, {}).get("test", ""), started),
         }
         with suppress(Taken), exclusive(self.ioctx, f"backup/{name}", BUSY):
             records.write_backup(self.ioctx, name, records.read_backups(self.ioctx).get(name, {}) | result)
@@ -107,7 +103,8 @@ class Proof:
 
     def boot(self, name: str, backup: str) -> str:
         """Boot a backup; return why it doesn't, or nothing. Nothing remains of it."""
-        manifest, text = self.restic.manifest(backup), self.restic.run("dump", backup, "/domain.xml")
+        manifest = self.restic.manifest(backup)
+        text = self.restic.run("dump", backup, "/domain.xml", seconds=INDEX_SECONDS)
         need = int(ET.fromstring(text).findtext("currentMemory") or 0) * KIB
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")

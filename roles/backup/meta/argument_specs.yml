@@ -35,6 +35,11 @@ argument_specs:
         description: >-
           Whether the nodes can only add to the repository, so that nobody who gets into the cluster can delete backups. Old ones must then be
           removed on the repository's side.
+      backup_replaces:
+        type: str
+        description: >-
+          The ID of a lost cluster whose backups this one continues. Otherwise, a cluster adds nothing to the backups of another one, so that
+          a drill can't push them out.
       backup_window:
         type: str
         default: 22:00-06:00

@@ -44,6 +44,7 @@ backup_settings:
   password: "{{ backup_password | default(none) }}"
   environment: "{{ backup_environment }}"
   append_only: "{{ backup_append_only | bool }}"
+  replaces: "{{ backup_replaces | default(none) }}"
   window: "{{ backup_window }}"
   rate: "{{ backup_rate | string }}"
   vms: "{{ cairn_plan.backup.vms | cairn.hci.with_user_data(hostvars) }}"

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records
+from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, RepositoryFault
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 
@@ -43,3 +43,26 @@ def test_a_full_repository_is_cleared_before_the_next_backup(
     finder: Any = SimpleNamespace(pools={"vms": None})
     assert Night(settings, finder).run() == 1
     assert done == ["web1", *tried]
+
+
+@pytest.mark.parametrize(("running", "found"), [(None, (records.REPOSITORY, "")), ({"node": "node2"}, None)])
+def test_the_repository_is_checked_after_the_last_backup(
+    monkeypatch: pytest.MonkeyPatch, running: Any, found: Any
+) -> None:
+    settings = Settings("vms", [], "/srv", "secret", {}, False, "00:00-00:00", 0, {"web1": {"backup": "daily"}})
+    monkeypatch.setattr(records, "read_backups", lambda _ioctx: {"web1": {"running": running}})
+    monkeypatch.setattr(records, "being_restored", lambda _ioctx: set())
+    monkeypatch.setattr(records, "read_requests", lambda _ioctx: {})
+    finder: Any = SimpleNamespace(pools={"vms": None})
+    own = night.Night(settings, finder)
+    own.seen = {"web1", records.CLUSTER}
+    assert own.next() == found
+
+
+def test_the_check_goes_on_after_the_last_good_share() -> None:
+    asked: list[str] = []
+    restic: Any = SimpleNamespace(run=lambda *words, seconds: asked.append(words[-1]))
+    settings = Settings("vms", [], "/srv", "secret", {}, True, "", 0, {})
+    found = [upkeep.look_after(restic, settings, None, record)["share"] for record in ({}, {"share": 6}, {"share": 30})]
+    assert found == [1, 7, 1]
+    assert asked[1] == "--read-data-subset=7/30"

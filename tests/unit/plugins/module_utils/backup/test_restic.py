@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import json
+from contextlib import nullcontext
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 
 @pytest.mark.parametrize(
@@ -65,3 +68,13 @@ def test_a_snapshot_with_missing_files_is_no_backup(processed: int, good: bool) 
 @pytest.mark.parametrize("tag", ["number=x", "files=", "size=-1"])
 def test_a_forged_snapshot_does_not_hide_the_others(tag: str) -> None:
     assert restic.to_point({"short_id": "ab", "time": "2026-12-10T22:00:00Z", "tags": ["vm", tag]}) is None
+
+
+@pytest.mark.parametrize(
+    ("makers", "refused"),
+    [([], False), ([None], False), (["a", "own"], False), (["lost"], False), (["own", "a"], True)],
+)
+def test_a_cluster_adds_nothing_to_the_backups_of_another_one(makers: list[str | None], refused: bool) -> None:
+    one = restic.Restic(Settings("vms", [], "/srv", "secret", {}, False, "", 0, {}, replaces="lost"))
+    with pytest.raises(ResourceError, match="backup_replaces: a") if refused else nullcontext():
+        one.refuse_foreign([{"cluster": maker} for maker in makers], "own")
