@@ -5,7 +5,7 @@
 
 The other cluster is asked before each start. If it is silent, a VM may still fail over from node to node, as long as
 the cluster has not been down as a whole since it last had contact: nobody takes over VMs that run. A node's temporary
-attribute in Pacemaker remembers that; it is gone when the cluster was down, and new nodes copy it from the others.
+attribute in Pacemaker remembers that; it is gone when the cluster or its Ceph was down, and new nodes copy it.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -47,6 +47,11 @@ def remember_contact(value: str) -> None:
     run("attrd_updater", "--name", CONTACT, "--update", value, expected=ANY)
     if before is None:
         run("crm_resource", "--cleanup", expected=ANY)
+
+
+def forget_contact() -> None:
+    """Forget on this node that the other cluster has ever answered."""
+    run("attrd_updater", "--name", CONTACT, "--delete", expected=ANY)
 
 
 def refuse_start(vm: str) -> str | None:

@@ -9,14 +9,19 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
-from contextlib import suppress
+from contextlib import closing, suppress
 from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import ANSWERS, QUIET, remember_contact
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import (
+    ANSWERS,
+    QUIET,
+    forget_contact,
+    remember_contact,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import copied_points, newest_common, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     Held,
@@ -56,9 +61,18 @@ def main() -> int:
     return 0
 
 
+def own_cluster() -> Cluster:
+    """Connect. If that fails, the other cluster may take this one for lost, although this node is up."""
+    try:
+        return Cluster(ADMIN).open()
+    except ResourceError:
+        forget_contact()
+        raise
+
+
 def run_job(settings: Object) -> None:
     """Do what is due."""
-    with Cluster(ADMIN) as cluster, VmFinder(cluster, settings["pool"]) as finder:
+    with closing(own_cluster()) as cluster, VmFinder(cluster, settings["pool"]) as finder:
         pool = finder.pools[settings["pool"]]
         with suppress(Taken), exclusive(pool, "mirror"):
             here = read_side(pool)
@@ -105,7 +119,8 @@ def send_all(mirror: Mirror, here: dict[str, list[Held]], there: dict[str, list[
         disks = here.get(vm, [])
         if reason_to_stay_off(vm, settings["site"], settings["peer"], disks, there.get(vm, [])):
             continue
-        if vm in settings["not_mirrored"]:
+        # Not while the other cluster has disks that it could start: only the records say whose the VM is.
+        if vm in settings["not_mirrored"] and all(disk.copy for disk in there.get(vm, [])):
             mirror.stop_sending(disks)
             continue
         point, problem = None, ""

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import job, point, promote
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held, reason_to_stay_off
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 # Ceph's states of mirror snapshots.
@@ -131,3 +132,25 @@ def test_a_vm_that_was_taken_over_is_switched_off(
     finder: Any = SimpleNamespace(find=lambda names: {name: FoundVm(name, "", (), node=node) for name in names})
     job.give_way(finder, EAST, {"web1": here}, {"web1": there})
     assert bool(found) is stopped
+
+
+@pytest.mark.parametrize(("copy", "ended"), [(True, True), (False, False)])
+def test_mirroring_does_not_end_while_the_lost_cluster_could_start_the_vm(copy: bool, ended: bool) -> None:
+    stopped: list[object] = []
+    mirror: Any = SimpleNamespace(
+        settings=EAST | {"vms": {}, "not_mirrored": ["web1"], "interval": 60},
+        finder=SimpleNamespace(find=dict.fromkeys),
+        stop_sending=stopped.append,
+        send=lambda _vm, _disks: None,
+    )
+    job.send_all(mirror, {"web1": disks("east", 3, copy=False)}, {"web1": disks("west", 1, copy=copy)})
+    assert bool(stopped) is ended
+
+
+def test_a_node_that_outlives_its_ceph_forgets_the_other_cluster(monkeypatch: pytest.MonkeyPatch) -> None:
+    forgotten = []
+    monkeypatch.setitem(job.ADMIN, "conf", "/nowhere")
+    monkeypatch.setattr(job, "forget_contact", lambda: forgotten.append(True))
+    with pytest.raises(ResourceError):
+        job.run_job(EAST)
+    assert forgotten
