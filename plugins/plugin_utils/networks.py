@@ -75,6 +75,16 @@ class VmNetworks:
             self._found[name] = seen_by_vms(self.inventory, name)
         return self._found[name]
 
+    def is_reached(self, name: str) -> bool:
+        """Whether the addresses of an isolated network lead there: it has a router, and is the first with its range."""
+        routed = [one for one, options in self.inventory.isolated.items() if options.get("router")]
+        return name in routed and not any(
+            one.version == other.version and one.overlaps(other)
+            for before in routed[: routed.index(name)]
+            for one in self[name].cidrs
+            for other in self[before].cidrs
+        )
+
 
 def listed(value: object) -> list[str]:
     """The value as a list of texts; a single one may be written without brackets."""

@@ -18,6 +18,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 Network: TypeAlias = "ipaddress.IPv4Network | ipaddress.IPv6Network"
 GATEWAY, CHECKS = 1, -2
+PRIVATE = ipaddress.IPv6Network("fc00::/7")
+
+
+def is_translated(router: Object, address: str) -> bool:
+    """Whether a router hides an address or a range behind its own. It never does that with global IPv6 addresses."""
+    return bool(router["nat"]) and (":" not in address or ipaddress.ip_interface(address).ip in PRIVATE)
 
 
 def ranges(network: Object) -> list[Network]:

@@ -14,7 +14,13 @@ import hashlib
 import ipaddress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import CHECKS, GATEWAY, Network, ranges
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
+    CHECKS,
+    GATEWAY,
+    Network,
+    is_translated,
+    ranges,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import GLOBAL, MARK
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import vm_names
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
@@ -27,8 +33,6 @@ LEASE = "3600"
 # A VM that misses two checks in a row, one every two seconds, gets no more connections.
 CHECK = {"interval": "2", "timeout": "1", "failure_count": "2", "success_count": "1"}
 ANYWHERE = {4: "0.0.0.0/0", 6: "::/0"}
-# Other IPv6 ranges are never translated.
-PRIVATE = ipaddress.IPv6Network("fc00::/7")
 
 
 def router_mac(name: str) -> str:
@@ -196,7 +200,7 @@ class Rows:
         """Let VMs of an address range use the router's address outside."""
         router = self.plan["routers"][name]
         own = [one.partition("/")[0] for one in router["addresses"] if version_of(one) == cidr.version]
-        if router["nat"] and own and (cidr.version == 4 or cidr.subnet_of(PRIVATE)):
+        if own and is_translated(router, str(cidr)):
             self.add_nat(name, "snat", own[0], str(cidr))
             self.hide(router["uplink"], cidr)
 

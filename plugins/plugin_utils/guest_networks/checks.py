@@ -12,8 +12,12 @@ import re
 from collections.abc import Iterator
 from itertools import combinations
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import host_number, same_host, usable_numbers
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import PRIVATE
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
+    host_number,
+    is_translated,
+    same_host,
+    usable_numbers,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
@@ -164,8 +168,8 @@ def _router_of(network: str, networks: VmNetworks, *, hides: bool) -> str | None
     router = routers(inventory).get(str(inventory.isolated.get(network, {}).get("router")))
     if router is None:
         return None
-    translated = all(one.version == 4 or one.subnet_of(PRIVATE) for one in networks[network].cidrs)
-    return listed(router["address"])[0].partition("/")[0] if (router["nat"] and translated) == hides else None
+    translated = all(is_translated(router, str(one)) for one in networks[network].cidrs)
+    return listed(router["address"])[0].partition("/")[0] if translated == hides else None
 
 
 def _check_bgp(inventory: Inventory, problems: Problems) -> None:

@@ -50,8 +50,11 @@ def outside_addresses(vm: Machine, networks: VmNetworks) -> list[str]:
     if not found:
         return []
     address = ip.interface(str(found), vm.name).ip
-    isolated = (networks[nic["network"]] for nic in nics if nic["isolated"])
-    return same_host(str(address), next((seen.cidrs for seen in isolated if seen.has(address)), []))
+    home = next((nic["network"] for nic in nics if nic["isolated"] and networks[nic["network"]].has(address)), None)
+    if home is None:
+        return [str(address)]
+    # Otherwise, the address may lead to another VM.
+    return same_host(str(address), networks[home].cidrs) if networks.is_reached(home) else []
 
 
 def plan(inventory: Inventory, nodes: dict[str, Object]) -> Object | None:

@@ -8,8 +8,8 @@ The plan has these keys:
 - `central`: the nodes that run OVN's databases: those with a monitor of Ceph, so that OVN survives what Ceph survives.
 - `mtu`: the largest MTU of an isolated network.
 - `domain`: the DNS domain of the VMs.
-- `networks`, by name: `cidrs` (one or two; VMs have the same host number in both), `router` or None, `dns`, `mtu`, and
-  `reached`: whether the nodes have a route to it.
+- `networks`, by name: `cidrs` (one or two; VMs have the same host number in both), `router` or None, `dns`, `mtu`,
+  `reached`: whether the nodes have a route to it, and `routed`: the ranges whose addresses are seen outside.
 - `routers`, by name: `uplink` (a bridge) and its `mtu`, `addresses` with prefixes, `gateways`, `nat`, and `nodes`, the
   ones that can run it, the preferred one first.
 - `hosts`: the addresses of the nodes on the uplinks. Only they reach VMs without a floating address.
@@ -30,6 +30,7 @@ import ipaddress
 import itertools
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import links_of
@@ -125,15 +126,8 @@ def _network(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
         "router": options.get("router"),
         "dns": options.get("dns") or (networks[router["uplink"]].dns if router else []),
         "mtu": seen.mtu,
-        "reached": bool(router)
-        and not any(
-            one.overlaps(other)
-            for before in itertools.takewhile(lambda other: other != name, inventory.isolated)
-            if inventory.isolated[before]["router"]
-            for one in seen.cidrs
-            for other in networks[before].cidrs
-            if one.version == other.version
-        ),
+        "reached": networks.is_reached(name),
+        "routed": [str(one) for one in seen.cidrs if router and not is_translated(router, str(one))],
     }
 
 

@@ -14,8 +14,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated, same_host
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac, version_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
@@ -87,14 +88,17 @@ class Trace:
         return [next((end for end in known if name in (end.address, end.floating)), End(name, name))]
 
     def interfaces(self, name: str) -> Iterator[End]:
-        """The interfaces of a VM."""
+        """The interfaces of a VM, once for each family of addresses."""
         vm = self.inventory.vms[name]
         for number, nic in enumerate(vm_options.vm_nics(vm, self.networks)):
             known = [*self.leases.get(nic["mac"], []), nic["address"], nic["lease"], None if number else vm.address]
             address = next((str(one).partition("/")[0] for one in known if one), "an unknown address")
             router = self.inventory.isolated[nic["network"]].get("router") if nic["isolated"] else None
-            same = {key: nic[key] for key in ("network", "vlan", "isolated", "floating", "mac", "groups")}
-            yield End(name, address, router=router, **same)
+            same = {key: nic[key] for key in ("network", "vlan", "isolated", "mac", "groups")}
+            cidrs = self.networks[nic["network"]].cidrs if nic["isolated"] else []
+            for own in same_host(address, cidrs) if ip.address(address) else [address]:
+                floating = nic["floating"] if version_of(nic["floating"] or "") == version_of(own) else None
+                yield End(name, own, router=router, floating=floating, **same)
 
     def balanced(self, address: str, wanted: Object) -> tuple[str, list[End]]:
         """The balancer of an address, and the interfaces among which it shares a port; none if there is no balancer."""
@@ -103,7 +107,8 @@ class Trace:
         for name, one in there.items():
             if (one["protocol"], [one["port"]] * 2) == (wanted["protocol"], wanted["ports"]):
                 members = (end for vm in self.inventory.present() for end in self.interfaces(vm.name))
-                return name, [replace(end, balanced=address) for end in members if end.mac in one["macs"]]
+                alike = (end for end in members if version_of(end.address) == version_of(address))
+                return name, [replace(end, balanced=address) for end in alike if end.mac in one["macs"]]
         if there:
             ports = some(f"{one['protocol']}/{one['port']}" for one in there.values())
             raise Stopped(f"{address} is the address of a balancer ({some(there)}), which only takes {ports}.")
@@ -112,6 +117,8 @@ class Trace:
     def way(self, source: End, target: End) -> Way:
         """The way between two interfaces."""
         to = target.balanced or target.address
+        if version_of(source.address) != version_of(to):
+            raise Stopped(f"{source.name} has no IPv{version_of(to)} address that the inventory knows.")
         if source.network and (source.network, source.vlan) == (target.network, target.vlan):
             return Way([str(source.network)], to, source.address)
         if source.router and source.router == target.router:
@@ -129,8 +136,10 @@ class Trace:
         if end.router is None:
             raise Stopped(f"{end.network} has no router, so {end.name} only reaches VMs in {end.network}.")
         options = self.plan["routers"][end.router]
-        own = options["addresses"][0].partition("/")[0]
-        hidden = options["nat"] and not end.floating
+        own = next((one for one in options["addresses"] if version_of(one) == version_of(end.address)), None)
+        if own is None:
+            raise Stopped(f"The router {end.router} has no IPv{version_of(end.address)} address. Give it one.")
+        own, hidden = own.partition("/")[0], is_translated(options, end.address) and not end.floating
         sender = own if hidden else end.floating or end.address
         return [str(end.network), f"router {end.router}", options["uplink"]], sender, hidden
 
@@ -142,7 +151,7 @@ class Trace:
             raise Stopped(f"{end.network} has no router, so only VMs in {end.network} reach {end.name}.")
         options, outside = self.plan["routers"][end.router], end.balanced or end.floating
         reached = self.plan["networks"][end.network]["reached"]
-        if options["nat"] and not outside and not (reached and sender in self.plan["hosts"]):
+        if is_translated(options, end.address) and not outside and not (reached and sender in self.plan["hosts"]):
             raise Stopped(
                 f"{end.name} has no floating address, so only {'nodes and ' if reached else ''}VMs behind the router "
                 f"{end.router} reach it. Set `floating` in its vm_nics."
@@ -187,7 +196,7 @@ class Trace:
             where, port, mac = uplink, f"{uplink}/bridge", "0a:00:00:00:00:01"
             to = router_mac(router["addresses"][0])
         sender = source.address if source.isolated else way.sender
-        version = 6 if ":" in way.to else 4
+        version = version_of(way.to)
         protocol = {"icmp": f"icmp{version}", None: f"ip{version}"}.get(wanted["protocol"], wanted["protocol"])
         fields: list[str] = [
             f'inport == "{port}"',
@@ -208,10 +217,11 @@ def covers(rule: Object, wanted: Object) -> bool:
     return not rule["ports"] or bool(wanted["ports"] and rule["ports"][0] <= wanted["ports"][0] <= rule["ports"][1])
 
 
-def nearness(pair: tuple[End, End]) -> int:
+def nearness(pair: tuple[End, End]) -> tuple[bool, int, int]:
     """The order in which ways between the interfaces of two VMs are tried."""
     source, target = pair
-    return 0 if source.network == target.network else 1 if source.router and source.router == target.router else 2
+    far = 0 if source.network == target.network else 1 if source.router and source.router == target.router else 2
+    return version_of(source.address) != version_of(target.address), far, version_of(target.address)
 
 
 def follow(trace: Trace, names: tuple[str, str], port: str) -> Object:

@@ -4,6 +4,8 @@
     plan: "{{ cairn_plan.ovn }}"
   run_once: true
   register: _vm_networks
+  # The databases refuse a change while they elect another leader.
+  retries: 2
 
 # So that Ansible can reach them through any node.
 - name: Add the VMs in isolated networks to /etc/hosts

@@ -19,13 +19,20 @@ PLAN = {
     "leased": {"app1.vms.example.com": "app1"},
     "records": {"node1": ["192.0.2.11"], "node2": ["192.0.2.12"], "web1": ["192.0.2.21", "2001:db8::1"]},
 }
-CHOSEN = {"ovn": {"interfaces": [{"vm": "app1.vms.example.com", "addresses": ["10.1.0.2", "fd00::2"]}]}}
+NETWORKS = {"blue": {"reached": True}, "alone": {"reached": False}}
+INTERFACES = [
+    {"vm": "app1.vms.example.com", "network": "blue", "addresses": ["10.1.0.2", "fd00::2"]},
+    # Outside, this is the address of another VM.
+    {"vm": "app1.vms.example.com", "network": "alone", "addresses": ["10.1.0.3"]},
+]
+CHOSEN = {"ovn": {"interfaces": INTERFACES}}
 Ask = Callable[..., list[str]]
 
 
 def render(name: str, records: dict[str, list[str]]) -> str:
     template = Environment(trim_blocks=True, lstrip_blocks=True).from_string((TEMPLATES / name).read_text())
-    plan = {"nodes": {"node1": {"address": "127.0.0.1"}}, "dns": PLAN | {"records": records}}
+    plan: dict[str, object] = {"nodes": {"node1": {"address": "127.0.0.1"}}, "dns": PLAN | {"records": records}}
+    plan["ovn"] = {"networks": NETWORKS}
     return template.render(cairn_plan=plan, inventory_hostname="node1", _dns_ovn=CHOSEN)
 
 

@@ -16,10 +16,11 @@ ROUTERS = {
     "main": {"uplink": "lan", "addresses": ["192.0.2.50/24", "2001:db8::50/64"], "nat": True},
     "public": {"uplink": "lan", "addresses": ["192.0.2.51/24", "2001:db8::51/64"], "nat": False},
 }
+PUBLIC = ["198.51.100.0/24", "2001:db8:1::/64"]
 NETWORKS = {
-    "blue": {"cidrs": ["10.1.0.0/24"], "router": "main", "reached": True},
-    "alone": {"cidrs": ["10.2.0.0/24"], "router": None, "reached": False},
-    "green": {"cidrs": ["198.51.100.0/24", "2001:db8:1::/64"], "router": "public", "reached": True},
+    "blue": {"cidrs": ["10.1.0.0/24"], "router": "main", "reached": True, "routed": []},
+    "alone": {"cidrs": ["10.2.0.0/24"], "router": None, "reached": False, "routed": []},
+    "green": {"cidrs": PUBLIC, "router": "public", "reached": True, "routed": PUBLIC},
 }
 BGP = {"asn": 65010, "neighbors": [{"address": "192.0.2.1", "asn": 65000, "password": "secret"}]}
 

@@ -37,6 +37,19 @@ def test_every_host_has_a_name(world: Any, plan: Plan) -> None:
     }
 
 
+def test_a_name_does_not_lead_to_another_vm(world: Any, plan: Plan) -> None:
+    world.nodes |= {
+        "network_dns": {"zone": "example.com"},
+        "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}, "alone": {"cidr": "10.1.0.0/24"}},
+        "network_routers": {"main": {"uplink": "lan", "address": "192.0.2.50"}},
+    }
+    for name, network in (("web1", "blue"), ("db1", "alone")):
+        world.hosts[name] |= {"ansible_host": "10.1.0.9", "vm_nics": [{"network": network}]}
+    del world.hosts["db1"]["ansible_host"]
+    world.hosts["db1"]["vm_nics"][0]["address"] = "10.1.0.9"
+    assert [name for name, found in plan()["dns"]["records"].items() if found == ["10.1.0.9"]] == ["web1"]
+
+
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [

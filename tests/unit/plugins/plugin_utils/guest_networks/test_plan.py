@@ -76,7 +76,7 @@ def test_the_plan_is_complete(isolated: Any, plan: Plan) -> None:
     hosts = ovn.pop("hosts")
     assert "192.0.2.11" in hosts
     assert sorted(nodes) == ovn["central"] == ["node1", "node2", "node3"]
-    seen: dict[str, Any] = {"router": "main", "dns": ["192.0.2.53"], "mtu": 1442, "reached": True}
+    seen: dict[str, Any] = {"router": "main", "dns": ["192.0.2.53"], "mtu": 1442, "reached": True, "routed": []}
     tcp: dict[str, Any] = {"protocol": "tcp", "group": None, "cidrs": []}
     assert ovn == {
         "central": ["node1", "node2", "node3"],

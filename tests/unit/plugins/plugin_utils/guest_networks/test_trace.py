@@ -187,3 +187,28 @@ def test_balancers(ask: Follow, world: Any) -> None:
         "The balancer www passes it to any of web1, db1.",
         f"tcp/80 does NOT arrive. {REFUSED.format('203.0.113.5')}",
     ]
+
+
+@pytest.mark.parametrize(
+    ("names", "port", "says"),
+    [
+        (("web1", "fd00:2::b"), "22", "The security groups of db1 (db) don't allow it from web1."),
+        (("web1", "fd00:2::b"), "5432", "web1 (2001:db8:1::b) -> blue -> router main -> green -> db1 (fd00:2::b)"),
+        # A global range is not translated.
+        (("2001:db8::7", "web1"), "80", "tcp/80 arrives."),
+        (("2001:db8::7", "db1"), "5432", "db1 has no floating address"),
+        (("192.0.2.7", "2001:db8:1::b"), "80", "192.0.2.7 has no IPv6 address"),
+        (("db1", "2001:db8::7"), "80", "tcp/80 arrives."),
+    ],
+)
+@pytest.mark.usefixtures("ask")
+def test_both_families(world: Any, names: tuple[str, str], port: str, says: str) -> None:
+    world.nodes["network_isolated"]["blue"]["cidr"] = ["10.1.0.0/24", "2001:db8:1::/64"]
+    world.nodes["network_isolated"]["green"]["cidr"] = ["10.2.0.0/24", "fd00:2::/64"]
+    world.nodes["network_routers"]["main"] |= {
+        "address": ["192.0.2.50", "2001:db8::50/64"],
+        "gateway": ["192.0.2.1", "2001:db8::1"],
+    }
+    world.hosts["web1"] |= {"ansible_host": "10.1.0.11", "vm_nics": [BLUE]}
+    world.hosts["db1"] |= {"ansible_host": "10.2.0.11", "vm_nics": [GREEN]}
+    assert says in " ".join(follow(Trace(world.inventory(), {}), names, port)["lines"])
