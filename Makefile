@@ -179,6 +179,7 @@ test-data: venv ## test snapshots, backups and restores, with lost nodes and ful
 	$(MAKE) clean INVENTORY=$(FAULTS)
 
 test-networks: FAULTS = build/networks/hosts
+test-networks: export LAB_GUEST_PACKAGES = netplan.io
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 	mkdir -p $(dir $(FAULTS))
 	cp tests/acceptance/networks/hosts $(FAULTS)

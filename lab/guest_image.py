@@ -53,7 +53,7 @@ cloud_config_modules: [locale, timezone, ntp, runcmd]
 cloud_final_modules:
   [package_update_upgrade_install, write_files_deferred, scripts_per_once, scripts_per_boot, scripts_per_instance,
    scripts_user, phone_home, final_message, power_state_change]
-system_info: {network: {renderers: [networkd]}}
+system_info: {network: {renderers: [netplan, networkd]}}
 """
 # Skips hundreds of devices that need no udev rule: terminals, memory blocks, CPUs.
 UDEV_TRIGGER = """\

@@ -111,14 +111,17 @@ NETWORKS: Lines = {
     74: ("a balancer with a dead member", (ISOLATED, "balanced")),
     75: ("what stops a packet, in words", (ISOLATED, "traced")),
     76: ("the zone of all VMs", (ISOLATED, "named")),
+    86: ("routes by BGP, and IPv6 to the outside", (ISOLATED, "announced")),
     77: ("a second run", (ISOLATED, "repeated")),
     84: ("50 networks and 1,000 ports", (ISOLATED, "many")),
     78: ("ovn-controller restarted everywhere", (ISOLATED, "controllers_restarted")),
     79: ("all of OVN's databases stopped", (ISOLATED, "no_databases")),
     80: ("the node of a router killed", (ISOLATED, "router_lost")),
     83: ("what real guests see, also with IPv6", (ISOLATED, "real")),
+    87: ("guests that forge addresses", (ISOLATED, "forged")),
     81: ("a live migration, also on a bridge", (ISOLATED, "migrated")),
     82: ("isolated networks removed", (ISOLATED, "removed")),
+    88: ("a run without isolated networks", (ISOLATED, "unused")),
     85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "ovn")),
 }
 LINES = ROOM | WORK | NODES | MANAGER | DATA | NETWORKS

@@ -16,7 +16,8 @@ STAND_IN = Path(__file__).resolve().parents[3] / "tests/acceptance/networks/stan
 PROGRAM = "/usr/local/lib/stand_in.py"
 NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl --no-leader-only"
 GATEWAY, ROUTER, FLOATING = "198.18.30.1", "198.18.30.50", "198.18.30.60"
-NODES = ("eta", "iota", "theta")
+NODES = ("eta", "iota")
+ROUTER_PORT = "Logical_Router_Port router-main/wan"
 MTU, HEADERS = 8942, 28
 SECONDS = 120.0
 
@@ -27,9 +28,10 @@ class StandIns:
     def __init__(self, on: Callable[..., str]) -> None:
         """Start them."""
         self.on = on
-        on("eta", f"{NB} --timeout={SECONDS:.0f} wait-until Logical_Router_Port router-main/wan 'status!={{}}'")
-        router = on("eta", f"{NB} get Logical_Router_Port router-main/wan status:hosting-chassis").strip('"\n')
-        self.places = {"web1": "eta", "web2": "iota", "site": "theta" if router == "iota" else "iota"}
+        # Emulated nodes miss heartbeats, and the router would move.
+        on("eta", f"{NB} set NB_Global . options:bfd-min-rx=10000 options:bfd-min-tx=10000")
+        on("eta", f"{NB} --timeout={SECONDS:.0f} wait-until {ROUTER_PORT} status:hosting-chassis=eta")
+        self.places = {"web1": "eta", "web2": "iota", "site": "iota"}
         self.addresses = {}
         for node in NODES:
             on(node, f"cat > {PROGRAM}", stdin=STAND_IN.read_text())
@@ -72,14 +74,15 @@ def test_jumbo_frames_pass_the_tunnel_in_one_piece(vms: StandIns) -> None:
 def test_the_way_out_is_in_the_vlan(vms: StandIns) -> None:
     vms.until("web2", f"python3 {PROGRAM} ask {GATEWAY} 80", "site\n")
     assert ROUTER in vms.run("site", "ip neighbour")
+    assert vms.on("eta", f"{NB} get {ROUTER_PORT} status:hosting-chassis").split() == ["eta"]
 
 
 def test_a_floating_address_leads_in_as_far_as_the_group_allows(vms: StandIns) -> None:
     vms.until("site", f"python3 {PROGRAM} ask {FLOATING} 80", "web1\n")
     assert "timed out" in vms.run("site", f"python3 {PROGRAM} ask {FLOATING} 22")
+    assert "web1" in vms.run("site", f"python3 {PROGRAM} ask {FLOATING} 80")
 
 
 def test_a_vm_learns_that_the_uplink_is_narrower(vms: StandIns) -> None:
     vms.until("web2", f"ping -c 3 -W 5 -M do -s {1500 - HEADERS} {GATEWAY}", "3 received")
-    vms.run("web2", f"ping -c 3 -W 5 -M do -s {MTU - HEADERS} {GATEWAY}")
-    assert "mtu 1500" in vms.run("web2", f"ip route get {GATEWAY}")
+    vms.until("web2", f"sh -c 'ping -c 3 -W 5 -M do -s {MTU - HEADERS} {GATEWAY}; ip route get {GATEWAY}'", "mtu 1500")

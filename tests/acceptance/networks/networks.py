@@ -8,14 +8,15 @@ places of VMs that are off: OVN sees no difference, and they need no minutes to 
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import re
 import socket
 import subprocess
 import sys
 import time
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -30,14 +31,27 @@ from lab import Lab
 
 PROGRAM = "/usr/local/lib/stand_in.py"
 STAND_IN = Path(__file__).with_name("stand_in.py")
-PLACES = {"web1": "node1", "web2": "node2", "db1": "node3", "alone1": "node1", "lan1": "node2"}
+PLACES = {"web1": "node1", "web2": "node2", "db1": "node3", "alone1": "node1", "lan1": "node2", "open1": "node3"}
 NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl"
 FLOATING, BALANCER, ON_LAN = "10.97.0.60", "10.97.0.70", "10.97.0.101"
+# The node of a namespace that is the site's router and name server, and its addresses.
+SITE_NODE, SITE, SITE6 = "node1", "10.97.0.53", "fd97::53"
+SITE_FRR = """
+router bgp 65000
+ no bgp ebgp-requires-policy
+ neighbor nodes peer-group
+ neighbor nodes remote-as 65010
+ neighbor nodes password Secret-of-BGP
+ bgp listen range 10.97.0.0/24 peer-group nodes
+ address-family ipv6 unicast
+  neighbor nodes activate
+"""
 SECONDS = 30  # of traffic around a fault
 KILLS = 20  # of routers, of which the worst one does not count
 # Seconds: with a lost router, and where one packet may be lost, which TCP sends again after 0.2 s.
 GAP, OPEN = 2.0, 0.3
-IMAGES = {"debian-13": {"path": "{{ inventory_dir }}/../../build/lab/guest-debian-13.qcow2"}}
+# With netplan, like Debian's own image.
+IMAGES = {"debian-13": {"path": "{{ inventory_dir }}/../../build/lab/guest-debian-13-packages.qcow2"}}
 GUEST = {
     "ansible_user": "debian",
     "vm_image": "debian-13",
@@ -50,12 +64,14 @@ GUEST = {
 GUESTS = {
     "far1": {"network": "blue", "floating": "10.97.0.61"},
     "deep1": {"network": "green"},
-    "near1": {"network": "lan", "address": "10.97.0.102"},
+    "near1": {"network": "lan", "address": "10.97.0.102", "groups": ["bound"]},
 }
+# Pings an address from the guest's own one, and then from one that it has taken.
+FORGE = "sudo sh -c 'ping -c 3 {0}; ip address add {1}/32 dev lo; ping -c 3 -I {1} {0}; ip address del {1}/32 dev lo'"
 # Prints who answers on a TCP port.
 ASK = "timeout 5 bash -c 'head -c 3 < /dev/tcp/{}/{}' || echo nobody"
 LEFT = """
-pgrep -l 'ovn|knotd'; pgrep -af 'ovn[ns]b_db'; dpkg -l | grep '^ii  ovn-'
+pgrep -l 'ovn|knotd|bgpd'; pgrep -af 'ovn[ns]b_db'; dpkg -l | grep '^ii  ovn-'
 ovs-vsctl list-br | grep -v tunnel; nft list table bridge cairn_protection; true"""
 
 
@@ -69,16 +85,15 @@ class Networks:
     """The lab with stand-ins for all VMs."""
 
     def __init__(self, inventory: Path) -> None:
-        """Start the stand-ins."""
+        """Copy the program of the stand-ins to the nodes."""
         self.inventory, self.lab = inventory, Lab(inventory)
         self.changed = inventory.with_name(f"{inventory.name}-now")
         self.lab.require_up()
         self.nodes = {node.name: node.address.partition("/")[0] for node in self.lab.plan.nodes}
         self.addresses: dict[str, str] = {}
+        self.addresses6: dict[str, str] = {}
         for node in self.nodes:
             self.on(node, f"cat > {PROGRAM}", stdin=STAND_IN.read_text())
-        for vm in PLACES:
-            self.start(vm)
 
     def on(self, node: str, command: str, *, stdin: str = "", check: bool = True) -> str:
         """Run a command on a node; return its output."""
@@ -95,7 +110,8 @@ class Networks:
         )
         if ports["data"]:
             place, addresses = ports["data"][0]
-            mac, self.addresses[vm] = addresses.split()[:2]
+            mac, self.addresses[vm], *more = addresses.split()
+            self.addresses6 |= dict(zip([vm], more, strict=False))
         else:
             members = self.on("node1", "nft -j list set bridge cairn_protection members")
             mac, place = re.findall(r"52:54:[0-9a-f:]+", members)[0], "lan"
@@ -105,8 +121,19 @@ class Networks:
             self.on(PLACES[vm], f"ip -n {vm} address add {ON_LAN}/24 dev {vm}")
 
     def inside(self, vm: str, command: str, *, check: bool = True) -> str:
-        """Run a command in the place of a VM."""
-        return self.on(PLACES[vm], f"ip netns exec {vm} {command}", check=check)
+        """Run a command in the place of a VM, or of the site's server."""
+        return self.on(PLACES.get(vm, SITE_NODE), f"ip netns exec {vm} {command}", check=check)
+
+    def guest(self, name: str, command: str) -> str:
+        """Run a command in a real guest, with Ansible; return its output."""
+        line = ["ansible", "-i", str(self.changed), name, "-m", "raw", "-a", command]
+        output = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False).stdout
+        print(f"{name}$ {command}\n{output}", flush=True)
+        return output
+
+    def pings(self, vm: str) -> int:
+        """How many pings the stand-in of a VM has got."""
+        return int(json.loads(self.inside(vm, "nstat --json -asz IcmpInEchos"))["kernel"]["IcmpInEchos"])
 
     def reaches(self, vm: str, address: str, port: int) -> str:
         """Who answers a VM at an address; empty if nobody does."""
@@ -136,13 +163,13 @@ class Networks:
         expect(longest <= OPEN, f"{longest} s without an answer, {OPEN} s are allowed")
         return f"{longest} s without an answer"
 
-    def site(self, change: Callable[[Any], None] | None = None) -> str:
+    def site(self, change: Callable[[Any], None] | None = None, *options: str) -> str:
         """Run site.yml, with a changed inventory; return its output."""
         tree = yaml.safe_load(self.inventory.read_text())
         if change:
             change(tree)
         self.changed.write_text(yaml.safe_dump(tree, sort_keys=False))
-        line = ["ansible-playbook", "-i", str(self.changed), "playbooks/site.yml"]
+        line = ["ansible-playbook", "-i", str(self.changed), "playbooks/site.yml", *options]
         done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
         print(done.stdout, done.stderr, flush=True)
         expect(not done.returncode, "site.yml failed")
@@ -271,11 +298,46 @@ def traced(lab: Networks) -> str:
 
 
 def named(lab: Networks) -> str:
-    """All nodes serve the zone."""
+    """All nodes serve the zone, and transfer it to the site's name server."""
     for address in lab.nodes.values():
         found = lab.on("node1", f"kdig +short @{address} web1.vms.example.com")
         expect(found == FLOATING, f"{address} says {found!r}")
-    return f"{len(lab.nodes)} of {len(lab.nodes)} nodes know web1.vms.example.com"
+    transfer = f"kdig @{lab.nodes['node2']} AXFR vms.example.com"
+    expect(FLOATING not in lab.inside("lan1", transfer, check=False), "anybody can transfer the zone")
+    with site_server(lab):
+        expect(FLOATING in lab.inside("site", transfer), "the secondary server can't transfer the zone")
+    return f"{len(lab.nodes)} of {len(lab.nodes)} nodes know web1; only the secondary server can transfer the zone"
+
+
+@contextmanager
+def site_server(lab: Networks) -> Iterator[None]:
+    """Start a server of the site with both families, and give two stand-ins the IPv6 addresses of their VMs."""
+    lab.on(SITE_NODE, f"python3 {PROGRAM} start site 02:00:00:00:00:53 lan")
+    lab.inside("site", f"sh -c 'ip address add {SITE}/24 dev site; ip address add {SITE6}/64 dev site nodad'")
+    for vm in ("web2", "open1"):
+        own = ipaddress.IPv6Interface(f"{lab.addresses6[vm]}/64")
+        lab.inside(vm, f"sh -c 'ip address add {own} dev {vm} nodad; ip route replace default via {own.network[1]}'")
+    try:
+        yield
+    finally:
+        lab.on(SITE_NODE, f"systemctl stop 'site-*'; python3 {PROGRAM} stop site")
+
+
+def announced(lab: Networks) -> str:
+    """A router of the site learns the way to a network without NAT, and uses it. Others get out with NAT for IPv6."""
+    with site_server(lab):
+        expect(lab.reaches("web2", SITE6, 80) == "site", "web2 can't reach the site's network with IPv6")
+        expect(not lab.reaches("site", lab.addresses["open1"], 80), "the site knows the way without BGP")
+        lab.on(SITE_NODE, "install -d -o frr /run/frr/site; cat > /run/frr/site/bgpd.conf", stdin=SITE_FRR)
+        for daemon, settings in (("zebra", "/dev/null"), ("bgpd", "/run/frr/site/bgpd.conf")):
+            program = f"/usr/lib/frr/{daemon} --pathspace site --config_file {settings}"
+            lab.on(SITE_NODE, f"systemd-run --collect --unit=site-{daemon} ip netns exec site {program}")
+        both = (lab.addresses["open1"], lab.addresses6["open1"])
+        took = wait(lambda: [f"no way to {one}" for one in both if lab.reaches("site", one, 80) != "open1"], 180)
+        routes = lab.inside("site", "sh -c 'ip -4 route show proto bgp; ip -6 route show proto bgp'")
+    learned = re.findall(r"^(\S+/\d+) ", routes, re.MULTILINE)
+    expect(learned == ["198.51.100.0/24", "2001:db8:1::/64"], f"the site has learned {learned}")
+    return f"the site reaches {' and '.join(learned)} after {took:.0f} s; NAT works with IPv6"
 
 
 def repeated(lab: Networks) -> str:
@@ -317,13 +379,13 @@ def real(lab: Networks) -> str:
 
     def add(tree: Any) -> None:
         tree["lab"]["vars"]["vm_images"] = IMAGES
+        tree["nodes"]["vars"]["network_groups"]["bound"] = {"allow": ["tcp/22", "icmp"], "antispoofing": True}
         tree["vms"]["hosts"] |= {name: GUEST | {"vm_nics": [nic]} for name, nic in GUESTS.items()}
         tree["vms"]["hosts"]["near1"]["ansible_host"] = GUESTS["near1"]["address"]
 
     lab.site(add)
-    # The full name, because the lab's image has no netplan, which would take the search domain from DHCP.
     answers = {
-        "sudo ping -4 -c 3 far1.vms.example.com": "from far1|from 10.1.0.",
+        "sudo ping -4 -c 3 far1": "from far1|from 10.1.0.",
         "sudo ping -6 -c 3 far1.vms.example.com": "from far1|from fd00:1::",
         ASK.format(lab.addresses["web1"], 80): "^web",
         ASK.format(lab.addresses["web1"], 22): "^nobody",
@@ -331,11 +393,19 @@ def real(lab: Networks) -> str:
         ASK.format(BALANCER, 80): "^web",
     }
     for command, answer in answers.items():
-        line = ["ansible", "-i", str(lab.changed), "deep1", "-m", "raw", "-a", command]
-        output = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False).stdout
-        print(f"deep1$ {command}\n{output}", flush=True)
-        expect(re.search(answer, output, re.MULTILINE), f"deep1 gets the wrong answer to {command}")
+        expect(re.search(answer, lab.guest("deep1", command), re.MULTILINE), f"deep1 gets a wrong answer to {command}")
     return f"{len(answers)} of {len(answers)} answers are right, in a guest that Ansible reaches through a node"
+
+
+def forged(lab: Networks) -> str:
+    """Real guests take addresses that aren't theirs, in an isolated network and on a bridge."""
+    for guest, target, taken in (("far1", "web1", "10.1.0.99"), ("near1", "lan1", "10.97.0.99")):
+        before = lab.pings(target)
+        sent = lab.guest(guest, FORGE.format(lab.addresses[target], taken))
+        expect(sent.count("3 packets transmitted") == 2 and "3 received" in sent, f"{guest} can't ping {target}")
+        arrived = lab.pings(target) - before
+        expect(arrived == 3, f"{arrived} pings of {guest} have arrived; 3 were from its own address, and 3 were forged")
+    return "6 of 6 pings from a guest's own address arrive, 0 of 6 forged ones"
 
 
 def migrated(lab: Networks) -> str:
@@ -347,16 +417,17 @@ def migrated(lab: Networks) -> str:
     return f"{far:.2f} s without an answer, {near:.2f} s on a bridge"
 
 
+def without_networks(tree: Any) -> None:
+    """Leave an inventory with one VM on a bridge."""
+    for name in VARIABLES:
+        del tree["nodes"]["vars"][name]
+    gone = {name: {"vm_state": "absent"} for name in (*GUESTS, *PLACES)}
+    tree["vms"]["hosts"] = gone | {"lan1": {"vm_nics": [{"network": "lan"}]}}
+
+
 def removed(lab: Networks) -> str:
     """Without isolated networks and groups, nothing of them is left running."""
-
-    def plain(tree: Any) -> None:
-        for name in [name for name in tree["nodes"]["vars"] if name in VARIABLES]:
-            del tree["nodes"]["vars"][name]
-        gone = {name: {"vm_state": "absent"} for name in (*GUESTS, *PLACES)}
-        tree["vms"]["hosts"] = gone | {"lan1": {"vm_nics": [{"network": "lan"}]}}
-
-    lab.site(plain)
+    lab.site(without_networks)
     for node in lab.nodes:
         # Open vSwitch stays, because the lab has a bridge of its own.
         left = lab.on(node, LEFT)
@@ -364,13 +435,27 @@ def removed(lab: Networks) -> str:
     return "no process, package or rule is left"
 
 
-VARIABLES = ("network_isolated", "network_routers", "network_groups", "network_balancers", "network_dns")
-# The last one ends the networks.
+def unused(lab: Networks) -> str:
+    """Without isolated networks, their roles do nothing, and cost no time."""
+    times: dict[str, list[float]] = {"": [], "ovn,dns": []}
+    for skipped in [*times] * 3:
+        start = time.monotonic()
+        output = lab.site(without_networks, f"--skip-tags={skipped}")
+        times[skipped].append(time.monotonic() - start)
+        expect(not re.search(r"TASK \[cairn.hci.(ovn|dns) ", output), "a task of their roles has run")
+    whole, bare = map(min, times.values())
+    figure = f"no task of theirs runs; {whole:.1f} s with their roles, {bare:.1f} s without"
+    expect(whole <= 1.1 * bare, figure)
+    return figure
+
+
+VARIABLES = ("network_isolated", "network_routers", "network_groups", "network_balancers", "network_dns", "network_bgp")
+# From `removed` on, the lab has no isolated networks.
 STEPS: dict[str, Callable[[Networks], str]] = {
     step.__name__: step
     for step in (
-        *(isolated, groups, outside, balanced, traced, named, repeated, many),
-        *(controllers_restarted, no_databases, router_lost, real, migrated, removed),
+        *(isolated, groups, outside, balanced, traced, named, announced, repeated, many),
+        *(controllers_restarted, no_databases, router_lost, real, forged, migrated, removed, unused),
     )
 }
 
@@ -378,7 +463,10 @@ STEPS: dict[str, Callable[[Networks], str]] = {
 def main(inventory: Path, step: str) -> int:
     """Run one of the steps; the last line of the output is its figure, or what went wrong."""
     try:
-        print(STEPS[step](Networks(inventory)), flush=True)
+        lab = Networks(inventory)
+        for vm in PLACES if step != "unused" else ():
+            lab.start(vm)
+        print(STEPS[step](lab), flush=True)
     except (Failure, LabError) as failure:
         print(failure, flush=True)
         return 1
