@@ -227,12 +227,19 @@ class Run:
         say(json.dumps({"message_type": "unreadable", "problem": problem}))
 
 
-def main(_arguments: list[str]) -> int:
-    """Mount, run restic, unmount."""
+def spare_guests() -> None:
+    """Leave half of the processors alone: even the lowest priority takes their caches, and time to give way."""
+    processors = sorted(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, processors[len(processors) // 2 :])
     # Where the kernel shares the processors among sessions, the priority of a process only counts within its own.
     with suppress(OSError):
         os.setsid()
         Path("/proc/self/autogroup").write_text("19", encoding="ascii")
+
+
+def main(_arguments: list[str]) -> int:
+    """Mount, run restic, unmount."""
+    spare_guests()
     task = json.load(sys.stdin)
     settings = Settings(**task["settings"])
     run, limit = Run(Restic(settings), task["restic"]), Limit(settings.rate)
