@@ -339,6 +339,24 @@ def controllers(site: Site) -> str:
     return "one backup"
 
 
+def foreign(site: Site) -> str:
+    """The last backup of a VM is from another cluster, as in a drill or after a fire."""
+    own = Backups(site)
+    own.create(own.name)
+    try:
+        own.choose(own.name)
+        expect(not own.back_up(own.name), "the first backup fails")
+        own.restic("tag", "--host", own.name, "--remove cluster=$(ceph fsid) --add cluster=lost")
+        refusal = own.back_up(own.name)
+        expect("backup_replaces: lost" in refusal and len(own.points(own.name)) == 1, f"not refused: {refusal}")
+        site.succeed("site", "--tags", "backup", "-e", "backup_replaces=lost")
+        own.choose(own.name)
+        expect(not own.back_up(own.name), "the backup fails in spite of backup_replaces")
+    finally:
+        own.remove(own.name)
+    return "refused, until backup_replaces names that cluster"
+
+
 def cost(site: Site) -> str:
     """What a second backup reads, and what a guest notices of the first one."""
     found = benchmark("backup", site.path)
@@ -350,5 +368,6 @@ def cost(site: Site) -> str:
 
 
 STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers, cost)
+    step.__name__: step
+    for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers, foreign, cost)
 }

@@ -83,6 +83,7 @@ DATA: Lines = {
     64: ("a clock that goes back", (f"{ACCEPTANCE}/data.py", "clock")),
     49: ("thirty VMs in one night, and a node lost", (f"{ACCEPTANCE}/data.py", "night")),
     50: ("two controllers at once", (f"{ACCEPTANCE}/data.py", "controllers")),
+    70: ("the backups of another cluster", (f"{ACCEPTANCE}/data.py", "foreign")),
     65: ("what a backup costs", (f"{ACCEPTANCE}/data.py", "cost")),
     51: ("all records after a restore", (f"{ACCEPTANCE}/data.py", "records")),
     52: ("a VM that starts from its backup", (f"{ACCEPTANCE}/data.py", "boot")),
