@@ -14,4 +14,5 @@ minor_changes:
   - The nodes can serve a DNS zone with the names of all VMs and nodes (``network_dns``).
   - playbooks/trace.yml - New playbook that says in words whether a packet would reach a VM, and what stops it.
   - >-
-    network - The nodes announce isolated networks to the site's routers over BGP, with the new variable ``network_bgp``.
+    network - The nodes announce isolated networks to the site's routers over BGP, with the new variable ``network_bgp``: all ranges
+    that no router translates, so also global IPv6 ranges behind a router with NAT.

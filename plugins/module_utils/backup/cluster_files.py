@@ -13,7 +13,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import INDEX_SECONDS, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, INDEX_SECONDS, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
@@ -21,7 +21,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # Written by the role backup.
 INVENTORY = Path("/usr/local/lib/cairn/inventory.tar")
-HOST = "cluster"
 # Commands of Ceph, by the name of the file that has their answer.
 ANSWERS = {
     "ceph/config.json": "config dump",
@@ -41,6 +40,7 @@ pacemaker/   the configuration of Pacemaker
 
 To build the cluster again on new servers: correct their addresses in the inventory, and run
     ansible-playbook playbooks/site.yml -i inventory -e vm_from=backup
+Unless this is a drill, set backup_replaces there to the fsid in ceph/osds.json, so that it continues these backups.
 To restore the disks of a VM without cairn.hci, see RESTORE.txt in its backup: restic dump latest --host VM /RESTORE.txt
 """
 
@@ -61,7 +61,7 @@ def collect(folder: Path, cluster: Cluster, pool: str) -> None:
 
 def back_up_cluster(restic: Restic, cluster: Cluster, pool: str) -> Object:
     """Back up the files, as those of the host `cluster`."""
-    restic.refuse_foreign(restic.points(HOST, HOST), cluster.fsid())
+    restic.refuse_foreign(cluster.fsid())
     tags = f"{HOST},cluster={cluster.fsid()}"
     # In memory, because they have keys.
     folder = Path(tempfile.mkdtemp(prefix="cairn-", dir="/run"))

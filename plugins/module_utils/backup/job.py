@@ -63,9 +63,9 @@ class VmBackup:
     def last(self, name: str) -> Object | None:
         """Return the manifest of the last backup, with its `id`."""
         points = self.restic.points(name)
+        self.restic.refuse_foreign(self.finder.cluster.fsid(), points)
         if not points:
             return None
-        self.restic.refuse_foreign(points, self.finder.cluster.fsid())
         self.number = points[-1]["number"]
         try:
             return self.restic.manifest(points[-1]["id"]) | {"id": points[-1]["id"]}

@@ -154,8 +154,13 @@ class Night:
                 self.restic, self.finder.cluster, self.settings.pool
             )
         if name == records.REPOSITORY:
-            return lambda _name, record: upkeep.look_after(self.restic, self.settings, self.ioctx, record)
+            return self.look_after
         return self.back_up
+
+    def look_after(self, _name: str, record: Object) -> Object:
+        """Remove old backups, and check the repository."""
+        self.restic.refuse_foreign(self.finder.cluster.fsid())
+        return upkeep.look_after(self.restic, self.settings, self.ioctx, record)
 
     def back_up(self, name: str, record: Object) -> Object:
         """Back up a VM."""

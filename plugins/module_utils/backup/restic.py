@@ -12,6 +12,7 @@ import json
 import os
 import re
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
@@ -21,6 +22,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 CACHE = "/var/cache/cairn-backup"
+# The name and the tag of the backups of the cluster's configuration.
+HOST = "cluster"
 KEY, CERTIFICATE, KNOWN_HOSTS = "/etc/cairn/backup.key", "/etc/cairn/backup.pem", "/etc/cairn/backup.known_hosts"
 # Where an NFS repository is mounted, for restic alone: the mount vanishes with it. A server that is gone is an error.
 MOUNTED = "/run/cairn/repository"
@@ -152,15 +155,17 @@ class Restic:
         found = [point for one in self.snapshots(name, tag) if (point := to_point(one))]
         return sorted(found, key=lambda point: (point["number"], point["at"]))
 
-    def refuse_foreign(self, points: list[Object], cluster: str) -> None:
-        """Raise ResourceError if another cluster has made the last of some backups, unless this one replaces it.
+    def refuse_foreign(self, cluster: str, points: Sequence[Object] = ()) -> None:
+        """Raise ResourceError if the last of a VM's backups is from another cluster, unless this one replaces it.
 
-        A cluster that was restored for a drill would push the real backups out, and its own would be restored.
+        If they don't tell, the last backup of a cluster's configuration counts. A cluster that was restored for a drill
+        would push the real backups out, and its own would be restored.
         """
-        other = points[-1]["cluster"] if points else None
+        known = points if points and points[-1]["cluster"] else self.points(HOST, HOST)
+        other = known[-1]["cluster"] if known else None
         if other not in {None, cluster, self.settings.replaces}:
             raise ResourceError(
-                f"another cluster has made the one before it. If that is gone for good, set backup_replaces: {other}"
+                f"the previous backup is from another cluster. If that cluster is gone, set backup_replaces: {other}"
             )
 
     def snapshots(self, name: str, tag: str = "vm") -> list[Object]:

@@ -46,6 +46,8 @@ FOLDER, FILE = stat.S_IFDIR | 0o755, stat.S_IFREG | 0o444
 SECOND = 10**9
 # Bytes of one read. A whole chunk would hold up the guests' writes for 35 ms on a link of 1 Gbit/s.
 PIECE = 256 << 10
+# The same for all hardware threads of a core.
+SIBLINGS = "/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list"
 # Before it, restic's exit status is not known yet.
 RUNNING = -1
 
@@ -228,8 +230,8 @@ class Run:
 
 
 def spare_guests() -> None:
-    """Leave half of the processors alone: even the lowest priority takes their caches, and time to give way."""
-    processors = sorted(os.sched_getaffinity(0))
+    """Leave half of the cores alone: even the lowest priority takes their caches, and time to give way."""
+    processors = sorted(os.sched_getaffinity(0), key=lambda number: Path(SIBLINGS.format(number)).read_bytes())
     os.sched_setaffinity(0, processors[len(processors) // 2 :])
     # Where the kernel shares the processors among sessions, the priority of a process only counts within its own.
     with suppress(OSError):

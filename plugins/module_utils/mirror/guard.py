@@ -68,7 +68,7 @@ def refuse_start(vm: str) -> str | None:
     there = ask_other_site(settings, vm, SILENT if known == QUIET else SECONDS)
     if there is None and known is None:
         return (
-            f"{peer} does not answer, and this cluster was down, so {peer} may have taken over {vm}. If it has not, "
-            f"run playbooks/vm/promote.yml -e vms={vm} -e lost={peer}"
+            f"{peer} does not answer, and this cluster or its Ceph was down, so {peer} may have taken over {vm}. If it "
+            f"has not, run playbooks/vm/promote.yml -e vms={vm} -e lost={peer}"
         )
     return reason_to_stay_off(vm, settings["site"], peer, here, there or [])

@@ -9,7 +9,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
-from contextlib import closing, suppress
+from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -61,10 +61,11 @@ def main() -> int:
     return 0
 
 
-def own_cluster() -> Cluster:
-    """Connect. If that fails, the other cluster may take this one for lost, although this node is up."""
+def require_storage(settings: Object) -> None:
+    """Raise ResourceError if Ceph doesn't answer. The other cluster may then take this one for lost."""
     try:
-        return Cluster(ADMIN).open()
+        with Cluster(ADMIN) as cluster, cluster.ioctx(settings["pool"]) as pool:
+            read_side(pool)
     except ResourceError:
         forget_contact()
         raise
@@ -72,7 +73,8 @@ def own_cluster() -> Cluster:
 
 def run_job(settings: Object) -> None:
     """Do what is due."""
-    with closing(own_cluster()) as cluster, VmFinder(cluster, settings["pool"]) as finder:
+    require_storage(settings)
+    with Cluster(ADMIN) as cluster, VmFinder(cluster, settings["pool"]) as finder:
         pool = finder.pools[settings["pool"]]
         with suppress(Taken), exclusive(pool, "mirror"):
             here = read_side(pool)

@@ -82,8 +82,8 @@ argument_specs:
       network_bgp:
         type: dict
         description:
-          - How the site's routers learn the ways to the networks behind routers with C(nat=false). Every node announces them over BGP, with the
-            address of the VMs' router as the next hop, and learns nothing.
+          - How the site's routers learn the ways to the ranges that no router translates, which are all with C(nat=false), and global IPv6 ranges.
+            Every node announces them over BGP, with the address of the VMs' router as the next hop, and learns nothing.
         options:
           asn:
             type: int

@@ -71,10 +71,21 @@ def test_a_forged_snapshot_does_not_hide_the_others(tag: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("makers", "refused"),
-    [([], False), ([None], False), (["a", "own"], False), (["lost"], False), (["own", "a"], True)],
+    ("makers", "owner", "refused"),
+    [
+        ([], None, False),
+        ([None], "own", False),
+        (["a", "own"], "a", False),
+        (["lost"], "lost", False),
+        (["own", "a"], "own", True),
+        ([], "a", True),
+        ([None], "a", True),
+    ],
 )
-def test_a_cluster_adds_nothing_to_the_backups_of_another_one(makers: list[str | None], refused: bool) -> None:
+def test_a_cluster_adds_nothing_to_the_backups_of_another_one(
+    makers: list[str | None], owner: str | None, refused: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
     one = restic.Restic(Settings("vms", [], "/srv", "secret", {}, False, "", 0, {}, replaces="lost"))
+    monkeypatch.setattr(one, "points", lambda *_of_the_cluster: [{"cluster": owner}])
     with pytest.raises(ResourceError, match="backup_replaces: a") if refused else nullcontext():
-        one.refuse_foreign([{"cluster": maker} for maker in makers], "own")
+        one.refuse_foreign("own", [{"cluster": maker} for maker in makers])
