@@ -346,6 +346,8 @@ def foreign(site: Site) -> str:
     try:
         own.choose(own.name)
         expect(not own.back_up(own.name), "the first backup fails")
+        # An earlier step has killed a node during a backup.
+        own.restic("unlock", "--remove-all")
         own.restic("tag", "--host", own.name, "--remove cluster=$(ceph fsid) --add cluster=lost")
         refusal = own.back_up(own.name)
         expect("backup_replaces: lost" in refusal and len(own.points(own.name)) == 1, f"not refused: {refusal}")
