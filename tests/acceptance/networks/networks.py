@@ -61,7 +61,7 @@ GUEST = {
     "vm_disks": [{"size": "4GiB"}],
 }
 # Ansible reaches deep1 only through a node.
-GUESTS = {
+GUESTS: dict[str, dict[str, Any]] = {
     "far1": {"network": "blue", "floating": "10.97.0.61"},
     "deep1": {"network": "green"},
     "near1": {"network": "lan", "address": "10.97.0.102", "groups": ["bound"]},
