@@ -48,8 +48,8 @@ router bgp 65000
 """
 SECONDS = 30  # of traffic around a fault
 KILLS = 20  # of routers, of which the worst one does not count
-# Seconds: with a lost router, and where one packet may be lost, which TCP sends again after 0.2 s.
-GAP, OPEN = 2.0, 0.3
+# Seconds: with a lost router, and where no packet may be lost: TCP would send it again after 0.2 s.
+GAP, OPEN = 2.0, 0.19
 # With netplan, like Debian's own image.
 IMAGES = {"debian-13": {"path": "{{ inventory_dir }}/../../build/lab/guest-debian-13-packages.qcow2"}}
 GUEST = {
