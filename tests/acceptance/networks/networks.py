@@ -113,8 +113,8 @@ class Networks:
             mac, self.addresses[vm], *more = addresses.split()
             self.addresses6 |= dict(zip([vm], more, strict=False))
         else:
-            members = self.on("node1", "nft -j list set bridge cairn_protection members")
-            mac, place = re.findall(r"52:54:[0-9a-f:]+", members)[0], "lan"
+            rules = self.on("node1", "nft list chain bridge cairn_protection to_vms")
+            mac, place = re.findall(r"(\S+) jump group_web", rules)[0], "lan"
         self.on(PLACES[vm], f"python3 {PROGRAM} start {vm} {mac} {place}")
         if place == "lan":
             self.addresses[vm] = ON_LAN
