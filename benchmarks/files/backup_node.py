@@ -79,7 +79,9 @@ def first_backups(job: VmBackup, restic: Restic) -> dict[str, Any]:
     try:
         results.get(timeout=60)
         for _round in range(ROUNDS):
-            shutil.rmtree(restic.repository, ignore_errors=True)
+            # Otherwise, this would be no first backup.
+            if os.path.exists(restic.repository):
+                shutil.rmtree(restic.repository)
             restic.open()
             pause = time.monotonic()
             time.sleep(PAUSE)

@@ -33,7 +33,7 @@ Report = Callable[[int, int], None]
 
 
 class Watchdog:
-    """Kills a backup that stands still, as with a hanging NFS server. It would keep its node from all others."""
+    """Kills a backup that stands still, as with a hanging NFS server. It would block the node's other backups."""
 
     def __init__(self, process: subprocess.Popen[str]) -> None:
         """Start to watch."""

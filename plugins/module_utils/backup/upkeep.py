@@ -55,7 +55,7 @@ def forget(restic: Restic, settings: Settings, ioctx: Any) -> None:
 def look_after(restic: Restic, settings: Settings, ioctx: Any, record: Object) -> Object:
     """Remove old backups and the data that only they needed, and check the repository with a share of its data.
 
-    That is the share after the last good one, so that damage is reported until it is repaired.
+    The share only advances when its check passes, so that damage is reported until it is repaired.
     """
     if not settings.append_only:
         forget(restic, settings, ioctx)

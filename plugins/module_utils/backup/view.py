@@ -230,7 +230,7 @@ class Run:
 
 
 def spare_guests() -> None:
-    """Leave half of the cores alone: even the lowest priority takes their caches, and time to give way."""
+    """Leave half of the cores alone: even at the lowest priority, a backup slows what shares its core."""
     processors = sorted(os.sched_getaffinity(0), key=lambda number: Path(SIBLINGS.format(number)).read_bytes())
     os.sched_setaffinity(0, processors[len(processors) // 2 :])
     # Where the kernel shares the processors among sessions, the priority of a process only counts within its own.
