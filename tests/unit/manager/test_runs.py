@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import fcntl
 import json
 import os
 import signal
@@ -11,6 +12,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
@@ -19,6 +21,7 @@ import yaml
 from cairn.errors import Conflict, Refused
 from cairn.models import Problem, Role, Run, RunState, User
 from cairn.server.runs import Catalogue, Runs
+from cairn.server.runs.folder import Folder, Progress
 from cairn.server.settings import Settings
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -185,6 +188,15 @@ def test_a_step_can_be_interrupted(runs: Callable[[], Runs]) -> None:
     await_run(manager, run, until=lambda run: [step.title for step in run.steps] == ["First", "Second"])
     manager.cancel(run.id, now=True)
     assert await_run(manager, run).state == RunState.CANCELED
+
+
+def test_a_signal_may_come_after_the_playbook_has_ended(tmp_path: Path) -> None:
+    folder = Folder(tmp_path)
+    with subprocess.Popen(["true"]) as playbook:
+        folder.write_progress(Progress(started=datetime.now(UTC), process=playbook.pid))
+    with folder.alive.open("w") as alive:
+        fcntl.flock(alive, fcntl.LOCK_EX)
+        folder.signal(signal.SIGTERM)
 
 
 def test_a_queued_run_needs_an_author_who_still_may(runs: Callable[[], Runs]) -> None:

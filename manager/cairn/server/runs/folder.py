@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import json
 import os
@@ -134,7 +135,9 @@ class Folder:
         """Send a signal to ansible-playbook, if it runs."""
         process = self.progress().process
         if process and self.is_alive():
-            os.kill(process, number)
+            # The run's own process outlives ansible-playbook for a moment.
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, number)
 
     def output(self) -> str:
         """Return what ansible-playbook has printed."""
