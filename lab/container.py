@@ -10,11 +10,13 @@ import ipaddress
 import shutil
 from pathlib import Path
 
+import bmc
 import host
+import network
 import rootfs
 import switch
 from driver import Driver
-from plan import Machine
+from plan import Machine, Node
 
 SYSTEM_SIZE = "32G"
 EMULATOR = "/usr/bin/qemu-system-x86_64"
@@ -38,6 +40,16 @@ Environment=DEBIAN_FRONTEND=noninteractive
 ExecStart=apt-get install --yes --no-install-recommends python3-apt
 ExecStart=apt-get install --yes --no-install-recommends {packages}
 Nice=10
+"""
+# systemd-nspawn chooses the MAC address, but the DHCP server has to know it.
+MAC_UNIT = """\
+[Unit]
+DefaultDependencies=no
+Before=network-pre.target networking.service
+
+[Service]
+Type=oneshot
+ExecStart=ip link set {nic} address {mac}
 """
 
 
@@ -78,7 +90,7 @@ class ContainerDriver(Driver):
         host.run("mount", "-t", "overlay", f"cairn-lab-{self.plan.lab_id}", "-o", layers, directory / "root")
         loops = [self._disk(directory / "disks" / str(n)) for n, _ in enumerate(node.disks)]
         links = [f"L {disk} - - - - {loop}\n" for disk, loop in zip(node.disks, loops, strict=True)]
-        more = _packages() if node in self.plan.managers else switch.files()
+        more = _packages() if node in self.plan.managers else switch.files() | self._mac(node)
         self.configure(directory / "root", node, gateway, {"etc/tmpfiles.d/lab-disks.conf": "".join(links), **more})
         if features := getattr(node, "cpu", ""):
             _change_processor(directory / "root", features)
@@ -94,6 +106,23 @@ class ContainerDriver(Driver):
         """Remove a disk and its loop device."""
         host.run("losetup", "--detach", _loop(path))
         path.unlink()
+
+    def start_bmc(self, node: Node, address: str) -> None:
+        """Start a node's BMC, and the device through which the node reaches it."""
+        super().start_bmc(node, address)
+        if node.ipmi:
+            cgroup = self.cgroup / f"{node.name}:ipmi"
+            bmc.start_device(node.ipmi, self.directory(node), cgroup, self.system_interface(node))
+
+    def _mac(self, node: Machine) -> dict[str, str]:
+        """Return the unit that sets the MAC address of a node that uses DHCP."""
+        if not getattr(node, "dhcp", False):
+            return {}
+        mac = network.nic_mac(self.plan.lab_id, self.plan.number(node), 0)
+        return {
+            "etc/systemd/system/lab-mac.service": MAC_UNIT.format(nic=node.nics[0].name, mac=mac),
+            "etc/systemd/system/sysinit.target.d/lab.conf": "[Unit]\nWants=lab-mac.service\n",
+        }
 
     def _release(self, name: str) -> str:
         """Return the Debian release of a machine."""
@@ -114,6 +143,7 @@ class ContainerDriver(Driver):
         command += ["--capability=all", "--system-call-filter=@raw-io @mount bpf", "--console=pipe"]
         command += [f"--bind={device}" for device in [*loops, "/dev/net/tun", "/dev/fuse"]]
         command += [f"--bind={directory}/archives:/var/cache/apt/archives"]
+        command += [f"--bind={directory}/{bmc.DEVICE}:/dev/ipmi0"] if getattr(node, "ipmi", "") else []
         return command + [f"--network-veth-extra={nic['link']}:{nic['name']}" for nic in self.cables(node)]
 
     def remove(self) -> None:

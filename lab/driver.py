@@ -12,10 +12,12 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import bmc
+import dhcp
 import host
 import network
 import power
-from plan import LabError, Machine, Node, Plan
+from plan import BMC_PORT, LabError, Machine, Node, Plan
+from stock import accounts
 
 KILL_SECONDS = 60.0
 
@@ -81,14 +83,15 @@ class Driver(ABC):
         path.unlink()
 
     def configure(self, root: Path, node: Machine, gateway: ipaddress.IPv4Address, more: dict[str, str]) -> None:
-        """Configure what an installer asks for (name, address, name server, root's key), and write ``more`` files."""
+        """Configure what an installer asks for (name, address, name server, accounts), and write ``more`` files."""
+        login = getattr(node, "login", "root")
         files = {
             "etc/hostname": f"{node.name}\n",
             "etc/hosts": f"127.0.0.1\tlocalhost\n127.0.1.1\t{node.name}\n::1\tlocalhost ip6-localhost ip6-loopback\n",
             "etc/machine-id": f"{uuid.uuid5(uuid.NAMESPACE_OID, self.plan.lab_id + node.name).hex}\n",
             "etc/resolv.conf": host.resolver(),
             "etc/network/interfaces": _interfaces(node, gateway),
-            "root/.ssh/authorized_keys": host.ssh_key().with_suffix(".pub").read_text(),
+            **accounts.files(login),
             **more,
         }
         for name, text in files.items():
@@ -99,6 +102,9 @@ class Driver(ABC):
         for kind in ("ed25519", "ecdsa"):
             key = root / f"etc/ssh/ssh_host_{kind}_key"
             host.run("ssh-keygen", "-q", "-t", kind, "-N", "", "-C", f"root@{node.name}", "-f", key)
+        accounts.create(root, login)
+        if getattr(node, "dhcp", False):
+            dhcp.install_client(root, self.release)
 
     def cables(self, node: Machine) -> list[dict[str, str]]:
         """Return the node's NICs with their links on this machine."""
@@ -156,7 +162,20 @@ class Driver(ABC):
 
     def start_bmc(self, node: Node, address: str) -> None:
         """Start a node's BMC unless it is running."""
-        bmc.start(node.bmc, address, self.directory(node), self._bmc_cgroup(node))
+        interface = self.system_interface(node) if node.ipmi else None
+        bmc.start(node.bmc, address, self.directory(node), self._bmc_cgroup(node), interface)
+
+    def system_interface(self, node: Node) -> tuple[str, int]:
+        """Return where a node's BMC listens to the node itself: a port at the lab's own loopback address."""
+        return str(ipaddress.IPv4Address(b"\x7f" + bytes.fromhex(self.plan.lab_id))), BMC_PORT + self.plan.number(node)
+
+    def start_dhcp(self, gateway: ipaddress.IPv4Address) -> None:
+        """Start the DHCP server if a node needs it; restart it if the nodes have changed."""
+        directory, cgroup = self.state / "dhcp", self.cgroup / ":dhcp"
+        text = dhcp.configuration(self.plan, gateway, directory)
+        if text and not (power.running(cgroup) and (directory / "dnsmasq.conf").read_text() == text):
+            kill(cgroup)
+            dhcp.start(text, directory, cgroup)
 
     def kill_bmc(self, nodes: Sequence[Node]) -> None:
         """Cut the power of the nodes' BMCs."""
@@ -195,11 +214,12 @@ class Driver(ABC):
 
 
 def _interfaces(node: Machine, gateway: ipaddress.IPv4Address) -> str:
-    """Return /etc/network/interfaces as Debian's installer writes it for a static address."""
+    """Return /etc/network/interfaces as Debian's installer writes it."""
     nic = node.nics[0].name
+    method = "dhcp" if getattr(node, "dhcp", False) else f"static\n\taddress {node.address}\n\tgateway {gateway}"
     return (
         "source /etc/network/interfaces.d/*\n\nauto lo\niface lo inet loopback\n\n"
-        f"auto {nic}\niface {nic} inet static\n\taddress {node.address}\n\tgateway {gateway}\n"
+        f"auto {nic}\niface {nic} inet {method}\n"
     )
 
 

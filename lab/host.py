@@ -9,11 +9,12 @@ import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import power
 from plan import LabError
 
 REPOSITORY = Path(__file__).resolve().parent.parent
@@ -46,6 +47,18 @@ def run(*command: str | Path, stdin: str | None = None) -> str:
 def run_json(*command: str | Path) -> Any:
     """Run a command and parse its JSON output; iproute2 prints nothing for an empty list."""
     return json.loads(run(*command) or "[]")
+
+
+def spawn(command: Sequence[str | Path], cgroup: Path, log: Path) -> subprocess.Popen[bytes]:
+    """Start a daemon in a new cgroup."""
+    power.remove(cgroup)
+    cgroup.mkdir(parents=True)
+    with log.open("ab") as output:
+        process = subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True, cwd="/"
+        )
+    (cgroup / "cgroup.procs").write_text(str(process.pid))
+    return process
 
 
 def say(text: str) -> None:

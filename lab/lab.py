@@ -85,6 +85,7 @@ class Lab:
 
     def start(self, nodes: Sequence[Machine]) -> None:
         """Start nodes and their BMCs, and wait until the nodes answer on SSH."""
+        self.driver.start_dhcp(self.gateway)
         for node in nodes:
             if isinstance(node, Node):
                 self.driver.start_bmc(node, node.bmc.address or str(self.gateway))

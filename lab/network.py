@@ -36,6 +36,11 @@ def mac(plan: Plan, segment: str) -> str:
     return bytes([2, 0, *bytes.fromhex(plan.lab_id), plan.segments.index(segment)]).hex(":")
 
 
+def nic_mac(lab: str, node: int, nic: int) -> str:
+    """Return the MAC address of a node's NIC, locally administered."""
+    return bytes([0x52, *bytes.fromhex(lab), node, nic]).hex(":")
+
+
 def link(plan: Plan, node: int, nic: int) -> str:
     """Return the name of the host's end of a node's NIC; both are given by their index in the plan."""
     return f"{prefix(plan.lab_id)}n{node}e{nic}"

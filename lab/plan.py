@@ -57,10 +57,16 @@ class Machine:
 
 @dataclass(frozen=True)
 class Node(Machine):
-    """A server of the cluster. ``cpu`` has changes of its processor's features, such as ``avx2=off``."""
+    """A server of the cluster. ``cpu`` has changes of its processor's features, such as ``avx2=off``.
+
+    ``login``, ``dhcp`` and ``ipmi`` make it a stock server; README.md explains them.
+    """
 
     bmc: Bmc
     cpu: str = ""
+    login: str = "root"
+    dhcp: bool = False
+    ipmi: str = ""
 
 
 @dataclass(frozen=True)
@@ -168,6 +174,14 @@ def _bmc(host: str, place: int, variables: dict[str, Any]) -> Bmc:
     return Bmc(port, str(given.get("user", "admin")), str(given.get("password", "cairn-lab")), given.get("address"))
 
 
+def _choice(host: str, variables: dict[str, Any], name: str, choices: tuple[str, ...]) -> str:
+    """Return the value of a variable, or an empty string if it isn't set."""
+    value = str(variables.get(name) or "")
+    if value and value not in choices:
+        raise LabError(f"{host}: {name} is {value!r}; use {' or '.join(choices)}")
+    return value
+
+
 def _managers(inventory: dict[str, Any], hostvars: dict[str, Any]) -> list[str]:
     """Return the managers that are machines of their own; a VM of the cluster is created by the cluster."""
     others = {*group_hosts(inventory, "nodes"), *group_hosts(inventory, "vms")}
@@ -200,6 +214,9 @@ def build(inventory: dict[str, Any], name: str, disks: int = 1, prefix: int = 24
             disks=_disks(host, hostvars.get(host, {}), disks),
             bmc=_bmc(host, place, hostvars.get(host, {})),
             cpu=str(hostvars.get(host, {}).get("lab_cpu", "")),
+            login=_choice(host, hostvars.get(host, {}), "lab_login", ("root", "su", "sudo")) or "root",
+            dhcp=bool(hostvars.get(host, {}).get("lab_dhcp")),
+            ipmi=_choice(host, hostvars.get(host, {}), "lab_ipmi", ("open", "locked")),
         )
         for place, host in enumerate(hosts, 1)
     )

@@ -18,7 +18,7 @@ import network
 import qmp
 import rootfs
 from driver import Driver
-from plan import LabError, Machine
+from plan import LabError, Machine, Node
 
 SYSTEM_SIZE = 16 * 1024 * disk.MIB
 LABEL = "lab"
@@ -70,11 +70,6 @@ def hardware(features: str = "") -> list[str]:
     # Five-level page tables (la57) are slow under emulation, and cmpxchg16b (cx16) has made kernels panic (QEMU 7.2).
     tcg = ["-accel", "tcg,thread=multi", "-cpu", (CPU or "max,la57=off,cx16=off") + more, "-smp", CPUS or "1"]
     return [*tcg, "-device", "amd-iommu,intremap=on"]
-
-
-def mac(lab: str, node: int, nic: int) -> str:
-    """Return the MAC address of a node's NIC, locally administered."""
-    return bytes([0x52, *bytes.fromhex(lab), node, nic]).hex(":")
 
 
 def serial(path: str) -> str:
@@ -145,7 +140,7 @@ class QemuDriver(Driver):
         place = self.plan.number(node)
         links = {
             f"etc/systemd/network/10-{nic.name}.link": (
-                f"[Match]\nMACAddress={mac(self.plan.lab_id, place, number)}\n[Link]\nName={nic.name}\n"
+                f"[Match]\nMACAddress={network.nic_mac(self.plan.lab_id, place, number)}\n[Link]\nName={nic.name}\n"
             )
             for number, nic in enumerate(node.nics)
         }
@@ -171,12 +166,22 @@ class QemuDriver(Driver):
         # The chipset's own watchdog works, too, because the kernel may choose that one for /dev/watchdog.
         command += ["-device", "i6300esb", "-global", "ICH9-LPC.noreboot=off", "-action", "watchdog=reset"]
         command += [*_drive("system", directory / "system.img"), "-device", "virtio-blk-pci,drive=system,bootindex=1"]
-        return [*command, *self._nics(node), *self._disks(node)]
+        return [*command, *self._nics(node), *self._disks(node), *self._ipmi(node)]
+
+    def _ipmi(self, node: Machine) -> list[str]:
+        """Return the options for a KCS interface that leads to the node's BMC."""
+        if not isinstance(node, Node) or not node.ipmi:
+            return []
+        if node.ipmi == "locked":
+            raise LabError(f"{node.name}: only containers support lab_ipmi: locked; use open, or LAB_DRIVER=container")
+        address, port = self.system_interface(node)
+        command = ["-chardev", f"socket,id=ipmi,host={address},port={port},reconnect=1"]
+        return [*command, "-device", "ipmi-bmc-extern,id=bmc,chardev=ipmi", "-device", "isa-ipmi-kcs,bmc=bmc"]
 
     def _nics(self, node: Machine) -> list[str]:
         command = []
         for number, nic in enumerate(self.cables(node)):
-            address = mac(self.plan.lab_id, self.plan.number(node), number)
+            address = network.nic_mac(self.plan.lab_id, self.plan.number(node), number)
             first = BOOT == "network" and not number
             card = f"virtio-net-pci,netdev={nic['link']},mac={address},{'bootindex=0' if first else 'romfile='}"
             command += ["-netdev", f"tap,id={nic['link']},ifname={nic['link']},script=no,downscript=no"]
