@@ -42,6 +42,7 @@ WORDS = {
     "parse": "parse text or bytes",
     "to_dict": "convert an object to its module's options",
     "report": "return a node's facts for the module node_info",
+    "describe": "return what can be found out about a device, without changing it",
     "plan": "compute the changes without making them",
     "check": "return the problems as sentences without changing anything",
     # Ansible's own.
