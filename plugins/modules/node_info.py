@@ -64,6 +64,11 @@ options:
       port: {description: "Port of the BMC. The default is 623 for IPMI and 443 for Redfish.", type: int}
       user: {description: User to log in with., type: str, required: true}
       password: {description: Password of the user., type: str, required: true}
+      privilege:
+        description: Privilege level to ask for with IPMI.
+        type: str
+        choices: [operator, administrator]
+        default: operator
       verify: {description: Whether to verify the certificate of the BMC., type: bool, default: false}
   mirror:
     description: The clusters that mirror VMs for each other. C(mirror) contains the disks that each of them has.
@@ -243,6 +248,7 @@ node:
       peers: {node1: {online: true, attributes: {cairn-domain: node1}}}
       running: true
       watchdogs: [/dev/watchdog0]
+      softdog: null
       bmc: {name: node2, error: null, cipher: 17}
     files:
       /etc/ceph/ceph.conf:
@@ -295,6 +301,7 @@ BMC: Object = {
     "port": {"type": "int"},
     "user": {"type": "str", "required": True},
     "password": {"type": "str", "required": True, "no_log": True},
+    "privilege": {"type": "str", "choices": ["operator", "administrator"], "default": "operator"},
     "verify": {"type": "bool", "default": False},
 }
 MIRROR: Object = {

@@ -27,10 +27,15 @@ RMCP = b"\x06\x00\xff\x07"
 OPEN, OPENED, RAKP1, RAKP2 = 0x10, 0x11, 0x12, 0x13
 # Cipher suites: authentication, integrity and confidentiality algorithm, and the hash of the first.
 SUITES = {17: (3, 4, 1, "sha256"), 3: (1, 1, 1, "sha1")}
-# The role Operator, which may power off a node; the user is looked up by name only.
-ROLE = 0x13
+# The levels that the fence agent can ask for. An operator may power off a node.
+PRIVILEGES = {"operator": 3, "administrator": 4}
+# The user is looked up by its name only.
+BY_NAME = 0x10
+# Status codes: invalid role, unauthorized role.
+TOO_HIGH = {0x09, 0x0A}
 SILENT = "does not answer"
 REFUSED = "rejects the user or password"
+UNPRIVILEGED = "does not grant the user the privilege {}"
 
 
 def ask_bmc(connection: socket.socket, kind: int, payload: bytes) -> bytes | None:
@@ -47,20 +52,23 @@ def ask_bmc(connection: socket.socket, kind: int, payload: bytes) -> bytes | Non
     return None
 
 
-def handshake(connection: socket.socket, user: bytes, password: bytes, suite: tuple[int, int, int, str]) -> str | None:
-    """Return what is wrong, or None if the password is right. Raise LookupError for an unsupported cipher suite."""
+def handshake(connection: socket.socket, bmc: Object, suite: tuple[int, int, int, str]) -> str | None:
+    """Return what is wrong, or None if the password is right. Raise LookupError for an unusable cipher suite."""
+    user, password, level = bmc["user"].encode(), bmc["password"].encode(), PRIVILEGES[bmc["privilege"]]
     console, random = os.urandom(4), os.urandom(16)
     algorithms = b"".join(struct.pack("<BHBBBH", n, 0, 8, number, 0, 0) for n, number in enumerate(suite[:3]))
-    opened = ask_bmc(connection, OPEN, b"\x00\x04\x00\x00" + console + algorithms)
+    opened = ask_bmc(connection, OPEN, bytes([0, level, 0, 0]) + console + algorithms)
     if opened is None:
         return SILENT
     if opened[1] != 0 or len(opened) < 12:
-        raise LookupError
+        raise LookupError(opened[1])
     managed = opened[8:12]
-    name = struct.pack("<BB", ROLE, len(user)) + user
+    name = struct.pack("<BB", BY_NAME | level, len(user)) + user
     answer = ask_bmc(connection, RAKP1, bytes(4) + managed + random + name[:1] + bytes(2) + name[1:])
     if answer is None:
         return SILENT
+    if answer[1] in TOO_HIGH:
+        return UNPRIVILEGED.format(bmc["privilege"])
     if answer[1] != 0 or len(answer) < 40:
         return REFUSED
     proof = hmac.new(password, console + managed + random + answer[8:40] + name, getattr(hashlib, suite[3])).digest()
@@ -69,19 +77,21 @@ def handshake(connection: socket.socket, user: bytes, password: bytes, suite: tu
 
 def check_ipmi(bmc: Object) -> Object:
     """Return what is wrong with an IPMI BMC, and the cipher suite that it supports."""
-    user, password = bmc["user"].encode(), bmc["password"].encode()
+    problem = "supports neither cipher suite 17 nor 3"
     for number, suite in SUITES.items():
         try:
             family = socket.AF_INET6 if ":" in bmc["address"] else socket.AF_INET
             with socket.socket(family, socket.SOCK_DGRAM) as connection:
                 connection.settimeout(SECONDS)
                 connection.connect((bmc["address"], bmc["port"]))
-                return {"error": handshake(connection, user, password, suite), "cipher": number}
-        except LookupError:
-            continue
+                return {"error": handshake(connection, bmc, suite), "cipher": number}
+        except LookupError as status:
+            # Each cipher suite has its own limit, so the next one may do.
+            if status.args[0] in TOO_HIGH:
+                problem = UNPRIVILEGED.format(bmc["privilege"])
         except OSError as error:
             return {"error": f"{SILENT} ({error.strerror or error})", "cipher": None}
-    return {"error": "supports neither cipher suite 17 nor 3", "cipher": None}
+    return {"error": problem, "cipher": None}
 
 
 def check_redfish(bmc: Object) -> str | None:

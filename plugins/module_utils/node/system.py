@@ -23,6 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 ROOT = Path("/")
 # The comment of a manager's SSH key begins with this.
 MANAGER = " cairn-manager@"
+# The identity of softdog, which runs in the kernel and hangs with it.
+SOFTDOG = "Software Watchdog"
 # dpkg's states for a package that is neither installed nor removed.
 UNFINISHED = "half-installed|unpacked|half-configured|triggers-awaited|triggers-pending"
 
@@ -102,6 +104,23 @@ def memory(root: Path = ROOT) -> int:
     """The node's memory in bytes."""
     found = re.search(r"^MemTotal:\s+(\d+) kB", read_text(root / "proc/meminfo"), re.MULTILINE)
     return int(found[1]) * 1024 if found else 0
+
+
+def _watchdog_devices(root: Path) -> list[Object]:
+    return [
+        {"path": str(path), "identity": read_text(root / "sys/class/watchdog" / path.name / "identity").strip()}
+        for path in sorted(root.glob("dev/watchdog[0-9]*"))
+    ]
+
+
+def watchdogs(root: Path = ROOT) -> list[Object]:
+    """Path and identity of the watchdogs that can reset the node even if its kernel hangs."""
+    return [device for device in _watchdog_devices(root) if device["identity"] != SOFTDOG]
+
+
+def softdog(root: Path = ROOT) -> str | None:
+    """The path of the software watchdog, if its driver is loaded."""
+    return next((device["path"] for device in _watchdog_devices(root) if device["identity"] == SOFTDOG), None)
 
 
 def name_servers(root: Path = ROOT) -> list[str]:

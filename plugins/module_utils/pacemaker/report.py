@@ -15,7 +15,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text, softdog, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
@@ -111,6 +111,7 @@ def report(root: Path = ROOT) -> Object:
         "running": alive("run/corosync.pid", root),
         "remote": remote_runs(root),
         "services": [unit for unit in SERVICES if any((root / place / unit).exists() for place in UNITS)],
-        "watchdogs": sorted(str(path) for path in root.glob("dev/watchdog[0-9]*")),
+        "watchdogs": [device["path"] for device in watchdogs(root)],
+        "softdog": softdog(root),
         "watchdog_timeout": sbd(root),
     }

@@ -110,19 +110,33 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
         if bmc and node.name in errors:
             error = errors[node.name].rstrip(".")
             problems.add(node.name, f"ha_bmc: {_place(bmc)}: {error}; correct ha_bmc, or the settings of the BMC.")
-        found, named = ((node.facts or {}).get("ha") or {}).get("watchdogs"), watchdog(node)
-        if found is not None and named and named not in (*found, *(["/dev/watchdog"] if found else [])):
-            problems.add(
-                node.name,
-                f"ha_watchdog: {named} does not exist (the node has {some(found) or 'none'}); correct it, or have its "
-                "driver loaded at every boot.",
-            )
+        for sentence in _check_watchdog(node):
+            problems.add(node.name, sentence)
         # The watchdogs of a node that did not answer are unknown.
         remote = node.name not in members
         if not levels(node, inventory, remote) and (node.facts or node.get("ha_watchdog") == "none"):
             problems.add(node.name, NO_FENCE[remote])
     bmcs = [(node.name, node.get("ha_bmc")) for node in inventory.nodes.values() if node.get("ha_bmc")]
     check_once(((name, _place(bmc)) for name, bmc in bmcs if bmc["address"]), "ha_bmc", problems)
+
+
+def _check_watchdog(node: Machine) -> Iterator[str]:
+    """Check that the node has the watchdog that ha_watchdog names, and that it is a real one."""
+    facts, named = (node.facts or {}).get("ha") or {}, watchdog(node)
+    found = facts.get("watchdogs")
+    if found is None or not named:
+        return
+    # The name without a number is an old alias of the first device.
+    if facts.get("softdog") == ("/dev/watchdog0" if named == "/dev/watchdog" else named):
+        yield (
+            f"ha_watchdog: {named} is softdog, which can't reset a node whose kernel hangs; use a hardware watchdog "
+            f"(the node has {some(found) or 'none'}), or remove ha_watchdog."
+        )
+    elif named not in (*found, *(["/dev/watchdog"] if found else [])):
+        yield (
+            f"ha_watchdog: {named} does not exist (the node has {some(found) or 'none'}); correct it, or have its "
+            "driver loaded at every boot."
+        )
 
 
 def _place(bmc: Object) -> str:

@@ -184,6 +184,8 @@ def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
     }
     if bmc["type"] == "ipmi":
         parameters["cipher"] = cipher(node.name, inventory)
+        if bmc["privilege"] != "operator":  # the agent's default
+            parameters["privlvl"] = bmc["privilege"]
     elif not bmc["verify"]:
         parameters["ssl_insecure"] = "1"
     return {"id": bmc_id(node.name), "agent": "fence_cairn_bmc", "away": [node.name], "parameters": parameters}

@@ -49,6 +49,8 @@ is powered off late is also powered on again.</longdesc>
 <shortdesc lang="en">Program that prints the password</shortdesc></parameter>
 <parameter name="cipher" unique="0" required="0"><content type="integer" default="3"/>
 <shortdesc lang="en">Cipher suite of IPMI</shortdesc></parameter>
+<parameter name="privlvl" unique="0" required="0"><content type="string" default="operator"/>
+<shortdesc lang="en">Privilege level of IPMI: operator or administrator</shortdesc></parameter>
 <parameter name="ssl_insecure" unique="0" required="0"><content type="boolean" default="0"/>
 <shortdesc lang="en">Accept any certificate for Redfish</shortdesc></parameter>
 <parameter name="patience" unique="0" required="0"><content type="integer" default="20"/>
@@ -69,7 +71,8 @@ def ipmi(given: dict[str, str], action: str, seconds: float) -> str:
     """Send a command by IPMI. The password is in the environment, because anyone can read the command line."""
     password = subprocess.run((given["password_script"],), capture_output=True, text=True, check=True).stdout
     place = ("-H", given["ip"], "-p", given["ipport"], "-U", given["username"], "-C", given.get("cipher", "3"))
-    command = (IPMITOOL, "-I", "lanplus", "-L", "OPERATOR", *place, "-E", *REPEAT, "chassis", "power", action)
+    level = given.get("privlvl", "operator").upper()
+    command = (IPMITOOL, "-I", "lanplus", "-L", level, *place, "-E", *REPEAT, "chassis", "power", action)
     done = subprocess.run(
         command,
         env={"IPMI_PASSWORD": password.removesuffix("\n")},

@@ -45,6 +45,11 @@ argument_specs:
             required: true
             no_log: true
             description: The user's password.
+          privilege:
+            type: str
+            choices: [operator, administrator]
+            default: operator
+            description: The privilege level that V(ipmi) asks for. Only some BMCs need V(administrator) to switch the power.
           verify:
             type: bool
             default: false
@@ -104,6 +109,7 @@ argument_specs:
         description:
           - The device of the watchdog, such as V(/dev/watchdog0). It resets the node when that loses the others or its cluster software hangs.
           - V(auto) uses the node's first watchdog with O(ha_storage_fencing=with), and otherwise none. V(none) never uses one.
+          - C(softdog) doesn't count, because it can't reset a node whose kernel hangs.
           - If the whole network is down for longer than O(ha_watchdog_timeout), for example while a switch restarts, all nodes with a
             watchdog are reset.
       ha_watchdog_timeout:

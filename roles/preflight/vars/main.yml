@@ -22,7 +22,7 @@ _preflight_asked: "{{ _preflight_other | default(inventory_hostname) }}"
 _preflight_ring: "{{ groups['nodes'] | reject('in', _preflight_leaving | default([])) | list }}"
 _preflight_next: "{{ _preflight_ring[(_preflight_ring.index(_preflight_asked) + 1) % _preflight_ring | length] }}"
 # The keys of ha_bmc that node_info accepts. The timeout is for Pacemaker, and the last task reports unknown keys.
-_preflight_bmc_keys: [type, address, port, user, password, verify]
+_preflight_bmc_keys: [type, address, port, user, password, privilege, verify]
 _preflight_bmc: >-
   {{ dict(hostvars[_preflight_next].ha_bmc | default({}) | dict2items | selectattr('key', 'in', _preflight_bmc_keys) | items2dict,
           name=_preflight_next)

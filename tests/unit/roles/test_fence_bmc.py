@@ -129,3 +129,5 @@ def test_the_password_is_not_an_argument(agent: ModuleType, tmp_path: Path, monk
     assert agent.ask(given, "status", SECONDS) == "on"
     assert "-U cairn" in log.read_text()
     assert password not in log.read_text()
+    agent.ask(given | {"privlvl": "administrator"}, "status", SECONDS)
+    assert [line.split()[2:4] for line in log.read_text().splitlines()] == [["-L", "OPERATOR"], ["-L", "ADMINISTRATOR"]]

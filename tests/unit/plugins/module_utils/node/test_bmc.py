@@ -16,10 +16,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.bmc import check
 USER, PASSWORD = "admin", "S3cret"
 # The least right that may switch a node off; a BMC refuses who asks for more than the user has.
 OPERATOR = 3
+GIVEN: dict[str, object] = {"address": "127.0.0.1", "user": USER, "password": PASSWORD, "privilege": "operator"}
 
 
 class Bmc(threading.Thread):
     """Answers the handshake like a BMC with one cipher suite."""
+
+    # The highest privilege of the channel.
+    limit = 4
 
     def __init__(self, authentication: int, digest: str) -> None:
         super().__init__(daemon=True)
@@ -44,11 +48,15 @@ class Bmc(threading.Thread):
         self.console = payload[4:8]
         if payload[12] != self.authentication:
             return b"\x00\x11" + bytes(6)
+        if payload[1] > self.limit:
+            return b"\x00\x0a" + bytes(6)
         return b"\x00\x00\x04\x00" + self.console + b"BMC1" + payload[8:]
 
     def proof(self, payload: bytes) -> bytes:
         name = payload[28 : 28 + payload[27]]
-        if name.decode() != USER or payload[24] & 0x0F > OPERATOR:
+        if payload[24] & 0x0F > OPERATOR:
+            return b"\x00\x0a\x00\x00" + self.console
+        if name.decode() != USER:
             return b"\x00\x0d\x00\x00" + self.console
         random = os.urandom(32)
         data = self.console + b"BMC1" + payload[8:24] + random + payload[24:25] + payload[27:28] + name
@@ -75,13 +83,29 @@ def bmc(request: pytest.FixtureRequest) -> Iterator[tuple[int, int]]:
 )
 def test_user_and_password(bmc: tuple[int, int], user: str, password: str, error: str | None) -> None:
     port, suite = bmc
-    found = check({"type": "ipmi", "address": "127.0.0.1", "port": port, "user": user, "password": password})
+    found = check(GIVEN | {"port": port, "user": user, "password": password})
     assert found == {"error": error, "cipher": suite}
+
+
+@pytest.mark.parametrize(
+    ("limit", "privilege", "error"),
+    [
+        (3, "operator", None),
+        (4, "administrator", "does not grant the user the privilege administrator"),
+        (3, "administrator", "does not grant the user the privilege administrator"),
+        (2, "operator", "does not grant the user the privilege operator"),
+    ],
+)
+def test_the_privilege_of_user_and_channel(
+    bmc: tuple[int, int], monkeypatch: pytest.MonkeyPatch, limit: int, privilege: str, error: str | None
+) -> None:
+    monkeypatch.setattr(Bmc, "limit", limit)
+    assert check(GIVEN | {"port": bmc[0], "privilege": privilege})["error"] == error
 
 
 def test_nobody_answers() -> None:
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as free:
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
-    found = check({"type": "ipmi", "address": "127.0.0.1", "port": port, "user": USER, "password": PASSWORD})
+    found = check(GIVEN | {"port": port})
     assert found["error"].startswith("does not answer")

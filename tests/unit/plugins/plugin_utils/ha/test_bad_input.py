@@ -128,6 +128,20 @@ CASES = {
         "node1: ha_watchdog: /dev/watchdog does not exist (the node has none); correct it, or have its driver loaded "
         "at every boot.",
     ),
+    "softdog": (
+        both(put(*NODE1, "ha_watchdog", "/dev/watchdog1"), put("facts", "node1", "ha", "softdog", "/dev/watchdog1")),
+        "node1: ha_watchdog: /dev/watchdog1 is softdog, which can't reset a node whose kernel hangs; use a hardware "
+        "watchdog (the node has /dev/watchdog0), or remove ha_watchdog.",
+    ),
+    "softdog by its alias": (
+        both(
+            put(*NODE1, "ha_watchdog", "/dev/watchdog"),
+            put("facts", "node1", "ha", "softdog", "/dev/watchdog0"),
+            put("facts", "node1", "ha", "watchdogs", ["/dev/watchdog1"]),
+        ),
+        "node1: ha_watchdog: /dev/watchdog is softdog, which can't reset a node whose kernel hangs; use a hardware "
+        "watchdog (the node has /dev/watchdog1), or remove ha_watchdog.",
+    ),
     "BMC without a password": (
         put(*NODE1, "ha_bmc", {"address": "192.0.2.201", "user": "admin"}),
         "node1: ha_bmc.password is missing.",

@@ -70,6 +70,12 @@ def test_a_password_is_nowhere_in_the_plan(plan: Plan) -> None:
     assert bmc["parameters"]["password_script"] == "/etc/pacemaker/cairn/bmc-node2"
 
 
+def test_a_fence_device_has_a_privilege_only_if_it_is_not_the_default(cluster: Any, plan: Plan) -> None:
+    cluster.hosts["node2"]["ha_bmc"]["privilege"] = "administrator"
+    levels = {one["id"]: one["parameters"].get("privlvl") for one in plan()["ha"]["devices"]}
+    assert (levels["fence-bmc-node1"], levels["fence-bmc-node2"]) == (None, "administrator")
+
+
 @pytest.mark.parametrize(
     ("having", "storage", "levels"),
     [

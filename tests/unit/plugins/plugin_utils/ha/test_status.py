@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import neighbours
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import neighbours, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import corosync, report
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import stale_locks
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
@@ -153,6 +153,17 @@ def test_the_time_of_a_watchdog_that_is_fed(tmp_path: Path, device: str) -> None
     assert report(tmp_path)["watchdog_timeout"] is None
     (opened / "3").symlink_to(device)
     assert report(tmp_path)["watchdog_timeout"] == 7
+
+
+def test_softdog_is_not_a_watchdog(tmp_path: Path) -> None:
+    (tmp_path / "dev").mkdir()
+    for name, identity in (("watchdog0", "Software Watchdog"), ("watchdog1", "iTCO_wdt")):
+        (tmp_path / "dev" / name).touch()
+        (tmp_path / "sys/class/watchdog" / name).mkdir(parents=True)
+        (tmp_path / "sys/class/watchdog" / name / "identity").write_text(f"{identity}\n")
+    told = report(tmp_path)
+    assert (told["softdog"], told["watchdogs"]) == (f"{tmp_path}/dev/watchdog0", [f"{tmp_path}/dev/watchdog1"])
+    assert watchdogs(tmp_path) == [{"path": f"{tmp_path}/dev/watchdog1", "identity": "iTCO_wdt"}]
 
 
 def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
