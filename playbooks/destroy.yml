@@ -13,6 +13,15 @@
     destroy_id: "{{ destroy_fsids | map('split', '-') | map('first') | join('+') or (destroy_boots | hash('sha256'))[:8] }}"
     destroy_word: "{{ destroy_cluster | default(destroy_answer.user_input | default('')) | trim }}"
   tasks:
+    - name: Fail if this run would destroy itself
+      ansible.builtin.assert:
+        that: _manager_is_here is not defined or groups['manager'] | default([]) | intersect(groups['vms'] | default([])) | length == 0
+        fail_msg: >-
+          Nothing was changed, because the manager is a VM, which would be gone before the rest. Run destroy.yml from a machine outside the
+          cluster, with a clone of the inventory.
+        quiet: true
+      run_once: true
+
     - name: Get the state of the node
       cairn.hci.node_info:
         lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"

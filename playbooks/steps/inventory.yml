@@ -2,7 +2,7 @@
 - name: Compare the inventory with the manager's
   hosts: "{{ groups['manager'] | default([]) }}"
   gather_facts: false
-  any_errors_fatal: true
+  max_fail_percentage: 0 # any_errors_fatal would also end the run for a host that does not answer.
   ignore_unreachable: true
   become: "{{ ansible_user | default('root') != 'root' }}"
   vars:
@@ -18,7 +18,7 @@
 - name: Find a manager that the inventory doesn't have
   hosts: "{{ (groups['manager'] | default([]) | length > 0) | ternary('all:!all', 'nodes') }}"
   gather_facts: false
-  any_errors_fatal: true
+  max_fail_percentage: 0
   ignore_unreachable: true
   tags: always
   tasks:
@@ -33,7 +33,8 @@
       ansible.builtin.assert:
         that: unknown_manager.stdout | default('') | length == 0 or manager_ignored | default(false) | bool
         fail_msg: >-
-          Nothing was changed. This cluster has the manager {{ unknown_manager.stdout_lines | map('regex_replace', '.*@', '') | join(', ') }}, which
+          Nothing was changed. This cluster has the manager
+          {{ unknown_manager.stdout_lines | default([]) | map('regex_replace', '.*@', '') | join(', ') }}, which
           isn't in this inventory, so this run could undo what people have changed there. Use the manager's inventory: 'git clone
           cairn@ADDRESS:inventory.git'. If that manager is gone, add -e manager_ignored=true, which also removes its SSH key from the nodes.
         quiet: true

@@ -24,6 +24,21 @@ def test_a_manager_in_a_vm_does_not_stop_the_cluster_halfway(play: Play) -> None
     assert {call[0] for call in done.calls} == {"node_info"}
 
 
+def test_a_manager_in_a_vm_does_not_destroy_the_cluster_halfway(play: Play) -> None:
+    done = play("playbooks/destroy.yml", HOSTS, {}, "-e", "_manager_is_here=true")
+    assert done.status != 0
+    assert "Run destroy.yml from a machine outside the cluster" in " ".join(done.text.split())
+    assert done.calls == []
+
+
+@pytest.mark.parametrize("group", ["manager", "nodes"])
+def test_a_host_that_does_not_answer_does_not_end_the_run_here(play: Play, group: str) -> None:
+    """The manager may be a VM that this run creates, and preflight has a sentence for a node."""
+    away = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+    hosts = {"nodes": {"hosts": {"node1": None}}}
+    assert play("playbooks/steps/inventory.yml", hosts | {group: {"hosts": {"away": away}}}, {}).status == 0
+
+
 def test_two_managers_are_refused(play: Play) -> None:
     """Each has an inventory of its own, and would undo what people change on the other."""
     two = HOSTS | {"manager": {"hosts": {"console": None, "other": None}}}
