@@ -18,7 +18,7 @@ OURS := $(wildcard benchmarks docs lab manager molecule tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-manager bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -186,6 +186,11 @@ test-networks: venv ## test isolated networks, security groups and names, and wh
 	$(MAKE) clean lab INVENTORY=$(FAULTS)
 	ansible-playbook -i $(FAULTS) playbooks/site.yml
 	python tests/acceptance/field.py --networks $(FAULTS)
+	$(MAKE) clean INVENTORY=$(FAULTS)
+
+test-bootstrap: FAULTS = tests/acceptance/bootstrap/hosts
+test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager; takes an hour
+	python tests/acceptance/field.py --bootstrap $(FAULTS)
 	$(MAKE) clean INVENTORY=$(FAULTS)
 
 test-manager: FAULTS = molecule/default/hosts

@@ -85,6 +85,8 @@ MASKED = [
     *("sys-kernel-debug.mount", "sys-kernel-tracing.mount", "proc-sys-fs-binfmt_misc.automount"),
     *(f"modprobe@{module}.service" for module in ("configfs", "dm_mod", "drm", "efi_pstore", "fuse", "loop")),
 ]
+# With a manager's packages, these would run with Debian's default configuration.
+DISABLED = (*rootfs.DISABLED, "prometheus.service", "prometheus-alertmanager.service")
 UNUSED_GENERATORS = ["debug", "gpt-auto", "hibernate-resume", "rc-local", "run", "ssh", "system-update", "sysv", "tpm2"]
 # cloud-init imports them at every boot but works without them (config/schema.py, requests/compat.py).
 UNUSED_PYTHON = ["chardet", "jsonschema", "jsonschema_specifications", "referencing"]
@@ -175,6 +177,8 @@ def _configure(root: Path) -> None:
     for name in UNUSED_PYTHON:
         shutil.rmtree(root / "usr/lib/python3/dist-packages" / name, ignore_errors=True)
     host.run("systemctl", f"--root={root}", "--quiet", "enable", *ENABLED)
+    for unit in DISABLED:
+        (root / "etc/systemd/system/multi-user.target.wants" / unit).unlink(missing_ok=True)
     (root / "etc/resolv.conf").unlink(missing_ok=True)
     (root / "etc/resolv.conf").symlink_to("../run/systemd/resolve/stub-resolv.conf")
     for pattern in ("etc/ssh/ssh_host_*", "var/lib/apt/lists/*_*", "var/cache/apt/*.bin"):

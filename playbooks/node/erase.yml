@@ -81,11 +81,11 @@
     state: absent
   when: cairn_node.ceph.fsid is not none
 
-- name: Remove the certificates
+- name: Remove the certificates, and the copies of the inventory
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem]
+  loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory]
 
 - name: Erase the storage with all its data
   cairn.hci.ceph_purge:

@@ -182,7 +182,10 @@ node:
     memory: 67420618752
     domain_type: kvm
     name_servers: [192.0.2.1]
-    ssh: {host_keys: [ssh-ed25519 AAAAC3Nz...], manager_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]}
+    ssh:
+      host_keys: [ssh-ed25519 AAAAC3Nz...]
+      root_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]
+      manager_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]
     hosts: {node1: 10.10.0.1, node2: 10.10.0.2, node3: 10.10.0.3}
     hosts_block: "10.10.0.1 node1\n10.10.0.2 node2\n10.10.0.3 node3"
     interfaces:

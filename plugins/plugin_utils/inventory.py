@@ -60,7 +60,7 @@ CLUSTER_WIDE = (
     "preflight_max_clock_skew",
 )
 T = TypeVar("T")
-_NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*", re.IGNORECASE)
+NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*", re.IGNORECASE)
 _VM_NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
 # A disk's image is called VM.DISK. With a dot in its name, it could be that of another VM.
 _DISK_NAME = re.compile(r"[a-z0-9_-]+", re.IGNORECASE)
@@ -268,7 +268,7 @@ def check_names(inventory: Inventory, problems: Problems) -> None:
     """Check that names are valid and unique."""
     short: dict[str, str] = {}
     for name in inventory.nodes:
-        if not _NODE_NAME.fullmatch(name):
+        if not NODE_NAME.fullmatch(name):
             problems.add(name, "a node's name becomes its hostname; use only letters, digits and hyphens.")
         other = short.setdefault(name.partition(".")[0].lower(), name)
         if other != name:

@@ -1,10 +1,11 @@
 """Test what happens to clusters in real machine rooms, from switch restarts to hasty edits, and print a table.
 
-    python tests/acceptance/field.py INVENTORY [--work | --nodes | --manager | --data | --networks] [NUMBER...]
+    python tests/acceptance/field.py INVENTORY [--work | --nodes | --manager | --data | --networks | --bootstrap] [NUMBER...]
 
 With --work, test what administrators do: edits, the operator's playbooks, mistakes. With --nodes, test servers that
 come and go. With --manager, test the console and its API. With --data, test snapshots, backups and
-restores. With --networks, test isolated networks and security groups.
+restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, which
+makes its own lab.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -125,7 +126,25 @@ NETWORKS: Lines = {
     88: ("a run without isolated networks", (ISOLATED, "unused")),
     85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "ovn")),
 }
-LINES = ROOM | WORK | NODES | MANAGER | DATA | NETWORKS
+# The first and the last recreate the lab.
+TURNKEY = f"{ACCEPTANCE}/bootstrap/turnkey.py"
+BOOTSTRAP: Lines = {
+    91: ("bad input", (TURNKEY, "refused")),
+    92: ("from the command to the console", (TURNKEY, "first_run")),
+    93: ("the same command again", (TURNKEY, "again")),
+    94: ("servers of another cluster", (TURNKEY, "taken")),
+    95: ("the manager restored from node2", (TURNKEY, "restored")),
+    96: ("ten interruptions", (TURNKEY, "interrupted")),
+}
+KINDS = {
+    "work": ("what administrators do", WORK),
+    "nodes": ("servers that come and go", NODES),
+    "manager": ("the console and its API", MANAGER),
+    "data": ("snapshots, backups and restores", DATA),
+    "networks": ("isolated networks and security groups", NETWORKS),
+    "bootstrap": ("the way from three addresses to a cluster", BOOTSTRAP),
+}
+LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
 
 
 def attempt(number: int, inventory: Path) -> tuple[bool, str]:
@@ -148,18 +167,14 @@ def main() -> int:
     top = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
     top.add_argument("inventory", type=Path)
     kind = top.add_mutually_exclusive_group()
-    kind.add_argument("--work", action="store_true", help="test what administrators do")
-    kind.add_argument("--nodes", action="store_true", help="test servers that come and go")
-    kind.add_argument("--manager", action="store_true", help="test the console and its API")
-    kind.add_argument("--data", action="store_true", help="test snapshots, backups and restores")
-    kind.add_argument("--networks", action="store_true", help="test isolated networks and security groups")
+    for name, (title, _lines) in KINDS.items():
+        kind.add_argument(f"--{name}", action="store_true", help=f"test {title}")
     top.add_argument(
         "numbers", nargs="*", type=int, choices=[[], *LINES], metavar="NUMBER", help="run only these lines"
     )
     options = top.parse_args()
     rows = []
-    kinds = {"work": WORK, "nodes": NODES, "manager": MANAGER, "data": DATA, "networks": NETWORKS}
-    chosen = next((lines for name, lines in kinds.items() if getattr(options, name)), ROOM)
+    chosen = next((lines for name, (_title, lines) in KINDS.items() if getattr(options, name)), ROOM)
     for number in options.numbers or chosen:
         rows.append(attempt(number, options.inventory.resolve()))
         print(rows[-1][1], flush=True)

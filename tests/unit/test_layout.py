@@ -16,7 +16,7 @@ LAYERS = (
     {"module_utils"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node"},
-    {"module_utils/ceph"},
+    {"module_utils/ceph", "module_utils/discovery"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/libvirt"},
     {"module_utils/pacemaker"},
@@ -30,7 +30,7 @@ LAYERS = (
 )
 # Code that runs on the controller. It may also import the nodes' code, of which it only runs pure functions.
 CONTROLLER = (
-    {"plugin_utils", "plugin_utils/guest_networks", "plugin_utils/ha", "plugin_utils/vm"},
+    {"plugin_utils", "plugin_utils/bootstrap", "plugin_utils/guest_networks", "plugin_utils/ha", "plugin_utils/vm"},
     {"action", "filter", "inventory", "lookup", "vars"},
 )
 MOST_FILES = 19

@@ -11,6 +11,7 @@ import sys
 import typer
 
 from cairn.cli import changes, login, node, verbs, vm
+from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
 from cairn.cli.config import connect
 from cairn.errors import Refused
@@ -20,6 +21,7 @@ def build(words: list[str]) -> typer.Typer:
     """Return the command. The manager is only asked for its verbs if the user's words need them."""
     text = "Look at a cairn.hci cluster, and change it."
     app = typer.Typer(help=text, no_args_is_help=True, pretty_exceptions_enable=False)
+    app.command()(bootstrap)
     login.add_to(app)
     app.add_typer(vm.app, name="vm")
     app.add_typer(node.app, name="node")

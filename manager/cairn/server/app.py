@@ -15,6 +15,7 @@ from cairn.server.answers import handle_errors
 from cairn.server.api.schema import Described
 from cairn.server.cluster import Cluster
 from cairn.server.inventory import Changes, Inventory
+from cairn.server.inventory.copies import Copies
 from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue, Runs
 from cairn.server.settings import Settings
@@ -54,6 +55,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
             await working.enter_async_context(parts.runs)
             await working.enter_async_context(parts.cluster)
             await working.enter_async_context(monitoring.Nightly(parts.runs))
+            await working.enter_async_context(Copies(settings))
             yield
 
     app = Described(

@@ -18,6 +18,8 @@ class Settings(BaseModel):
     inventory: str = "hosts"  # the inventory in its repository
     connection: Path | None = None  # a second inventory: how the manager reaches the nodes
     ssh: Path | None = None  # settings for ssh; by default, those of the system
+    nodes: Path = Path("/etc/cairn/nodes")  # the addresses of those that get copies of the inventory
+    copies: Path = Path("/var/lib/cairn-inventory")  # where they keep them
     users: Path = Path("/etc/cairn/users.json")  # who may do what; only the service reads it
     share: Path = Path("/usr/share")  # where Debian has the JavaScript of others
     vault: Path = Path("/etc/cairn/vault-password")  # only needed if parts of the inventory are encrypted

@@ -147,11 +147,12 @@ def hosts_block(root: Path = ROOT) -> str:
 
 
 def ssh(root: Path = ROOT) -> Object:
-    """The node's public host keys, and the keys with which managers log in as root."""
+    """The node's public host keys, the keys that may log in as root, and those of managers among them."""
     hosts = [read_text(path).split()[:2] for path in sorted((root / "etc/ssh").glob("ssh_host_*_key.pub"))]
     people = read_text(root / "root/.ssh/authorized_keys").splitlines()
     return {
         "host_keys": [" ".join(key) for key in hosts if key],
+        "root_keys": people,
         "manager_keys": [line for line in people if MANAGER in line],
     }
 

@@ -10,6 +10,11 @@ argument_specs:
         elements: str
         default: []
         description: Additional Debian packages to install. They are never removed.
+      base_ssh_keys:
+        type: list
+        elements: str
+        default: []
+        description: Public SSH keys that may log in as root. They are never removed; delete them from C(/root/.ssh/authorized_keys).
       base_timezone:
         type: str
         description: The time zone, such as C(Europe/Berlin). If unset, it isn't changed.

@@ -9,6 +9,10 @@
   ansible.builtin.include_tasks: packages.yml
   when: base_missing_packages | length > 0 or cairn_node.packages_interrupted
 
+- name: Authorize the SSH keys
+  ansible.builtin.include_tasks: keys.yml
+  when: base_ssh_keys | length > 0 and base_ssh_keys is not subset(cairn_node.ssh.root_keys)
+
 - name: Set the hostname
   ansible.builtin.hostname:
     name: "{{ inventory_hostname }}"

@@ -101,6 +101,11 @@ manager_access_files:
     content: "{{ lookup('ansible.builtin.template', 'connection.yml.j2') }}"
   - path: /etc/cairn/known_hosts
     content: "{{ lookup('ansible.builtin.template', 'known_hosts.j2') }}"
+  - path: /etc/cairn/nodes
+    content: |
+      {% for name in cairn_plan.nodes %}
+      {{ hostvars[name].ansible_host | default(name) }}
+      {% endfor %}
   - path: /etc/cairn/authorized_keys
     content: "{{ lookup('ansible.builtin.template', 'authorized_keys.j2') }}"
   - path: /etc/cairn/hooks/pre-receive

@@ -1,7 +1,8 @@
 """The inventory of a run of site.yml elsewhere: `python -m cairn.server.inventory.first FOLDER WHO DIGEST` commits it.
 
-The first one makes the repository. Later ones follow, until somebody changes the inventory in the console or by a push:
-then it is up to people to clone it from here, or to undo those changes with a fourth word, `undo`.
+The first one makes the repository, and continues the history of an earlier manager if the nodes have that. Later ones
+follow, until somebody changes the inventory in the console or by a push: then it is up to people to clone it from here,
+or to undo those changes with a fourth word, `undo`.
 
 Private keys and large files, such as images of VMs, stay out of git. They move to `home/files`, from where every
 checkout has them in their place.
@@ -15,6 +16,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from cairn.errors import Conflict
+from cairn.server.inventory.copies import Copies
 from cairn.server.inventory.git import MAIN, Git
 from cairn.server.settings import Settings, load
 
@@ -60,10 +62,11 @@ def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = ""
         place = settings.home / "files" / name
         place.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         shutil.copy2(files[name], place)
-    content: dict[str, bytes | None] = dict.fromkeys(git.files(head) if head else ())
+    parent = head or Copies(settings).inherit()
+    content: dict[str, bytes | None] = dict.fromkeys(git.files(parent) if parent else ())
     content |= {name: path.read_bytes() for name, path in files.items() if name not in left_out}
-    title = f"The inventory with which {who} ran site.yml" if head else "The inventory, as it was before the manager"
-    git.move(git.write(head, content, title, who, settings.home / "index"), head, f"{WHY} {digest}", who)
+    title = f"The inventory with which {who} ran site.yml" if parent else "The inventory, as it was before the manager"
+    git.move(git.write(parent, content, title, who, settings.home / "index"), head, f"{WHY} {digest}", who)
     return left_out
 
 

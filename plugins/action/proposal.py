@@ -1,0 +1,127 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Propose an inventory for new servers, ask for consent, and write it."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils import controller, ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, overview, proposal
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server, bridge_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+
+UNATTENDED = "-e confirm=true"
+QUESTION = (
+    'Type "yes" to do this, "edit" to change the inventory first, or another address for the manager.\n'
+    "Anything else leaves everything as it is:"
+)
+
+
+class ActionModule(Dialog):
+    """Return the inventory that people have agreed to."""
+
+    _VALID_ARGS = frozenset(("servers", "inventory", "manager", "disks", "bmc", "image", "confirm", "passphrase"))
+
+    def hold(self, options: Object) -> Object:
+        """An inventory that exists is never overwritten: it counts more than what the servers show."""
+        self.options, self.folder = options, Path(options["inventory"])
+        self.servers = [Server(one["address"], one["name"], one["node"], one["server"]) for one in options["servers"]]
+        new = not inventory_folder.is_ours(self.folder)
+        answer = self.propose() if new else None
+        if answer == "check":
+            return {}
+        if answer == "edit":
+            prompt(f"Edit {self.folder / inventory_folder.HOSTS} in another window, then press Enter:", UNATTENDED)
+        passphrase = inventory_folder.unlock(self.folder, options["passphrase"])
+        groups = inventory_folder.groups_of(self.folder, passphrase)
+        self.find_in(groups["nodes"], strict=not new)
+        if answer != "yes" and not self.go_on(groups["nodes"]):
+            return {}
+        if new:
+            laptop.forget_host_key(str(next(iter(groups["manager"].values()))["ansible_host"]))
+        return inventory_folder.handed_on(self.folder, passphrase, groups) | {
+            "changed": new,
+            "nodes": {server.address: server.name for server in self.servers},
+            "fenced": [server.address for server in self.unfenced(groups["nodes"])],
+        }
+
+    def propose(self) -> str:
+        """Show the servers and the plan. Return the answer, `yes` or `edit`, after writing the inventory."""
+        servers, named, bmc = self.servers, self.options["disks"] or [], self.options["bmc"] is not False
+        manager = self.check(named)
+        tell(*overview.comparison(servers, named, bmc=bmc))
+        tell(*overview.remarks(servers, named, bmc=bmc))
+        nodes = {server.name: proposal.node_variables(server, servers, named, bmc=bmc) for server in servers}
+        while True:
+            text = inventory_folder.compose(nodes, manager, bridge_name(servers[0]), self.options["image"])
+            tell(f"This becomes {self.folder / inventory_folder.HOSTS}, with encrypted secrets beside it:", "", text)
+            tell("This will happen:", *overview.consequences(nodes, servers, self.unfenced(nodes)))
+            tell(f"The manager gets {manager}. Nobody answers there; make sure that no DHCP server hands it out.")
+            if self._task.check_mode:
+                return "check"
+            answer = "yes" if self.options["confirm"] else prompt(QUESTION, f"{UNATTENDED} -e manager={manager}")
+            while ip.address(answer) and (problem := proposal.address_problem(answer, servers)):
+                answer = prompt(f"{problem}\n{QUESTION}", UNATTENDED)
+            if not ip.address(answer):
+                break
+            manager = answer
+        if answer not in ("yes", "edit"):
+            raise ResourceError(f'The answer was not "yes". {UNCHANGED}')
+        keys = {server.address: server.facts["ssh"]["host_keys"] for server in servers}
+        inventory_folder.create_folder(self.folder, text, keys)
+        return answer
+
+    def check(self, named: list[str]) -> str:
+        """Raise ResourceError for all that speaks against a cluster. Return the manager's address."""
+        problems, image = Problems(), self.options["image"]
+        proposal.check(self.servers, named, problems)
+        if os.path.isabs(image) and not os.path.isfile(image):
+            problems.add("", f"image: there is no file {image}; correct it.")
+        elif os.path.isabs(image):
+            attempt(problems, "", controller.examine, "debian-13", {"path": image, "format": None, "sha256": None})
+        stop_at(problems)
+        manager = str(self.options["manager"] or proposal.free_address(self.servers) or "")
+        if not manager or (self.options["confirm"] and not self.options["manager"]):
+            problems.add("", f"Choose a free address for the manager, as in -e manager={manager or 'ADDRESS'}.")
+        elif problem := proposal.address_problem(manager, self.servers):
+            problems.add("", problem)
+        stop_at(problems)
+        return manager
+
+    def find_in(self, nodes: dict[str, Object], *, strict: bool) -> None:
+        """Give the servers their names from the inventory. Those that people have just removed are left out."""
+        names = {str(variables["ansible_host"]): name for name, variables in nodes.items()}
+        strangers = [server.address for server in self.servers if server.address not in names]
+        if strangers and (strict or len(strangers) == len(self.servers)):
+            raise ResourceError(
+                f"{self.folder / inventory_folder.HOSTS} exists, and has no node with the address {some(strangers)}; "
+                f"add it there, or start another cluster with -e inventory=FOLDER. {UNCHANGED}"
+            )
+        self.servers = [server for server in self.servers if server.address in names]
+        for server in self.servers:
+            server.name = names[server.address]
+
+    def unfenced(self, nodes: dict[str, Object]) -> list[Server]:
+        """The servers whose BMC is still to be tried."""
+        return [
+            server
+            for server in self.servers
+            if self.options["bmc"] is not False and proposal.usable_bmc(server)
+            if not {"ha_bmc", "ha_watchdog"} & nodes[server.name].keys()
+        ]
+
+    def go_on(self, nodes: dict[str, Object]) -> bool:
+        """Ask for consent to an inventory that was there or was edited. False in check mode."""
+        lines = overview.consequences(nodes, self.servers, self.unfenced(nodes))
+        tell(f"{self.folder / inventory_folder.HOSTS} is used as it is. What is still missing will happen:", *lines)
+        if self._task.check_mode:
+            return False
+        if not self.options["confirm"] and prompt('Type "yes" to go on:', UNATTENDED) != "yes":
+            raise ResourceError('The answer was not "yes". Nothing was changed on the servers; the inventory stays.')
+        return True

@@ -1,0 +1,54 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run playbooks/site.yml with an inventory that this run has just written, and show its output."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+import time
+from pathlib import Path
+
+from ansible.utils.color import ANSIBLE_COLOR
+from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.command import start
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import CLOCKS
+
+SITE = Path(__file__).resolve().parents[2] / "playbooks/site.yml"
+
+
+def end_with_parent(parent: int) -> None:
+    """End this worker and its children when ansible-playbook is killed. Otherwise they'd keep the cluster's lock."""
+    while os.getppid() == parent:
+        time.sleep(0.5)
+    os.killpg(0, signal.SIGTERM)
+
+
+class ActionModule(Dialog):
+    """Ansible can't add an inventory to a run that has begun, so this is a run of its own, as people would start it."""
+
+    _supports_check_mode = False
+    _VALID_ARGS = frozenset(("inventory", "passphrase_file"))
+
+    def hold(self, options: Object) -> Object:
+        """Raise ResourceError if the run fails."""
+        command = [sys.executable, "-m", "ansible", "playbook", str(SITE), "-i", options["inventory"]]
+        # The run installs chrony before the clocks matter.
+        command += [f"--vault-password-file={options['passphrase_file']}"]
+        command += ["-e", json.dumps({"preflight_max_clock_skew": CLOCKS}), *["-v"] * Display().verbosity]
+        threading.Thread(target=end_with_parent, args=[os.getppid()], daemon=True).start()
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        colors = {"ANSIBLE_FORCE_COLOR": "true"} if ANSIBLE_COLOR else {}
+        with start(*command, environment={"PYTHONUNBUFFERED": "1", **colors}, **pipes) as process:
+            for line in process.stdout or ():
+                Display().display(line)
+        if process.returncode:
+            raise ResourceError("The installation has stopped, for the reason above. Fix that, and run this again.")
+        return {}

@@ -1,0 +1,92 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a new server has for a cluster, beyond the facts of node_info: disks, processor, time servers.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import output
+from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lsblk
+from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, read_text
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+# Names below /dev/disk that stay the same, the best first: people find model and serial number on the disk's label.
+LASTING = (r"by-id/(nvme-(?!eui\.|nvme\.)|ata-|virtio-)", r"by-id/(scsi-|wwn-|nvme-)", r"by-id/(?!lvm-|dm-)", "by-path/")
+# Where timesyncd, dhclient and systemd-networkd keep time servers.
+TIME_FILES = (
+    *("etc/systemd/timesyncd.conf", "etc/systemd/timesyncd.conf.d/*.conf", "run/systemd/timesyncd.conf.d/*.conf"),
+    *("var/lib/dhcp/dhclient*.leases", "run/systemd/netif/leases/*"),
+)
+TIME_SERVERS = re.compile(r"^\s*(?:NTP=|option ntp-servers |ntp_servers=)(.*)", re.MULTILINE)
+
+
+def lasting_name(links: list[str]) -> str | None:
+    """The name of a disk for the inventory; None if it has only the kernel's, which changes."""
+    ranked = (sorted((link for link in links if re.search(kind, link)), key=len) for kind in LASTING)
+    return next((names[0] for names in ranked if names), None)
+
+
+def held(disk: Object) -> str | None:
+    """What is known to be on a disk, or keeps it from being used."""
+    if disk["mounts"]:
+        return "is the system disk" if "/" in disk["mounts"] else f"is mounted on {disk['mounts'][0]}"
+    if disk["partitions"]:
+        return "has partitions"
+    if found := block_device.signatures(disk["path"]):
+        return "can't be read" if found == ["unreadable"] else f"is not empty ({', '.join(found)})"
+    if disk["holders"] or block_device.is_held(disk["path"]):
+        return "is in use"
+    return "is read-only" if disk["read_only"] else None
+
+
+def doubted(disk: Object) -> str | None:
+    """Why a disk without a signature should only be used if somebody asks for it."""
+    entry = Path("/sys/class/block", Path(disk["path"]).name)
+    way = " ".join([str(entry.resolve()), *(link for link in disk["links"] if "/by-path/" in link)])
+    if block_device.sysfs_attribute(entry, "removable") == "1" or re.search(r"/usb\d|/mmc", way):
+        return "is removable"
+    if re.search(r"-iscsi-|-fc-|/nvme-fabrics/", way):
+        return "is in a storage network"
+    return None if looks_empty(Path(disk["path"])) else "has data without a signature"
+
+
+def judge_disk(disk: Object) -> Object:
+    """Describe a disk. It is free for the cluster if it has neither a `use` nor a `doubt`."""
+    use = held(disk)
+    return {
+        "name": lasting_name(disk["links"]) or disk["path"],
+        "aliases": [*disk["links"], disk["path"]],
+        "type": disk["type"],
+        "size": disk["size"],
+        "use": use or (None if lasting_name(disk["links"]) else "has no name that stays the same"),
+        "doubt": None if use else doubted(disk),
+    }
+
+
+def judged_disks() -> list[Object]:
+    """Describe all disks. A hard disk takes seconds, so they are read at the same time."""
+    with ThreadPoolExecutor(32) as readers:
+        return list(readers.map(judge_disk, [disk for disk in lsblk.read() if "/zram" not in disk["path"]]))
+
+
+def processor_kind(root: Path = ROOT) -> Object:
+    """The processor's `name`, and a word that is the same for all models of its `generation`."""
+    fields = dict(re.findall(r"^(\w[\w ]*\w)\s*: (.*)$", read_text(root / "proc/cpuinfo"), re.MULTILINE))
+    generation = "-".join(fields.get(name, "") for name in ("vendor_id", "cpu family", "model"))
+    return {"name": " ".join(fields.get("model name", "unknown").split()), "generation": generation}
+
+
+def time_servers(interface: str, root: Path = ROOT) -> list[str]:
+    """The time servers that were configured or came with a lease. chrony replaces the program that uses them."""
+    texts = [read_text(path) for pattern in TIME_FILES for path in sorted(root.glob(pattern))]
+    texts.append(output("dhcpcd", "--dumplease", "-4", interface))
+    lines = [found[-1] for text in texts if (found := TIME_SERVERS.findall(text))]
+    return list(dict.fromkeys(name for line in lines for name in re.findall(r"[\w.:-]+", line)))

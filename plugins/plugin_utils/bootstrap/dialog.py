@@ -1,0 +1,68 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Talking to the person who runs playbooks/bootstrap.yml.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.controller import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+
+UNCHANGED = "Nothing was changed."
+
+
+def tell(*lines: str) -> None:
+    """Show a paragraph."""
+    Display().display("\n".join([*lines, ""]) + "\n")
+
+
+def prompt(question: str, instead: str, *, secret: bool = False) -> str:
+    """Return the answer to a question. `instead` is what to pass if there is no terminal to ask on."""
+    try:
+        answer = Display().prompt_until(question, private=secret)
+        # In a worker, errors are returned.
+        if isinstance(answer, Exception):
+            raise answer
+    except AnsiblePromptNoninteractive:
+        raise ResourceError(f"There is no terminal to ask on; pass {instead}. {UNCHANGED}") from None
+    except AnsiblePromptInterrupt:
+        raise ResourceError("You have interrupted the run; run it again to go on.") from None
+    text = answer.decode(errors="replace")
+    return text if secret else text.strip()
+
+
+def stop_at(problems: Problems) -> None:
+    """Raise ResourceError if there are problems."""
+    if problems:
+        raise ResourceError("\n".join([*problems.sentences(), UNCHANGED]))
+
+
+class Dialog(ActionBase):
+    """An action on the controller that may ask questions, and fails with a sentence."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Return the result of `hold`."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        try:
+            return result | {"changed": False} | self.hold(dict.fromkeys(self._VALID_ARGS) | plain(self._task.args))
+        except ResourceError as error:
+            return result | {"failed": True, "msg": str(error)}
+        except OSError as error:
+            return result | {"failed": True, "msg": f"{error.filename}: {error.strerror}; fix that, and run this again."}
+
+    def hold(self, options: Object) -> Object:
+        """Do the work. Options that were left out are None."""
+        raise NotImplementedError

@@ -1,0 +1,121 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What people read before they say yes: the servers side by side, how they differ, and what will happen. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import PurePath
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+
+# With more servers, each gets a row instead of a column.
+MOST_COLUMNS = 4
+# Firmware keeps different amounts of memory for itself.
+ABOUT_EQUAL = 0.9
+BMC_USER = "cairn-fence"
+
+
+def link_words(ports: list[Object]) -> str:
+    """A team of ports, as in `eno1+eno3 10 Gb/s`."""
+    speed = f" {ports[0]['speed'] / 1000:g} Gb/s" if ports[0]["speed"] else ""
+    return "+".join(port["name"] for port in ports) + speed
+
+
+def cells(server: Server, servers: list[Server], named: list[str], *, bmc: bool) -> dict[str, str]:
+    """What the table says about a server."""
+    storage, facts, found = wiring.storage_of(servers), server.facts, server.found
+    disks = Counter(f"{human(one['size'])} {one['type']}" for one in proposal.osd_disks(server, servers, named))
+    fence = f"watchdog {found['watchdogs'][0]['identity']}" if found["watchdogs"] else "storage only"
+    return {
+        "": server.name,
+        "address": server.address + " (DHCP)" * server.leased,
+        "system": "none yet" if found["in_memory"] else f"Debian {facts['version']}",
+        "CPUs": str(facts["cpus"]),
+        "memory": human(facts["memory"]),
+        "LAN": link_words(wiring.team(wiring.lan_of(servers)[server.address], server.uplink)),
+        "storage": link_words(wiring.team(storage[server.address])) if storage else "in the LAN",
+        "disks": ", ".join(f"{number} x {kind}" for kind, number in disks.items()) or "none",
+        "fenced by": f"BMC {found['bmc']['address']}" if bmc and proposal.usable_bmc(server) else fence,
+    }
+
+
+def comparison(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
+    """The servers as a table."""
+    described = [cells(server, servers, named, bmc=bmc) for server in servers]
+    rows = [list(described[0]), *(list(one.values()) for one in described)]
+    if len(servers) <= MOST_COLUMNS:
+        rows = [list(row) for row in zip(*rows, strict=True)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+
+def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
+    """How a server differs from most others."""
+    memory = proposal.usual(one.facts["memory"] >> 30 for one in servers) << 30
+    if server.facts["memory"] < ABOUT_EQUAL * memory:
+        yield f"it has less memory than the others ({human(server.facts['memory'])}), so fewer VMs fit on it."
+    if server.found["processor"]["generation"] != proposal.usual(one.found["processor"]["generation"] for one in servers):
+        yield f"its processor is of another generation ({server.found['processor']['name']}); VMs get what all have."
+    if server.facts["domain_type"] != "kvm":
+        yield "it has no hardware virtualization, so VMs are very slow; enable that in the firmware."
+    for segment in (wiring.lan_of(servers), *wiring.further_segments(servers)):
+        if 2 * len(segment) <= len(servers):
+            continue
+        model = proposal.usual(link_words(wiring.team(ports)) for ports in segment.values())
+        shapes = {address: (len(ports), wiring.team(ports)[0]["speed"]) for address, ports in segment.items()}
+        if server.address not in segment:
+            yield f"it has no port in the network where {len(segment)} others have {model}; check its cables."
+        elif shapes[server.address] < proposal.usual(shapes.values()):
+            yield f"it has {link_words(wiring.team(segment[server.address]))} where others have {model}; check its cables."
+
+
+def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
+    """What people should know about their servers."""
+    found = Problems()
+    for server in servers:
+        for sentence in inequalities(server, servers):
+            found.add(server.name, sentence)
+        for disk in proposal.left_alone(server, servers, named):
+            found.add(server.name, f"the disk {disk}, and is left alone.")
+        if bmc and server.found["bmc"] and server.found["bmc"]["problem"]:
+            found.add(server.name, f"its BMC {server.found['bmc']['problem']}, so it is not used.")
+    if not wiring.storage_of(servers):
+        found.add("", "Storage and VMs share the LAN: no other network that is as fast connects all servers.")
+    kinds = {disk["type"] == "hdd" for server in servers for disk in proposal.osd_disks(server, servers, named)}
+    if len(kinds) > 1:
+        found.add("", "Hard disks and SSDs in one pool are as slow as hard disks; remove either, or see ceph_pools.")
+    if leased := [server.address for server in servers if server.leased]:
+        found.add("", f"From DHCP, and fixed from now on: {some(leased)}. Reserve that in your DHCP server.")
+    return found.sentences()
+
+
+def consequences(nodes: dict[str, Object], servers: list[Server], fenced: list[Server]) -> Iterator[str]:
+    """What a yes does. `nodes` are the variables from the inventory; the BMCs of `fenced` get a user."""
+    yield "- Your SSH key and a recovery key may log in as root. Debian's packages for the cluster are installed."
+    yield "- The network changes as the inventory says. A server that can't be reached afterwards undoes that."
+    for server in servers:
+        if server.found["in_memory"] and (disks := nodes[server.name].get("installer_disks")):
+            yield f"- {server.name} gets Debian on {' and '.join(PurePath(disk).name for disk in disks)}, and reboots."
+    yield "- Ceph takes these disks, and ERASES those that it doesn't have yet:"
+    for name, variables in nodes.items():
+        given = variables.get("ceph_osd_devices") or []
+        disks = [str(disk).removeprefix("/dev/disk/by-id/") for disk in (given if isinstance(given, list) else [given])]
+        yield f"    {name}: {', '.join(disks) or 'none'}"
+    if fenced:
+        yield f"- The BMC of {some(one.name for one in fenced)} gets a user {BMC_USER}, which may switch the power."
+    if off := [server.name for server in fenced if not server.found["bmc"]["lan"]]:
+        yield f"- IPMI over LAN is switched on in the BMC of {some(off)}. Keep strangers out of that network."
+    if fenced and any(server.found["watchdogs"] for server in fenced):
+        yield "- If a BMC doesn't work, the server's watchdog is used instead."
+    if watched := [name for name, variables in nodes.items() if str(variables.get("ha_watchdog")).startswith("/")]:
+        yield f"- A watchdog resets {some(watched)} when cut off from the others, also while a switch restarts."

@@ -1,0 +1,117 @@
+"""A person with a new laptop, who runs playbooks/bootstrap.yml in a terminal and answers its questions."""
+
+from __future__ import annotations
+
+import io
+import os
+import re
+import shutil
+import subprocess
+import sys
+import termios
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import pexpect
+from _path import ROOT
+from cluster import Failure
+
+PATIENCE = 3600
+# ssh finds its folder by /etc/passwd, so the laptop's is mounted over that, for these processes only.
+INSIDE = ("unshare", "--mount", "sh", "-c", 'mkdir -p ~/.ssh && mount --bind "$0" ~/.ssh && exec "$@"')
+QUESTIONS = {
+    "user": "User that can log in:",
+    "password": "Password of admin:",
+    "root": r"Password of root \(Enter: the same\):",
+    "passphrase": "Passphrase of the cluster:",
+    "consent": r'(everything as it is|"yes" to go on|"yes" to do this):',
+}
+ANSWERS = {"user": "admin", "password": "admin-of-lab", "root": "cairn", "consent": "yes"}
+
+
+class Screen(io.StringIO):
+    """Keeps the output, and shows it."""
+
+    def write(self, text: str) -> int:
+        """Add to it."""
+        sys.stdout.write(text)
+        sys.stdout.flush()
+        return super().write(text)
+
+
+@dataclass
+class Session:
+    """One run in a terminal."""
+
+    terminal: pexpect.spawn
+    answers: dict[str, str]
+    screen: Screen = field(default_factory=Screen)
+    asked: list[str] = field(default_factory=list)
+
+    def until(self, pattern: str = "(?!)") -> bool:
+        """Answer questions until a text appears. Return False if the run ends first."""
+        self.terminal.logfile_read = self.screen
+        while (found := self.terminal.expect([pattern, pexpect.EOF, *QUESTIONS.values()])) > 1:
+            self.asked.append(list(QUESTIONS)[found - 2])
+            # Ansible discards what is typed before it reads single keys.
+            while self.terminal.isalive() and self.is_cooked():
+                self.terminal.expect([pexpect.TIMEOUT, pexpect.EOF], timeout=0.05)
+            self.terminal.send(f"{self.answers[self.asked[-1]]}\r")
+        return found == 0
+
+    def is_cooked(self) -> bool:
+        """Whether the terminal still reads whole lines."""
+        return bool(termios.tcgetattr(self.terminal.child_fd)[3] & termios.ICANON)
+
+    def finish(self) -> int:
+        """Answer all questions, and return the exit code."""
+        self.until()
+        return int(self.terminal.wait())
+
+    def succeed(self) -> Session:
+        """The same; raise Failure unless it succeeds."""
+        if self.finish():
+            raise Failure(f"bootstrap.yml has failed: {self.text[-600:]}")
+        return self
+
+    @property
+    def text(self) -> str:
+        """All output so far, without colors, on one line."""
+        return " ".join(re.sub(r"\x1b\[[\d;]*[a-zA-Z]", "", self.screen.getvalue()).split())
+
+
+class Laptop:
+    """A machine without SSH keys, known hosts or inventories."""
+
+    def __init__(self, home: Path, *, new: bool = False) -> None:
+        """Use a folder as the home directory."""
+        self.home, self.inventory = home, home / "cluster"
+        if new:
+            shutil.rmtree(home, ignore_errors=True)
+        (home / ".ssh").mkdir(parents=True, exist_ok=True, mode=0o700)
+        self.prefix = [*INSIDE, str(home / ".ssh")]
+        # Emulated guests answer slowly.
+        own = {"XDG_CONFIG_HOME": str(home / ".config"), "ANSIBLE_TIMEOUT": "30", "SSH_AUTH_SOCK": ""}
+        self.environment = os.environ | own | {"ANSIBLE_SSH_CONTROL_PATH_DIR": f"/run/cairn-lab-{os.getpid()}-{id(self)}"}
+
+    def files(self) -> list[str]:
+        """All files that it has."""
+        return sorted(str(path.relative_to(self.home)) for path in self.home.rglob("*") if path.is_file())
+
+    def bootstrap(self, *variables: str, **answers: str) -> Session:
+        """Start the playbook."""
+        words = [word for one in (f"inventory={self.inventory}", *variables) for word in ("-e", one)]
+        program, *rest = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
+        options = {"cwd": ROOT, "env": self.environment, "timeout": PATIENCE, "encoding": "utf-8"}
+        return Session(pexpect.spawn(program, rest, dimensions=(50, 120), **options), ANSWERS | answers)
+
+    def run(self, *command: str) -> str:
+        """Run a command, and return its output. Raise Failure if it fails."""
+        done = subprocess.run([*self.prefix, *command], env=self.environment, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise Failure(f"{' '.join(command)}: {done.stdout[-300:]} {done.stderr[-300:]}")
+        return done.stdout.strip()
+
+    def passphrase(self) -> str:
+        """The passphrase of its cluster."""
+        return next(self.home.glob(".config/cairn/*.passphrase")).read_text().strip()
