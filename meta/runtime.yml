@@ -31,6 +31,7 @@ action_groups:
     - config_file
     - domain
     - domain_info
+    - first_login
     - ha_info
     - image_file
     - libvirt_secret
@@ -43,11 +44,15 @@ action_groups:
     - pci_device
     - pci_device_info
     - preflight
+    - proposal
     - rbd_image
     - rbd_image_info
     - rbd_import
+    - recovery
     - restored_vm
+    - server_info
     - settle
+    - site_run
     - tls_certificate
     - tls_certificate_info
     - trace

@@ -14,8 +14,8 @@
     - name: Get the inventory from the nodes
       cairn.hci.recovery:
         node: "{{ restore }}"
-        file: "{{ recovery | default('inventories/mine/cairn-recovery.vault') }}"
-        inventory: "{{ inventory | default('inventories/restored') }}"
+        file: "{{ recovery | default('inventories/mine/cairn-recovery.vault') | expanduser }}"
+        inventory: "{{ first_folder }}"
         passphrase: "{{ passphrase | default(omit) }}"
         confirm: "{{ confirm | default(false) | bool }}"
       register: first_restored
@@ -23,13 +23,11 @@
 
     - name: Add the servers to this run
       ansible.builtin.add_host:
-        name: "{{ item.address }}"
+        name: "{{ item }}"
         groups: first_servers
-        first_login: "{{ item }}"
         ansible_python_interpreter: python3
-      loop: "{{ first_entered.logins | default(first_restored.logins) | default([]) }}"
+      loop: "{{ first_logins | map(attribute='address') }}"
       changed_when: false
-      no_log: true
 
 - name: Look at the servers, without changing them
   hosts: "{{ (restore is defined) | ternary('all:!all', 'first_servers') }}"
@@ -70,7 +68,7 @@
         manager: "{{ manager | default(omit) }}"
         disks: "{{ disks | default([]) | cairn.hci.comma_separated }}"
         bmc: "{{ bmc | default(true) | bool }}"
-        image: "{{ image | expanduser | realpath if image is defined else '{{ inventory_dir }}/' ~ first_image_url | basename }}"
+        image: "{{ image | expanduser | realpath if image is defined else first_usual_image }}"
         confirm: "{{ confirm | default(false) | bool }}"
         passphrase: "{{ passphrase | default(omit) }}"
       register: first_agreed
@@ -82,7 +80,7 @@
         checksum: sha512:{{ first_image_url | dirname }}/SHA512SUMS
         dest: "{{ first_image }}"
         mode: "0644"
-      when: first_agreed.image | default('', true) | basename == first_image_url | basename and first_agreed.image is match('[{]') and first_image is not file
+      when: first_agreed.image | default('') == first_usual_image and first_image is not file
 
 - name: Authorize the SSH keys
   hosts: "{{ ansible_check_mode | ternary('all:!all', first_chosen) }}"
@@ -95,7 +93,16 @@
         name: cairn.hci.base
         tasks_from: keys
       vars:
-        base_ssh_keys: "{{ first_cluster['keys'] }}"
+        base_ssh_keys: "{{ first_cluster.declared_keys }}"
+
+    - name: Authorize the key of a machine that the inventory doesn't know
+      ansible.builtin.lineinfile:
+        path: /root/.ssh/authorized_keys
+        line: "{{ first_cluster.own_key }}"
+        insertbefore: BOF
+        create: true
+        mode: "0600"
+      when: first_cluster.own_key not in first_cluster.declared_keys
 
 - name: Set up fencing
   hosts: "{{ hostvars['localhost'].first_agreed.fenced | default([]) or 'all:!all' }}"

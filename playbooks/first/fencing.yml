@@ -4,8 +4,8 @@
   ansible.builtin.set_fact:
     first_bmc:
       address: "{{ first_server.server.bmc.address }}"
-      user: "{{ bmc_user | default('cairn-fence') }}"
-      password: "{{ bmc_password | string if bmc_user is defined else lookup('cairn.hci.bmc_password') }}"
+      user: "{{ first_given.bmc_user | default('cairn-fence') }}"
+      password: "{{ first_given.bmc_password | string if first_given.bmc_user is defined else lookup('cairn.hci.bmc_password') }}"
   no_log: true
 
 - name: Create the node's folder in the inventory
@@ -21,7 +21,7 @@
     content: |
       vault_bmc_password: !vault |
         {{ first_bmc.password | vault(first_passphrase, vault_id='default') | trim | indent(2) }}
-    dest: "{{ first_fencing_file | dirname }}/vault.yml"
+    dest: "{{ first_fencing_file | dirname }}/bmc_password.yml"
     mode: "0644"
   delegate_to: localhost
 
@@ -29,10 +29,10 @@
   cairn.hci.bmc_user:
     name: "{{ first_bmc.user }}"
     password: "{{ first_bmc.password }}"
-    enable_lan: true
+    lan: true
   register: first_user
   failed_when: false
-  when: bmc_user is not defined
+  when: first_given.bmc_user is not defined
 
 # Many BMCs can't be reached from their own server, and some restart when their settings change.
 - name: Log in to the BMC from another server
@@ -49,8 +49,9 @@
   cairn.hci.bmc_user:
     name: "{{ first_bmc.user }}"
     state: absent
+    lan: "{{ first_server.server.bmc.lan }}"
   failed_when: false
-  when: bmc_user is not defined and first_trouble | length > 0
+  when: first_given.bmc_user is not defined and first_trouble | length > 0
 
 - name: Write down how the node is fenced
   ansible.builtin.template:
@@ -62,6 +63,6 @@
 - name: Report a BMC that doesn't work
   ansible.builtin.debug:
     msg: >-
-      {{ first_name }} is fenced {{ first_watchdog | ternary('by its watchdog', 'only at the storage') }}, because its BMC doesn't work:
+      {{ first_name }} is fenced {{ first_watchdog | ternary('by its watchdog', 'only at the storage') }}, not by its BMC.
       {{ first_trouble }}. {{ first_fencing_file }} says how to try again.
   when: first_trouble | length > 0

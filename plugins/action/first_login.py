@@ -41,7 +41,7 @@ class ActionModule(Dialog):
         stop_at(self.problems)
         laptop.own_key()
         self.logins = {address: Login(address) for address in addresses}
-        if denied := self.each(lambda one: one.shell("true"), addresses, Denied)[1]:
+        if denied := self.each(Login.enter, addresses, Denied)[1]:
             self.log_in(denied, options)
         glances = self.each(Login.glance, addresses)[0]
         login.check_access(glances, self.problems)
@@ -74,7 +74,10 @@ class ActionModule(Dialog):
     def log_in(self, addresses: list[str], options: Object) -> None:
         """Log in as a user where root has no key. Each question is asked once, and only if it is needed."""
         if keys := laptop.new_host_keys():
-            tell("These SSH host keys are new. Compare them before you type a password, if the network isn't yours:", *keys)
+            tell(
+                "These SSH host keys are new. Compare them before you type a password, if the network isn't yours:",
+                *keys,
+            )
         question = f"root can't log in to {some(addresses)} with a key. User that can log in:"
         user = options["user"] or context.CLIARGS.get("remote_user") or prompt(question, "-e user=NAME")
         if not user:
@@ -84,8 +87,9 @@ class ActionModule(Dialog):
         for address in addresses:
             self.logins[address].user = str(user)
         laptop.allow_passwords()
-        for address in self.each(lambda one: one.shell("true"), addresses, Denied)[1]:
+        for address in self.each(Login.enter, addresses, Denied)[1]:
             self.logins[address].password = password()
+        self.each(Login.enter, addresses)
         self.each(Login.choose_method, addresses)
         second = options["root_password"] or self._play_context.become_pass
         question = f"{user} may not use sudo. Password of root (Enter: the same):"

@@ -32,6 +32,10 @@ class ActionModule(Dialog):
         """An inventory that exists is never overwritten: it counts more than what the servers show."""
         self.options, self.folder = options, Path(options["inventory"])
         self.servers = [Server(one["address"], one["name"], one["node"], one["server"]) for one in options["servers"]]
+        problems = Problems()
+        for server in self.servers:
+            proposal.check_words(server, problems)
+        stop_at(problems)
         new = not inventory_folder.is_ours(self.folder)
         answer = self.propose() if new else None
         if answer == "check":

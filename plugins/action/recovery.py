@@ -37,11 +37,21 @@ class ActionModule(Dialog):
         stop_at(problems)
         laptop.own_key()
         passphrase = self.open_file(Path(options["file"]), options["passphrase"])
+        if not self.is_known(first[0]):
+            raise ResourceError(
+                f"Neither the recovery file nor this machine knows the SSH host key of {first[0]}; name one of the "
+                f"first nodes, or compare and accept its key with 'ssh root@{first[0]}'. {UNCHANGED}"
+            )
         found = self.ask_all(first, insist=True)
         copies.check_out(self.login(found[0].address), found[0], draft)
         # That node may have been away when the inventory last changed.
         nodes = inventory_folder.groups_of(draft, passphrase)["nodes"].values()
-        newest = max([*found, *self.ask_all([str(node["ansible_host"]) for node in nodes])])
+        addresses = [str(node["ansible_host"]) for node in nodes]
+        strangers = [address for address in addresses if not self.is_known(address)]
+        newest = max([*found, *self.ask_all([address for address in addresses if address not in strangers])])
+        if strangers and self.ask_all(strangers):
+            keys = [line for line in laptop.new_host_keys() if line.split()[0] in strangers]
+            tell("These SSH host keys are new. Compare them, if the network isn't yours:", *keys)
         commit = copies.check_out(self.login(newest.address), newest, laptop.scratch("newest"))
         tell(f"The newest copy of the inventory is on {newest.address}. Its last change is of {commit}")
         tell(f"It is written to {folder} and applied, which recreates the manager. Your SSH key may log in as root.")
@@ -71,7 +81,12 @@ class ActionModule(Dialog):
         # A node may have been reinstalled since. Then only this machine can know its key.
         unknown = [line for line in lines if not laptop.knows_host(line.split()[0])]
         laptop.write_whole(laptop.scratch("known_hosts"), "".join(unknown))
+        self.pinned = set(content["host_keys"])
         return passphrase
+
+    def is_known(self, address: str) -> bool:
+        """Whether ssh can tell a node from a stranger, whose inventory would run on this machine."""
+        return address in self.pinned or laptop.knows_host(address)
 
     def login(self, address: str) -> Login:
         """The way into a node."""

@@ -50,12 +50,11 @@ options:
       password: *password
       privilege: *privilege
       state: *state
-  enable_lan:
+  lan:
     description:
-      - Whether to switch IPMI over LAN on if it is off. That applies to all users of the BMC, and some BMCs restart.
-      - It is never switched off.
+      - Whether IPMI over LAN is on. That applies to all users of the BMC, and some BMCs restart when it changes.
+      - If unset, it isn't changed.
     type: bool
-    default: false
 """
 
 EXAMPLES = r"""
@@ -63,7 +62,7 @@ EXAMPLES = r"""
   cairn.hci.bmc_user:
     name: cairn-fence
     password: "{{ vault_bmc }}"
-    enable_lan: true
+    lan: true
 """
 
 RETURN = r"""
@@ -90,7 +89,7 @@ OPTIONS = {
 
 def main() -> None:
     """Entry point."""
-    run_module(BmcUsers, OPTIONS, {"enable_lan": {"type": "bool", "default": False}})
+    run_module(BmcUsers, OPTIONS, {"lan": {"type": "bool"}})
 
 
 if __name__ == "__main__":

@@ -184,7 +184,7 @@ node:
     name_servers: [192.0.2.1]
     ssh:
       host_keys: [ssh-ed25519 AAAAC3Nz...]
-      root_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]
+      declared_keys: [ssh-ed25519 AAAAC3Nz... alice@laptop]
       manager_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]
     hosts: {node1: 10.10.0.1, node2: 10.10.0.2, node3: 10.10.0.3}
     hosts_block: "10.10.0.1 node1\n10.10.0.2 node2\n10.10.0.3 node3"
@@ -211,6 +211,7 @@ node:
         read_only: false
         model: EXAMPLE
         serial: "0001"
+        wwn: eui.0025385b71b07e2f
         signature: null
         partitions: []
         holders: []

@@ -76,11 +76,15 @@ passphrase_file:
   description: The file with the password for Ansible Vault.
   returned: unless in check mode
   type: str
-keys:
-  description: The public SSH keys that must be able to log in as root.
+declared_keys:
+  description: The value of C(base_ssh_keys) in the inventory.
   returned: unless in check mode
   type: list
   elements: str
+own_key:
+  description: The public SSH key of the controller.
+  returned: unless in check mode
+  type: str
 console:
   description: The URL of the console.
   returned: unless in check mode

@@ -56,7 +56,7 @@ RETURN = r"""
 logins:
   description:
     - The nodes that answer, as M(cairn.hci.first_login) returns them.
-    - C(folder), C(passphrase_file), C(keys), C(console) and C(image) are returned as by M(cairn.hci.proposal).
+    - The other values are those of M(cairn.hci.proposal), except C(nodes) and C(fenced).
   returned: unless in check mode
   type: list
   elements: dict

@@ -61,10 +61,11 @@ server:
     uplink: eno1
     ports:
       - {name: eno2, kind: ether, mac: "52:54:00:12:34:57", up: false, mtu: 1500, master: null, vlan: null, bond: null,
-         addresses: [], leases: [], unused: true, speed: 25000, jumbo: true, heard: {192.0.2.12: [eno2]}}
+         vlan_aware: false, addresses: [], leases: [], unused: true, speed: 25000, jumbo: true,
+         heard: {192.0.2.12: [eno2]}}
     disks:
       - {name: /dev/disk/by-id/nvme-EXAMPLE_0001, aliases: [/dev/nvme0n1], type: nvme, size: 960197124096, use: null,
-         doubt: has data without a signature}
+         wwn: eui.0025385b71b07e2f, doubt: has data without a signature}
     processor: {name: AMD EPYC 7313 16-Core Processor, generation: AuthenticAMD-25-1}
     bmc: {maker: Supermicro, address: 192.0.2.21, lan: true, problem: null}
     watchdogs: [{path: /dev/watchdog0, identity: iTCO_wdt}]

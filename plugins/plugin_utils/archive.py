@@ -19,6 +19,8 @@ from pathlib import Path
 # Larger files, such as images of VMs, don't belong in git.
 MOST = 1 << 20
 PRIVATE_KEY = b"PRIVATE KEY-----"
+# It has a private key, encrypted with a passphrase that the manager knows.
+RECOVERY = "cairn-recovery.vault"
 
 
 def find(folder: Path, parts: Iterable[str]) -> Iterator[tuple[str, Path]]:
@@ -34,7 +36,7 @@ def find(folder: Path, parts: Iterable[str]) -> Iterator[tuple[str, Path]]:
 
 def belongs_in_git(path: Path) -> bool:
     """Whether a file is text of a sensible size, and not a private key."""
-    if path.stat().st_size > MOST:
+    if path.stat().st_size > MOST or path.name.startswith(RECOVERY):
         return False
     content = path.read_bytes()
     return b"\0" not in content and PRIVATE_KEY not in content.partition(b"\n")[0]

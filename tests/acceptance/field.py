@@ -1,6 +1,6 @@
 """Test what happens to clusters in real machine rooms, from switch restarts to hasty edits, and print a table.
 
-    python tests/acceptance/field.py INVENTORY [--work | --nodes | --manager | --data | --networks | --bootstrap] [NUMBER...]
+    python tests/acceptance/field.py INVENTORY [--KIND] [NUMBER...]
 
 With --work, test what administrators do: edits, the operator's playbooks, mistakes. With --nodes, test servers that
 come and go. With --manager, test the console and its API. With --data, test snapshots, backups and

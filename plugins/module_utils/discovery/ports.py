@@ -26,6 +26,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 SYS = Path("/sys/class/net")
 KINDS = ("ether", "veth", "bond", "bridge", "vlan")
+# The options of network_bonds, and their names for ip.
+BOND = {"mode": "mode", "lacp_rate": "ad_lacp_rate", "hash_policy": "xmit_hash_policy", "primary": "primary"}
 EXPERIMENTAL = 0x88B5  # the EtherType that IEEE 802 keeps for local use
 EVERYBODY, ETHERNET_HEADER, JUMBO = b"\xff" * 6, 14, 9000
 # Seconds: a link may take 15 to come up, and a switch with spanning tree then forwards nothing for 30 more.
@@ -47,7 +49,8 @@ def describe_port(link: Object) -> Object:
         "mtu": link["mtu"],
         "master": link.get("master"),
         "vlan": {"interface": link["link"], "vlan": data["id"]} if info.get("info_kind") == "vlan" else None,
-        "bond": {"mode": data["mode"], "hash_policy": data.get("xmit_hash_policy")} if "miimon" in data else None,
+        "bond": {name: data.get(key) for name, key in BOND.items()} if info.get("info_kind") == "bond" else None,
+        "vlan_aware": bool(data.get("vlan_filtering")),
         "addresses": [f"{one['local']}/{one['prefixlen']}" for one in found if not one.get("dynamic")],
         "leases": [f"{one['local']}/{one['prefixlen']}" for one in found if one.get("dynamic")],
     }

@@ -19,7 +19,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT,
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # Names below /dev/disk that stay the same, the best first: people find model and serial number on the disk's label.
-LASTING = (r"by-id/(nvme-(?!eui\.|nvme\.)|ata-|virtio-)", r"by-id/(scsi-|wwn-|nvme-)", r"by-id/(?!lvm-|dm-)", "by-path/")
+LASTING = (
+    r"by-id/(nvme-(?!eui\.|nvme\.)|ata-|virtio-)",
+    r"by-id/(scsi-|wwn-|nvme-)",
+    r"by-id/(?!lvm-|dm-)",
+    "by-path/",
+)
 # Where timesyncd, dhclient and systemd-networkd keep time servers.
 TIME_FILES = (
     *("etc/systemd/timesyncd.conf", "etc/systemd/timesyncd.conf.d/*.conf", "run/systemd/timesyncd.conf.d/*.conf"),
@@ -64,6 +69,7 @@ def judge_disk(disk: Object) -> Object:
     return {
         "name": lasting_name(disk["links"]) or disk["path"],
         "aliases": [*disk["links"], disk["path"]],
+        "wwn": disk["wwn"],
         "type": disk["type"],
         "size": disk["size"],
         "use": use or (None if lasting_name(disk["links"]) else "has no name that stays the same"),

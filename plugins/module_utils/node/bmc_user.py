@@ -203,17 +203,18 @@ class BmcUsers(Resource):
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Compare rights, password, and IPMI over LAN."""
+        lan = differences(self.bmc, {"lan": self.params["lan"]})
         if wanted["state"] == "absent":
-            return remove() if current else []
+            return (remove() if current else []) + lan
         changes = differences(current or {}, {"privilege": wanted["privilege"], "enabled": True})
         if wanted["name"] not in self.matching:
             changes.append(Change("password", "(old)" if current else None, "(new)"))
-        if self.params["enable_lan"] and not self.bmc["lan"]:
-            changes.append(Change("lan", False, True))
-        return changes
+        return changes + lan
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """A new user gets the first free slot, unless that turns out to be locked."""
+        if wanted["state"] == "absent":
+            return None
         before = current or {"slot": self._free()[0]} | self.bmc
         return predict(before, [change for change in changes if change.field != "password"])
 
@@ -229,7 +230,7 @@ class BmcUsers(Resource):
                     self._set_up(number, wanted)
                 self._verify(number, wanted)
             if "lan" in fields:
-                self._enable_lan()
+                self._switch_lan(on=self.params["lan"])
 
     def _free(self) -> list[int]:
         return [number for number, slot in self.slots.items() if slot.free]
@@ -300,17 +301,17 @@ class BmcUsers(Resource):
         if found != ((name, wanted["privilege"], True) if wanted["state"] == "present" else None):
             raise IpmiError(f"has ignored a change of the user {name} in slot {number}")
 
-    def _enable_lan(self) -> None:
-        """Switch IPMI over LAN on, and wait for a BMC that restarts then."""
+    def _switch_lan(self, *, on: bool) -> None:
+        """Switch IPMI over LAN, and wait for a BMC that restarts then."""
         end = time.monotonic() + RESTART_SECONDS
         while time.monotonic() < end:
             try:
-                ipmi.switch_lan_on(self.device, self.channel)
-                if ipmi.lan_is_on(self.device, self.channel):
+                ipmi.switch_lan(self.device, self.channel, on=on)
+                if ipmi.lan_is_on(self.device, self.channel) == on:
                     return
             except IpmiRefusal:
                 raise
             except IpmiError:
                 pass
             time.sleep(ipmi.PAUSE)
-        raise IpmiError(f"has not switched IPMI over LAN on after {RESTART_SECONDS:.0f} s")
+        raise IpmiError(f"has not switched IPMI over LAN {'on' if on else 'off'} after {RESTART_SECONDS:.0f} s")

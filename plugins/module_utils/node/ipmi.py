@@ -158,12 +158,12 @@ def lan_is_on(device: IpmiDevice, channel: int, settings: int = ACTIVE) -> bool:
     return device.ask(GET_CHANNEL_ACCESS, channel, settings)[0] & 7 in {ALWAYS, SHARED}
 
 
-def switch_lan_on(device: IpmiDevice, channel: int) -> None:
-    """Switch IPMI over LAN on. The stored setting comes first, so the channel is off until both are done."""
+def switch_lan(device: IpmiDevice, channel: int, *, on: bool) -> None:
+    """Switch IPMI over LAN. The stored setting comes first, so the channel is as before until both are done."""
     for settings in (STORED, ACTIVE):
-        if not lan_is_on(device, channel, settings):
+        if lan_is_on(device, channel, settings) != on:
             others = device.ask(GET_CHANNEL_ACCESS, channel, settings)[0] & 0x38
-            device.ask(SET_CHANNEL_ACCESS, channel, settings | others | ALWAYS, 0)
+            device.ask(SET_CHANNEL_ACCESS, channel, settings | others | (ALWAYS if on else 0), 0)
 
 
 def describe() -> Object | None:

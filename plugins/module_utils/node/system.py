@@ -140,19 +140,22 @@ def neighbours(root: Path = ROOT) -> dict[str, str]:
 
 def hosts_block(root: Path = ROOT) -> str:
     """The part of /etc/hosts that the role base writes."""
-    block = re.search(
-        r"^# BEGIN cairn\.hci$(.*)^# END cairn\.hci$", read_text(root / "etc/hosts"), re.MULTILINE | re.DOTALL
-    )
+    return own_block(root / "etc/hosts")
+
+
+def own_block(path: Path) -> str:
+    """The lines of a file between the collection's markers."""
+    block = re.search(r"^# BEGIN cairn\.hci$(.*)^# END cairn\.hci$", read_text(path), re.MULTILINE | re.DOTALL)
     return block[1].strip() if block else ""
 
 
 def ssh(root: Path = ROOT) -> Object:
-    """The node's public host keys, the keys that may log in as root, and those of managers among them."""
+    """The node's public host keys, and those with which managers and the people in base_ssh_keys log in as root."""
     hosts = [read_text(path).split()[:2] for path in sorted((root / "etc/ssh").glob("ssh_host_*_key.pub"))]
     people = read_text(root / "root/.ssh/authorized_keys").splitlines()
     return {
         "host_keys": [" ".join(key) for key in hosts if key],
-        "root_keys": people,
+        "declared_keys": own_block(root / "root/.ssh/authorized_keys").splitlines(),
         "manager_keys": [line for line in people if MANAGER in line],
     }
 

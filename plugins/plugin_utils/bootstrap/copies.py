@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The copies of the manager's repository on the nodes: git bundles, whose names begin with the time of their commit.
+"""The copies of the manager's repository on the nodes: git bundles, whose names begin with the time of their change.
 
 manager/cairn/server/inventory/copies.py writes them.
 

@@ -20,9 +20,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 UNCHANGED = "Nothing was changed."
 
 
+def printable(text: str) -> str:
+    """A text without the characters by which a server could redraw what people are about to agree to."""
+    return "".join(one if one.isprintable() or one == "\n" else "?" for one in text)
+
+
 def tell(*lines: str) -> None:
     """Show a paragraph."""
-    Display().display("\n".join([*lines, ""]) + "\n")
+    Display().display(printable("\n".join([*lines, "", ""])))
 
 
 def prompt(question: str, instead: str, *, secret: bool = False) -> str:
@@ -36,7 +41,7 @@ def prompt(question: str, instead: str, *, secret: bool = False) -> str:
         raise ResourceError(f"There is no terminal to ask on; pass {instead}. {UNCHANGED}") from None
     except AnsiblePromptInterrupt:
         raise ResourceError("You have interrupted the run; run it again to go on.") from None
-    text = answer.decode(errors="replace")
+    text: str = answer.decode(errors="replace")
     return text if secret else text.strip()
 
 
@@ -59,9 +64,12 @@ class Dialog(ActionBase):
         try:
             return result | {"changed": False} | self.hold(dict.fromkeys(self._VALID_ARGS) | plain(self._task.args))
         except ResourceError as error:
-            return result | {"failed": True, "msg": str(error)}
+            return result | {"failed": True, "msg": printable(str(error))}
         except OSError as error:
-            return result | {"failed": True, "msg": f"{error.filename}: {error.strerror}; fix that, and run this again."}
+            return result | {
+                "failed": True,
+                "msg": f"{error.filename}: {error.strerror}; fix that, and run this again.",
+            }
 
     def hold(self, options: Object) -> Object:
         """Do the work. Options that were left out are None."""

@@ -20,6 +20,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.archive import RECOVERY
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, prompt
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import usual
@@ -27,8 +28,6 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 HOSTS, KEYS, VAULT = "hosts", "group_vars/nodes/keys.yml", "group_vars/manager/vault.yml"
-# No file of the inventory may mention this name, or the manager gets a copy.
-RECOVERY = "cairn-recovery.vault"
 # The variables that nodes may share, in their order in the file.
 SHARED = {
     "network_bonds": "Ports that stand in for each other.",
@@ -131,18 +130,17 @@ def unlock(folder: Path, given: str | None) -> str:
 
 def create_folder(folder: Path, text: str, host_keys: dict[str, list[str]]) -> None:
     """Write an inventory with all that belongs to it. Its main file comes last: with it, the rest is there."""
-    kept = laptop.passphrase_file(folder)
-    if not kept.exists():
-        laptop.write_whole(kept, f"{laptop.new_passphrase()}\n", 0o600)
-    passphrase, key = kept.read_text(encoding="utf-8").strip(), Ed25519PrivateKey.generate()
+    # They may be the only keys to a cluster whose inventory was deleted.
+    for old in (laptop.passphrase_file(folder), folder / RECOVERY):
+        if old.exists():
+            old.rename(f"{old}.{old.stat().st_mtime_ns}")
+    passphrase, key = laptop.new_passphrase(), Ed25519PrivateKey.generate()
+    laptop.write_whole(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
     recovery = {
         "usage": "ansible-playbook playbooks/bootstrap.yml -e restore=ADDRESS_OF_A_NODE -e recovery=THIS_FILE",
         "ssh_key": key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode(),
         "host_keys": host_keys,
     }
-    # It may be the only key to a cluster whose inventory was deleted.
-    if (old := folder / RECOVERY).exists():
-        old.rename(f"{old}.{old.stat().st_mtime_ns}")
     laptop.write_whole(folder / RECOVERY, encrypted(json.dumps(recovery, indent=1), passphrase), 0o600)
     public = key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
     keys = "".join(f"  - {flow(line)}\n" for line in (laptop.ensure_own_key(), f"{public} cairn-recovery"))
@@ -187,7 +185,8 @@ def handed_on(folder: Path, passphrase: str, groups: dict[str, dict[str, Object]
     return {
         "folder": str(folder.resolve()),
         "passphrase_file": str(laptop.passphrase_file(folder)),
-        "keys": list(dict.fromkeys([*node.get("base_ssh_keys", []), laptop.ensure_own_key()])),
+        "declared_keys": node.get("base_ssh_keys", []),
+        "own_key": laptop.ensure_own_key(),
         "console": f"https://{manager['ansible_host']}{'' if port == 443 else f':{port}'}",
         "image": ((manager.get("vm_images") or {}).get(manager.get("vm_image")) or {}).get("path"),
     }

@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TypeVar
 
-from ansible.constants import config
+from ansible import constants
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, succeeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -26,12 +26,12 @@ Answer = TypeVar("Answer")
 USUAL_KEYS = ("id_ed25519", "id_ecdsa", "id_rsa")
 # Without letters and digits that look alike. Five groups of five are 123 bits.
 ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"
-PATIENCE = int(config.get_config_value("DEFAULT_TIMEOUT"))
+PATIENCE = int(constants.config.get_config_value("DEFAULT_TIMEOUT"))
 
 
 def scratch(name: str) -> Path:
     """A file that only this user can reach, and that Ansible removes at the end of the run."""
-    return Path(config.get_config_value("DEFAULT_LOCAL_TMP"), name)
+    return Path(constants.DEFAULT_LOCAL_TMP, name)
 
 
 def write_whole(path: Path, text: str, mode: int = 0o644) -> None:

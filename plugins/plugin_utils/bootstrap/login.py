@@ -33,8 +33,8 @@ echo python=$(command -v python3)
 echo installer=$(ls /run/cairn-installer 2>/dev/null)
 echo root_login=$(sshd -T 2>/dev/null | sed -n 's/^permitrootlogin //p')
 echo cluster=$(ls -d {CLUSTERS} 2>/dev/null | head -n 1)"""
-# sudo reports users who try it without being allowed to.
-MAY_SUDO = "command -v sudo && { id -nG | grep -qw sudo && echo member; sudo -n true && echo free; }; true"
+# With -v, sudo only asks those for a password who may use it.
+MAY_SUDO = "env LC_ALL=C sudo -n -v 2>&1"
 
 
 class Denied(ResourceError):
@@ -63,6 +63,11 @@ class Login:
             raise self.explain(done.stderr.decode(errors="replace"))
         return done
 
+    def enter(self) -> None:
+        """Log in. Raise Denied also if a forced command turns us away, as cloud images do with root."""
+        if self.shell("true").returncode:
+            raise Denied(f"{self.user} can log in, but can't run commands; name another user.")
+
     def explain(self, errors: str) -> ResourceError:
         """Say why ssh has failed."""
         if "host key verification failed" in errors.lower():
@@ -71,16 +76,18 @@ class Login:
             )
         if DENIED.search(errors):
             hint = "; Debian doesn't let root in with a password, so name the user from its installation"
-            return Denied(f"{self.user} can't log in with this password{hint if self.user == 'root' else '; check both'}.")
+            return Denied(
+                f"{self.user} can't log in with this password{hint if self.user == 'root' else '; check both'}."
+            )
         reason = errors.strip().rpartition("\n")[2].rpartition(": ")[2].rstrip(".\r") or "no answer"
         return ResourceError(f"it does not answer over SSH ({reason}); switch it on, or correct the address.")
 
     def choose_method(self) -> None:
         """Find out whether the user may use sudo, and whether that asks for the password."""
-        words = self.shell(MAY_SUDO).stdout.split()
         if self.user != "root":
-            self.method = "sudo" if {b"member", b"free"} & set(words) else "su"
-            self.asks = b"free" not in words
+            allowed = self.shell(MAY_SUDO)
+            self.method = "sudo" if not allowed.returncode or b"password is required" in allowed.stdout else "su"
+            self.asks = self.method == "sudo" and bool(self.shell("sudo -n true").returncode)
 
     def glance(self) -> dict[str, str]:
         """Become root, and return the lines of GLANCE."""
@@ -127,7 +134,8 @@ def check_access(glances: dict[str, dict[str, str]], problems: Problems) -> None
         if found["root_login"] in ("no", "forced-commands-only"):
             problems.add(
                 address,
-                "root can't log in even with a key, as the manager must; set 'PermitRootLogin prohibit-password' for sshd.",
+                "root can't log in even with a key, as the manager must; set "
+                "'PermitRootLogin prohibit-password' for sshd.",
             )
 
 

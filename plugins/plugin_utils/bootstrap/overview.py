@@ -64,7 +64,9 @@ def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
     memory = proposal.usual(one.facts["memory"] >> 30 for one in servers) << 30
     if server.facts["memory"] < ABOUT_EQUAL * memory:
         yield f"it has less memory than the others ({human(server.facts['memory'])}), so fewer VMs fit on it."
-    if server.found["processor"]["generation"] != proposal.usual(one.found["processor"]["generation"] for one in servers):
+    if server.found["processor"]["generation"] != proposal.usual(
+        one.found["processor"]["generation"] for one in servers
+    ):
         yield f"its processor is of another generation ({server.found['processor']['name']}); VMs get what all have."
     if server.facts["domain_type"] != "kvm":
         yield "it has no hardware virtualization, so VMs are very slow; enable that in the firmware."
@@ -76,7 +78,8 @@ def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
         if server.address not in segment:
             yield f"it has no port in the network where {len(segment)} others have {model}; check its cables."
         elif shapes[server.address] < proposal.usual(shapes.values()):
-            yield f"it has {link_words(wiring.team(segment[server.address]))} where others have {model}; check its cables."
+            own = link_words(wiring.team(segment[server.address]))
+            yield f"it has {own} where others have {model}; check its cables."
 
 
 def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:

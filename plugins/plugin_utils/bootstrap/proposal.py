@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -32,6 +31,7 @@ REPLICAS = 3
 RESERVED, MANAGER, OSD_USUAL, OSD_LEAST = 2 * GIB, 2 * GIB, 4 * GIB, GIB
 # Seconds by which the clocks may differ before chrony is installed.
 CLOCKS = 60
+PLAIN = re.compile(r"[\w/:][\w ./:@+=,#%\\-]*", re.ASCII)
 
 
 def usual(values: Iterable[Any]) -> Any:
@@ -47,10 +47,9 @@ def is_named(disk: Object, named: list[str]) -> bool:
 
 def objection(disk: Object, server: Server, servers: list[Server], smallest: int = SMALLEST_OSD) -> str | None:
     """Why a disk is left alone, unless people name it."""
-    worldwide = {one for one in disk["aliases"] if re.search(r"/(wwn-|nvme-eui\.)", one)}
     for other in servers:
-        if other is not server and any(worldwide & set(one["aliases"]) for one in other.found["disks"]):
-            return disk["use"] or f"is also attached to {other.name}"
+        if disk["wwn"] and any(one["wwn"] == disk["wwn"] and one is not disk for one in other.found["disks"]):
+            return disk["use"] or ("has a second path" if other is server else f"is also attached to {other.name}")
     return disk["use"] or disk["doubt"] or (f"has only {human(disk['size'])}" if disk["size"] < smallest else None)
 
 
@@ -135,14 +134,33 @@ def address_problem(text: str, servers: list[Server]) -> str | None:
     return f"{text} is in use; choose another address for the manager." if address in taken(servers) else None
 
 
+def _texts(value: Any) -> Iterator[str]:
+    """All strings in lists and dictionaries."""
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, list | dict):
+        for item in value if isinstance(value, list) else value.items():
+            yield from _texts(item if isinstance(value, list) else list(item))
+
+
+def check_words(server: Server, problems: Problems) -> None:
+    """Check all that a server reports and that ends up in files. Ansible would run a template there on this machine."""
+    found, facts = server.found, server.facts
+    written = [
+        [{key: value for key, value in port.items() if key != "heard"} for port in found["ports"]],
+        [disk["name"] for disk in found["disks"] if not disk["use"]],
+        [(found["bmc"] or {}).get("address"), [one["path"] for one in found["watchdogs"]], found["time_servers"]],
+        [facts["routes"], facts["name_servers"], facts["ssh"]["host_keys"]],
+    ]
+    if odd := [text for text in _texts(written) if text and not PLAIN.fullmatch(text)]:
+        problems.add(server.address, f"it reports {odd[0]!r}, which is not a plain name; write the inventory yourself.")
+
+
 def check_server(server: Server) -> Iterator[str]:
     """Check what concerns one server alone."""
     yield from nodes.check_system(Machine(server.name, {}, server.address, None, None, None), server.facts)
     if server.found["uplink"] is None:
         yield f"it doesn't have the address {server.address} itself; name it by the one that it has."
-    # Ansible would run it on this machine when it reads the inventory.
-    if re.search(r"\{[{%#]", json.dumps([server.found, server.facts["routes"]])):
-        yield "the name of one of its devices looks like a template; write the inventory yourself."
 
 
 def check_lan(servers: list[Server], problems: Problems) -> None:
@@ -157,7 +175,9 @@ def check_lan(servers: list[Server], problems: Problems) -> None:
                 "the servers to one switch or VLAN, where VMs can move between them.",
             )
         elif server.own.network != inside[0].own.network:
-            problems.add(server.name, f"{server.own} is not in {inside[0].own.network} like {inside[0].name}; correct it.")
+            problems.add(
+                server.name, f"{server.own} is not in {inside[0].own.network} like {inside[0].name}; correct it."
+            )
     if len({wiring.bridge_name(server) for server in servers}) > 1:
         problems.add("", "Only some servers have a bridge, or their names differ; make them alike, or remove them.")
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Interface, IPv4Network, ip_interface
 from itertools import count
 
+from ansible_collections.cairn.hci.plugins.module_utils.network.checks import MEANT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 JUMBO = 9000
@@ -66,10 +67,10 @@ def segments(servers: list[Server]) -> list[Segment]:
             if other in ports and name in ports[other]["heard"].get(address, []):
                 joined = groups[address, name] | groups[other]
                 groups |= dict.fromkeys(joined, joined)
-    found: list[Segment] = []
-    for group in sorted({tuple(sorted(group)) for group in groups.values()}):
-        found.append({address: [ports[one] for one in group if one[0] == address] for address, _name in group})
-    return found
+    return [
+        {address: [ports[one] for one in group if one[0] == address] for address, _name in group}
+        for group in sorted({tuple(sorted(group)) for group in groups.values()})
+    ]
 
 
 def lan_of(servers: list[Server]) -> Segment:
@@ -94,19 +95,37 @@ def slowest(segment: Segment) -> int:
     return min(int(team(ports)[0]["speed"]) for ports in segment.values())
 
 
+def shared_ranges(segment: Segment) -> list[str]:
+    """The IPv4 ranges in which all servers have a fixed address in a network."""
+    has = [{str(ip_interface(one).network) for one in team(ports)[0]["addresses"]} for ports in segment.values()]
+    return sorted(one for one in set.intersection(*has) if "." in one)
+
+
+def unfit_for_storage(server: Server) -> set[str]:
+    """The links with a router, the one below a tagged uplink, and VLANs of what goes below the bridge."""
+    found = {route["interface"] for route in server.facts["routes"] if route["via"]}
+    below = {name: port["vlan"]["interface"] for name, port in server.ports.items() if port["vlan"]}
+    found |= {
+        name for name, link in below.items() if link == server.uplink["name"] and server.uplink["kind"] != "bridge"
+    }
+    return found | {below.get(server.uplink["name"], "")}
+
+
 def further_segments(servers: list[Server]) -> list[Segment]:
-    """The networks between servers, other than the LAN, the widest and fastest first."""
+    """The networks other than the LAN: the widest first, then those with addresses, then the fastest."""
     lan = lan_of(servers)
     found = [segment for segment in segments(servers) if len(segment) > 1 and segment != lan]
-    return sorted(found, key=lambda segment: (len(segment), slowest(segment)), reverse=True)
+    return sorted(
+        found, key=lambda segment: (len(segment), bool(shared_ranges(segment)), slowest(segment)), reverse=True
+    )
 
 
 def storage_of(servers: list[Server]) -> Segment | None:
-    """The fastest other network that all servers share, unless it is slower than the LAN or somebody's way out."""
-    exits = {(one.address, route["interface"]) for one in servers for route in one.facts["routes"] if route["via"]}
+    """The best other network that all servers share, unless it is slower than the LAN."""
+    unfit = {server.address: unfit_for_storage(server) for server in servers}
     for segment in further_segments(servers):
-        leads_out = any((address, port["name"]) in exits for address, ports in segment.items() for port in ports)
-        if len(segment) == len(servers) and not leads_out and slowest(segment) >= slowest(lan_of(servers)):
+        fit = all(port["name"] not in unfit[address] for address, ports in segment.items() for port in ports)
+        if len(segment) == len(servers) and fit and slowest(segment) >= slowest(lan_of(servers)):
             return segment
     return None
 
@@ -116,8 +135,7 @@ def storage_range(servers: list[Server], segment: Segment) -> str:
 
     It depends on the servers, so that two clusters on one switch don't get the same.
     """
-    has = [{str(ip_interface(one).network) for one in team(ports)[0]["addresses"]} for ports in segment.values()]
-    if shared := sorted(one for one in set.intersection(*has) if "." in one):
+    if shared := shared_ranges(segment):
         return shared[0]
     places = [route["to"] for server in servers for route in server.facts["routes"]]
     places += [one for server in servers for one in (*server.facts["name_servers"], *server.found["time_servers"])]
@@ -140,10 +158,14 @@ def declare(server: Server, port: Object, variables: Object) -> None:
         variables.setdefault("network_vlans", {})[port["name"]] = port["vlan"]
         parts = [server.ports[name] for name in [port["vlan"]["interface"]] if name in server.ports]
     elif port["kind"] == "bond":
-        options = {name: value for name, value in port["bond"].items() if value not in (None, "layer2")}
+        mode = port["bond"]["mode"]
+        options = {name: one for name, one in port["bond"].items() if one and mode in MEANT.get(name, [mode])}
         variables.setdefault("network_bonds", {})[port["name"]] = {"ports": names, **options}
     elif port["kind"] == "bridge":
-        variables["network_bridges"].setdefault(port["name"], {})["ports"] = names
+        variables["network_bridges"][port["name"]] = {
+            "ports": names,
+            **({"vlan_aware": True} if port["vlan_aware"] else {}),
+        }
     for part in parts:
         declare(server, part, variables)
 
@@ -166,7 +188,8 @@ def fixed_lease(server: Server) -> Object:
     """The options of the bridge that turn a lease into a fixed address: nodes must start without a DHCP server."""
     addresses = [f"{{{{ ansible_host }}}}/{server.own.network.prefixlen}", *server.uplink["addresses"]]
     addresses += ["auto"] * any(":" in one for one in server.uplink["leases"])
-    return {"addresses": addresses, **({"gateway": server.gateway} if server.gateway else {})}
+    options = {"addresses": addresses, "gateway": server.gateway, "dns": server.facts["name_servers"]}
+    return {name: value for name, value in options.items() if value}
 
 
 def network_variables(server: Server, servers: list[Server]) -> Object:

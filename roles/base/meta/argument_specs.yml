@@ -14,7 +14,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Public SSH keys that may log in as root. They are never removed; delete them from C(/root/.ssh/authorized_keys).
+        description: Public SSH keys that may log in as root. One that leaves the list is removed. Other keys of root's stay.
       base_timezone:
         type: str
         description: The time zone, such as C(Europe/Berlin). If unset, it isn't changed.

@@ -5,12 +5,12 @@
     state: directory
     mode: "0700"
 
-- name: Let a key log in as root
-  ansible.builtin.lineinfile:
+- name: Let the declared keys log in as root
+  ansible.builtin.blockinfile:
     path: /root/.ssh/authorized_keys
-    line: "{{ item }}"
+    marker: "# {mark} cairn.hci"
+    block: "{{ base_ssh_keys | join('\n') }}"
+    # sshd takes the first line with a key, and cloud images have one that turns root away.
+    insertbefore: BOF
     create: true
     mode: "0600"
-  loop: "{{ base_ssh_keys }}"
-  loop_control:
-    label: "{{ item.split() | last }}"

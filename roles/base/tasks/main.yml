@@ -11,7 +11,7 @@
 
 - name: Authorize the SSH keys
   ansible.builtin.include_tasks: keys.yml
-  when: base_ssh_keys | length > 0 and base_ssh_keys is not subset(cairn_node.ssh.root_keys)
+  when: base_ssh_keys != cairn_node.ssh.declared_keys
 
 - name: Set the hostname
   ansible.builtin.hostname:

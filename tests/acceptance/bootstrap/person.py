@@ -92,7 +92,9 @@ class Laptop:
         self.prefix = [*INSIDE, str(home / ".ssh")]
         # Emulated guests answer slowly.
         own = {"XDG_CONFIG_HOME": str(home / ".config"), "ANSIBLE_TIMEOUT": "30", "SSH_AUTH_SOCK": ""}
-        self.environment = os.environ | own | {"ANSIBLE_SSH_CONTROL_PATH_DIR": f"/run/cairn-lab-{os.getpid()}-{id(self)}"}
+        self.environment = (
+            os.environ | own | {"ANSIBLE_SSH_CONTROL_PATH_DIR": f"/run/cairn-lab-{os.getpid()}-{id(self)}"}
+        )
 
     def files(self) -> list[str]:
         """All files that it has."""
@@ -107,7 +109,9 @@ class Laptop:
 
     def run(self, *command: str) -> str:
         """Run a command, and return its output. Raise Failure if it fails."""
-        done = subprocess.run([*self.prefix, *command], env=self.environment, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [*self.prefix, *command], env=self.environment, capture_output=True, text=True, check=False
+        )
         if done.returncode:
             raise Failure(f"{' '.join(command)}: {done.stdout[-300:]} {done.stderr[-300:]}")
         return done.stdout.strip()

@@ -18,16 +18,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import guest_image
-import host
-import network
 import pexpect
 from _path import ROOT
 from cairn.client import Cairn
 from cairn.models import Edit, RunState
 from cluster import Failure, wait
 from container import MANAGER
+from guest_image import NAME_WITH_PACKAGES, ensure
+from host import BUILD, read_variables, require, run, ssh_command
 from login import Manager
+from network import link
 from plan import LabError
 
 from lab import Lab
@@ -37,11 +37,12 @@ PLACE = ROOT / "build/bootstrap"
 # In the middle of a disk that has no signature.
 DATA, MIDDLE = "/dev/disk/by-id/nvme-LAB_data", "seek=40000"
 FINGERPRINT = f"dd if={DATA} bs=1M count=32 | sha256sum; dd if={DATA} bs=1M count=640 skip=39990 | sha256sum"
-# All that somebody could notice on a server.
-TRACES = (
-    "find /etc /home /root /usr/local /var/lib/dpkg /tmp -xdev -mindepth 1 -not -path '/tmp/systemd*' -printf '%p %T@\\n'"
-    " | grep -v '^/etc/resolv.conf' | sort; ip -o link; ip -brief -4 address; grep . /proc/sys/net/ipv6/conf/*/disable_ipv6"
-)
+# All that somebody could notice on a server, except what sudo and the DHCP client note for themselves.
+TRACES = r"""
+find /etc /home /root /usr/local /var/lib/dpkg /tmp -xdev -mindepth 1 \
+  -type d -print -o -printf '%p %T@\n' | grep -v -e ^/etc/resolv.conf -e /.sudo_as_admin -e ^/tmp/systemd
+ip -o link; ip -brief -4 address; grep . /proc/sys/net/ipv6/conf/*/disable_ipv6
+"""
 # Where the run is interrupted: after this text, and up to so many seconds.
 MOMENTS = (
     *(("Look at the servers", 12), ("everything as it is:", 0.5), ("Authorize the SSH keys", 4)),
@@ -61,17 +62,17 @@ class Room:
 
     def __init__(self, inventory: Path) -> None:
         """The manager's image has its packages, because an emulated VM would take half an hour to install them."""
-        packages = [*host.read_variables(MANAGER)["manager_packages"], "prometheus", "prometheus-alertmanager"]
+        packages = [*read_variables(MANAGER)["manager_packages"], "prometheus", "prometheus-alertmanager"]
         os.environ.update(LAB_OSD_SIZE="120G", LAB_GUEST_PACKAGES=",".join(packages))
         self.lab, self.laptop = Lab(inventory), Laptop(PLACE / "laptop")
         self.addresses = {node.name: node.address.partition("/")[0] for node in self.lab.plan.nodes}
         self.servers = f"servers={','.join(self.addresses.values())}"
-        self.image = f"image={host.BUILD / guest_image.NAME_WITH_PACKAGES}"
+        self.image = f"image={BUILD / NAME_WITH_PACKAGES}"
 
     def renew(self) -> None:
         """Start over with stock servers and a new laptop."""
-        host.require()
-        guest_image.ensure()
+        require("ipmitool")
+        ensure()
         self.lab.down()
         self.lab.up()
         self.laptop = Laptop(self.laptop.home, new=True)
@@ -80,7 +81,7 @@ class Room:
 
     def on(self, node: str, command: str) -> str:
         """Run a command on a node, by the lab's own way in."""
-        return host.run(*host.ssh_command(self.addresses[node]), command).strip()
+        return run(*ssh_command(self.addresses[node]), command).strip()
 
     @contextmanager
     def meanwhile(self, node: str, command: str, undo: str) -> Iterator[None]:
@@ -94,12 +95,15 @@ class Room:
     def bmc(self, node: str, *words: str) -> str:
         """Ask a BMC as its administrator, whose password must still work."""
         bmc = next(one.bmc for one in self.lab.plan.nodes if one.name == node)
-        return host.run("ipmitool", "-Ilanplus", "-C3", "-H", str(bmc.address), "-U", bmc.user, "-P", bmc.password, *words)
+        return run("ipmitool", "-Ilanplus", "-C3", "-H", str(bmc.address), "-U", bmc.user, "-P", bmc.password, *words)
 
     def precious(self) -> dict[str, str]:
         """The data on the disk, and the BMCs' users other than ours."""
         users = {node: self.bmc(node, "-c", "user", "list", "1").splitlines() for node in self.addresses}
-        named = {node: [one for one in lines if one.split(",")[1] not in ("", "cairn-fence")] for node, lines in users.items()}
+        named = {
+            node: [one for one in lines if one.split(",")[1] not in ("", "cairn-fence")]
+            for node, lines in users.items()
+        }
         return {DATA: self.on("node2", FINGERPRINT), **{node: " ".join(lines) for node, lines in named.items()}}
 
     def check_precious(self) -> None:
@@ -162,10 +166,10 @@ def refused(room: Room) -> str:
     with room.meanwhile("node3", f"mkswap {disk}", f"dd if=/dev/zero of={disk} bs=1M count=1 conv=fsync"):
         refuses(room, "node3: no empty disk is left for Ceph (nvme-LAB_node3_1 is not empty (swap))")
     # Isolated ports of a switch reach the router, but not each other.
-    ports = [network.link(room.lab.plan, number, 0) for number in range(3)]
+    ports = [link(room.lab.plan, number, 0) for number in range(3)]
     for state in ("on", "off"):
         for port in ports:
-            host.run("bridge", "link", "set", "dev", port, "isolated", state)
+            run("bridge", "link", "set", "dev", port, "isolated", state)
         refuses(room, "shares no network with" if state == "on" else 'The answer was not "yes".', consent="no")
     room.check_precious()
     return "9 mistakes and a no: one sentence each, nothing written"
@@ -178,7 +182,7 @@ def first_run(room: Room) -> str:
     minutes = (time.monotonic() - start) / 60
     room.check_cluster(room.laptop)
     expect("nvme-LAB_data has data without a signature" in session.text, "the disk with data isn't mentioned")
-    expect("node3 is fenced only at the storage, because its BMC" in session.text, "the locked BMC isn't mentioned")
+    expect("node3 is fenced only at the storage, not by its BMC" in session.text, "the locked BMC isn't mentioned")
     files = "".join(path.read_text() for path in room.laptop.inventory.rglob("*") if path.is_file())
     secrets = (room.laptop.passphrase(), "admin-of-lab", room.on("node3", "/etc/pacemaker/cairn/bmc-node1"))
     expect(not [one for one in secrets if one in files + session.text], "a secret is in the inventory or the output")
@@ -199,7 +203,7 @@ def again(room: Room) -> str:
 def taken(room: Room) -> str:
     """Somebody else tries to make a cluster of the same servers."""
     laptop = Laptop(PLACE / "other", new=True)
-    session = laptop.bootstrap(room.servers, room.image)
+    session = laptop.bootstrap(room.servers, room.image, consent="no")
     expect(session.finish() and "it is already part of a cluster" in session.text, "the run doesn't say so")
     expect(laptop.files() == [], f"the laptop has got {laptop.files()}")
     return "one sentence, nothing written"
@@ -209,8 +213,8 @@ def restored(room: Room) -> str:
     """Create a VM in the console, destroy the manager with its disk, and restore it with another laptop."""
     settings = {"vm_memory": "384MiB", "vm_disks": [{"size": "4GiB"}], "ansible_host": "10.92.0.101"}
     with room.console(room.laptop) as cairn:
-        run = cairn.wait(cairn.apply(cairn.propose(Edit(host="web1", settings=settings, new=True)).id))
-        expect(run.state == RunState.DONE, f"web1 was not created: {[problem.text for problem in run.problems]}")
+        done = cairn.wait(cairn.apply(cairn.propose(Edit(host="web1", settings=settings, new=True)).id))
+        expect(done.state == RunState.DONE, f"web1 was not created: {[problem.text for problem in done.problems]}")
         node, history = str(cairn.vm("web1").node), {change.id for change in cairn.changes()}
     process = room.on(node, "cat /run/libvirt/qemu/web1.pid")
     room.on("node1", "crm_resource -r vm-console --meta -p target-role -v Stopped")
@@ -225,7 +229,9 @@ def restored(room: Room) -> str:
     with room.console(laptop) as cairn:
         expect(history <= {change.id for change in cairn.changes()}, "the new manager lacks the old one's history")
     expect(room.on(node, "cat /run/libvirt/qemu/web1.pid") == process, "web1 was restarted")
-    return f"{minutes:.1f} min, {len(session.asked)} questions; web1 from the console kept running, the history is there"
+    return (
+        f"{minutes:.1f} min, {len(session.asked)} questions; web1 from the console kept running, the history is there"
+    )
 
 
 def interrupted(room: Room) -> str:
@@ -236,7 +242,9 @@ def interrupted(room: Room) -> str:
     for text, most in MOMENTS:
         session = room.bootstrap()
         # What is finished may not show up again.
-        expect(session.until(f"{text}|Prepare the nodes" if "fencing" in text else text), f"the run ended before {text}")
+        expect(
+            session.until(f"{text}|Prepare the nodes" if "fencing" in text else text), f"the run ended before {text}"
+        )
         if text.endswith(":"):
             wait(lambda terminal=session: ["no question"] * terminal.is_cooked(), 10)
             session.terminal.send("yes\r")

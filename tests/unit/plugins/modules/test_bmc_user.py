@@ -186,9 +186,9 @@ def test_a_run_can_be_interrupted_at_any_command(
 
     for last in range(1, 200):
         bmc.users, bmc.modes, bmc.sent, bmc.quirk = copy.deepcopy(start), {0x40: 0x20, 0x80: 0x20}, 0, interrupt
-        if not run_module("bmc_user", **FENCE, state=first, enable_lan=True).get("failed"):
+        if not run_module("bmc_user", **FENCE, state=first, lan=True).get("failed"):
             break
-        assert not run_module("bmc_user", **FENCE, state=then, enable_lan=True).get("failed"), last
+        assert not run_module("bmc_user", **FENCE, state=then, lan=True).get("failed"), last
         if then == "present":
             assert (bmc.users, bmc.modes) == (start | {4: OURS}, {0x40: 0x22, 0x80: 0x22}), last
         else:
@@ -201,8 +201,15 @@ def test_ipmi_over_lan_is_switched_on_only_on_request(bmc: Bmc, run_module: Run)
     assert run_module("bmc_user", **FENCE)["bmc_users"][0]["lan"] is False
     # Like iLO, it restarts, and is silent for longer than a command may take.
     bmc.sent, bmc.quirk = 0, lambda _number, _data: b"" if bmc.modes[0x40] == 0x22 and bmc.sent < 100 else None
-    switched = run_module("bmc_user", **FENCE, enable_lan=True)
+    switched = run_module("bmc_user", **FENCE, lan=True)
     assert (switched["diff"]["after"], switched["bmc_users"][0]["lan"]) == ({"cairn-fence": {"lan": True}}, True)
+
+
+def test_ipmi_over_lan_is_switched_off_with_a_user_that_was_of_no_use(bmc: Bmc, run_module: Run) -> None:
+    run_module("bmc_user", **FENCE)
+    assert run_module("bmc_user", **FENCE, state="absent", lan=False)["changed"]
+    assert bmc.modes == {0x40: 0x20, 0x80: 0x20}
+    assert not run_module("bmc_user", **FENCE, state="absent", lan=False)["changed"]
 
 
 def full(bmc: Bmc) -> None:

@@ -1,0 +1,13 @@
+---
+major_changes:
+  - bootstrap.yml - Makes a cluster with a console from the addresses of its servers, and writes its inventory. It also restores a lost manager.
+minor_changes:
+  - base - ``base_ssh_keys`` may log in as root.
+  - bmc_user - Manages a user in a server's own BMC.
+  - ha - ``ha_bmc.privilege`` is the level at which the nodes log in to a BMC.
+  - manager - Each node keeps a copy of the inventory's repository, and a new manager continues its history.
+breaking_changes:
+  - ha - ``softdog`` doesn't count as a watchdog, because it hangs with the kernel. ``ha_watchdog`` must name another device, or ``auto``.
+bugfixes:
+  - site.yml - It no longer ends without a word if the manager or a node doesn't answer. So it can create a manager in a VM.
+  - destroy.yml - A manager in a VM refuses to destroy its own cluster.

@@ -1,0 +1,58 @@
+"""What is found out about a new server."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import lasting_name, time_servers
+from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
+
+GIB = 1 << 30
+
+
+@pytest.mark.parametrize(
+    "links",
+    [
+        [
+            "by-id/nvme-SAMSUNG_MZQL2_S64",
+            "by-id/nvme-SAMSUNG_MZQL2_S64_1",
+            "by-id/nvme-eui.3634",
+            "by-path/pci-0-nvme-1",
+        ],
+        ["by-id/ata-INTEL_SSDSC2KB480G8_PHYF0", "by-id/wwn-0x55cd2e41", "by-diskseq/3"],
+        ["by-id/wwn-0x5000c500a1", "by-id/scsi-35000c500a1b2c3", "by-path/pci-0-sas-phy1"],
+        ["by-path/pci-0000:00:05.0", "by-diskseq/9"],
+    ],
+)
+def test_a_disk_is_called_as_on_its_label(links: list[str]) -> None:
+    paths = [f"/dev/disk/{link}" for link in links]
+    assert lasting_name(sorted(paths)) == paths[0]
+
+
+def test_a_number_is_no_lasting_name() -> None:
+    assert lasting_name(["/dev/disk/by-diskseq/9"]) is None
+
+
+@pytest.mark.parametrize(("start", "length"), [(0, 0), (15 << 20, 1), (4 * GIB - 1, 1), (GIB + 12345, 17 << 20)])
+def test_data_without_a_signature_is_found(tmp_path: Path, start: int, length: int) -> None:
+    with (tmp_path / "disk").open("wb") as file:
+        file.truncate(4 * GIB)
+        file.seek(start)
+        file.write(b"x" * length)
+    assert looks_empty(tmp_path / "disk") == (length == 0)
+
+
+def test_what_cannot_be_read_is_not_empty(tmp_path: Path) -> None:
+    assert not looks_empty(tmp_path / "missing")
+
+
+def test_time_servers_are_those_of_the_last_lease_and_of_timesyncd(tmp_path: Path) -> None:
+    files = {
+        "etc/systemd/timesyncd.conf": "[Time]\n#NTP=\nNTP=ntp.example.com\n#FallbackNTP=0.debian.pool.ntp.org\n",
+        "var/lib/dhcp/dhclient.eno1.leases": "option ntp-servers 192.0.2.9;\noption ntp-servers 192.0.2.1,192.0.2.2;\n",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(text)
+    assert time_servers("nothing0", tmp_path) == ["ntp.example.com", "192.0.2.1", "192.0.2.2"]
