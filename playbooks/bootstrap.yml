@@ -67,7 +67,7 @@
         inventory: "{{ first_folder }}"
         manager: "{{ manager | default(omit) }}"
         disks: "{{ disks | default([]) | cairn.hci.comma_separated }}"
-        bmc: "{{ bmc | default(true) | bool }}"
+        bmc: "{{ bmc | default(true) | bool | ternary((bmc_user is defined) | ternary('given', 'new'), 'none') }}"
         image: "{{ image | expanduser | realpath if image is defined else first_usual_image }}"
         confirm: "{{ confirm | default(false) | bool }}"
         passphrase: "{{ passphrase | default(omit) }}"

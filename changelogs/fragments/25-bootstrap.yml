@@ -6,6 +6,7 @@ minor_changes:
   - bmc_user - Manages a user in a server's own BMC.
   - ha - ``ha_bmc.privilege`` is the level at which the nodes log in to a BMC.
   - manager - Each node keeps a copy of the inventory's repository, and a new manager continues its history.
+  - manager - Until there are ``manager_users``, the SSH keys of whoever runs ``site.yml`` may clone and push the inventory.
 breaking_changes:
   - ha - ``softdog`` doesn't count as a watchdog, because it hangs with the kernel. ``ha_watchdog`` must name another device, or ``auto``.
 bugfixes:

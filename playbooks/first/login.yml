@@ -1,4 +1,10 @@
 ---
+- name: Fail if a BMC's account is incomplete
+  ansible.builtin.assert:
+    that: (bmc_user is defined) == (bmc_password is defined)
+    fail_msg: Pass both bmc_user and bmc_password, or neither. Nothing was changed.
+    quiet: true
+
 - name: Log in, and become root
   cairn.hci.first_login:
     servers: "{{ servers | default('') }}"

@@ -31,19 +31,21 @@ class ActionModule(Dialog):
     def hold(self, options: Object) -> Object:
         """An inventory that exists is never overwritten: it counts more than what the servers show."""
         self.options, self.folder = options, Path(options["inventory"])
+        self.bmc = options["bmc"] or "new"
         self.servers = [Server(one["address"], one["name"], one["node"], one["server"]) for one in options["servers"]]
         problems = Problems()
         for server in self.servers:
             proposal.check_words(server, problems)
         stop_at(problems)
-        new = not inventory_folder.is_ours(self.folder)
+        new = self.new = not inventory_folder.is_ours(self.folder)
         answer = self.propose() if new else None
         if answer == "check":
             return {}
         if answer == "edit":
             prompt(f"Edit {self.folder / inventory_folder.HOSTS} in another window, then press Enter:", UNATTENDED)
-        passphrase = inventory_folder.unlock(self.folder, options["passphrase"])
+        passphrase = inventory_folder.unlock(self.folder, None if new else options["passphrase"])
         groups = inventory_folder.groups_of(self.folder, passphrase)
+        self.check_spelling(groups)
         self.find_in(groups["nodes"], strict=not new)
         if answer != "yes" and not self.go_on(groups["nodes"]):
             return {}
@@ -57,7 +59,7 @@ class ActionModule(Dialog):
 
     def propose(self) -> str:
         """Show the servers and the plan. Return the answer, `yes` or `edit`, after writing the inventory."""
-        servers, named, bmc = self.servers, self.options["disks"] or [], self.options["bmc"] is not False
+        servers, named, bmc = self.servers, self.options["disks"] or [], self.bmc != "none"
         manager = self.check(named)
         tell(*overview.comparison(servers, named, bmc=bmc))
         tell(*overview.remarks(servers, named, bmc=bmc))
@@ -65,7 +67,7 @@ class ActionModule(Dialog):
         while True:
             text = inventory_folder.compose(nodes, manager, bridge_name(servers[0]), self.options["image"])
             tell(f"This becomes {self.folder / inventory_folder.HOSTS}, with encrypted secrets beside it:", "", text)
-            tell("This will happen:", *overview.consequences(nodes, servers, self.unfenced(nodes)))
+            tell("This will happen:", *self.consequences(nodes))
             tell(f"The manager gets {manager}. Nobody answers there; make sure that no DHCP server hands it out.")
             if self._task.check_mode:
                 return "check"
@@ -98,6 +100,13 @@ class ActionModule(Dialog):
         stop_at(problems)
         return manager
 
+    def check_spelling(self, groups: dict[str, dict[str, Object]]) -> None:
+        """Catch the commonest mistake of an edit before the servers are touched. Preflight finds the others."""
+        problems, schema = Problems(), controller.schema(self._loader)
+        for name, variables in (groups["nodes"] | groups["manager"]).items():
+            schema.check_names(name, variables, problems)
+        stop_at(problems)
+
     def find_in(self, nodes: dict[str, Object], *, strict: bool) -> None:
         """Give the servers their names from the inventory. Those that people have just removed are left out."""
         names = {str(variables["ansible_host"]): name for name, variables in nodes.items()}
@@ -116,13 +125,21 @@ class ActionModule(Dialog):
         return [
             server
             for server in self.servers
-            if self.options["bmc"] is not False and proposal.usable_bmc(server)
+            if self.bmc != "none" and proposal.usable_bmc(server)
             if not {"ha_bmc", "ha_watchdog"} & nodes[server.name].keys()
         ]
 
+    def consequences(self, nodes: dict[str, Object]) -> list[str]:
+        """What a yes does."""
+        return list(overview.consequences(nodes, self.servers, self.unfenced(nodes) if self.bmc == "new" else []))
+
     def go_on(self, nodes: dict[str, Object]) -> bool:
         """Ask for consent to an inventory that was there or was edited. False in check mode."""
-        lines = overview.consequences(nodes, self.servers, self.unfenced(nodes))
+        lines = self.consequences(nodes)
+        if late := [name for name in ("manager", "disks") if self.options[name] and not self.new]:
+            lines.insert(
+                0, f"- The variable {' and '.join(late)} only counts for a new inventory; edit the file instead."
+            )
         tell(f"{self.folder / inventory_folder.HOSTS} is used as it is. What is still missing will happen:", *lines)
         if self._task.check_mode:
             return False

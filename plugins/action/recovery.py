@@ -53,7 +53,7 @@ class ActionModule(Dialog):
             keys = [line for line in laptop.new_host_keys() if line.split()[0] in strangers]
             tell("These SSH host keys are new. Compare them, if the network isn't yours:", *keys)
         commit = copies.check_out(self.login(newest.address), newest, laptop.scratch("newest"))
-        tell(f"The newest copy of the inventory is on {newest.address}. Its last change is of {commit}")
+        tell(f"The newest copy of the inventory is on {newest.address}. Last change: {commit}")
         tell(f"It is written to {folder} and applied, which recreates the manager. Your SSH key may log in as root.")
         if self._task.check_mode:
             return {}

@@ -47,9 +47,10 @@ options:
     type: list
     elements: str
   bmc:
-    description: Whether BMCs are used for fencing.
-    type: bool
-    default: true
+    description: Whether BMCs are used for fencing, with a V(new) user or a V(given) one.
+    type: str
+    choices: [new, given, none]
+    default: new
   confirm:
     description: Whether to go on without asking. A new inventory then needs O(manager).
     type: bool

@@ -63,23 +63,23 @@ def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
     """How a server differs from most others."""
     memory = proposal.usual(one.facts["memory"] >> 30 for one in servers) << 30
     if server.facts["memory"] < ABOUT_EQUAL * memory:
-        yield f"it has less memory than the others ({human(server.facts['memory'])}), so fewer VMs fit on it."
+        yield f"less memory than the others ({human(server.facts['memory'])}), so fewer VMs fit on it."
     if server.found["processor"]["generation"] != proposal.usual(
         one.found["processor"]["generation"] for one in servers
     ):
-        yield f"its processor is of another generation ({server.found['processor']['name']}); VMs get what all have."
+        yield f"a processor of another generation ({server.found['processor']['name']}); VMs get what all have."
     if server.facts["domain_type"] != "kvm":
-        yield "it has no hardware virtualization, so VMs are very slow; enable that in the firmware."
+        yield "no hardware virtualization, so VMs are very slow; enable that in the firmware."
     for segment in (wiring.lan_of(servers), *wiring.further_segments(servers)):
         if 2 * len(segment) <= len(servers):
             continue
         model = proposal.usual(link_words(wiring.team(ports)) for ports in segment.values())
         shapes = {address: (len(ports), wiring.team(ports)[0]["speed"]) for address, ports in segment.items()}
         if server.address not in segment:
-            yield f"it has no port in the network where {len(segment)} others have {model}; check its cables."
+            yield f"no port in the network where {len(segment)} others have {model}; check its cables."
         elif shapes[server.address] < proposal.usual(shapes.values()):
             own = link_words(wiring.team(segment[server.address]))
-            yield f"it has {own} where others have {model}; check its cables."
+            yield f"{own} where others have {model}; check its cables."
 
 
 def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
@@ -104,7 +104,8 @@ def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
 
 def consequences(nodes: dict[str, Object], servers: list[Server], fenced: list[Server]) -> Iterator[str]:
     """What a yes does. `nodes` are the variables from the inventory; the BMCs of `fenced` get a user."""
-    yield "- Your SSH key and a recovery key may log in as root. Debian's packages for the cluster are installed."
+    yield "- Your SSH key (a new one, if you have none) and a recovery key may log in as root."
+    yield "- Debian's packages for the cluster are installed."
     yield "- The network changes as the inventory says. A server that can't be reached afterwards undoes that."
     for server in servers:
         if server.found["in_memory"] and (disks := nodes[server.name].get("installer_disks")):

@@ -54,8 +54,10 @@ manager_tls: >-
 manager_chain: "{{ manager_tls.certificate | default('') ~ manager_tls.authority | default('') | regex_search('(?s)^.*?END CERTIFICATE-----\n') }}"
 
 manager_has_users: "{{ manager_users | length > 0 or manager_oidc is defined }}"
-# Only users who see everything may clone the inventory.
-manager_git_users: "{{ manager_users | selectattr('ssh_keys', 'defined') | rejectattr('vms', 'defined') }}"
+# Only users who see everything may clone the inventory. The first user has the keys of whoever runs this.
+manager_git_users: >-
+  {{ manager_users | selectattr('ssh_keys', 'defined') | rejectattr('vms', 'defined') if manager_has_users
+     else [{'name': 'admin', 'role': 'change', 'ssh_keys': cairn_plan.ssh_keys}] }}
 manager_url: https://{{ ansible_host | default(inventory_hostname) }}{{ (manager_port == 443) | ternary('', ':' ~ manager_port) }}
 manager_login_hint: >-
   {{ '' if manager_has_users else ', user admin, password ' ~ _manager_password.stdout if _manager_password is defined

@@ -53,15 +53,19 @@ class Session:
         self.terminal.logfile_read = self.screen
         while (found := self.terminal.expect([pattern, pexpect.EOF, *QUESTIONS.values()])) > 1:
             self.asked.append(list(QUESTIONS)[found - 2])
-            # Ansible discards what is typed before it reads single keys.
-            while self.terminal.isalive() and self.is_cooked():
-                self.terminal.expect([pexpect.TIMEOUT, pexpect.EOF], timeout=0.05)
-            self.terminal.send(f"{self.answers[self.asked[-1]]}\r")
-        return found == 0
+            self.type(self.answers[self.asked[-1]])
+        return not found
 
-    def is_cooked(self) -> bool:
-        """Whether the terminal still reads whole lines."""
-        return bool(termios.tcgetattr(self.terminal.child_fd)[3] & termios.ICANON)
+    def type(self, answer: str) -> None:
+        """Answer a question. Ansible discards what is typed before it reads single keys."""
+        while self.terminal.isalive() and termios.tcgetattr(self.terminal.child_fd)[3] & termios.ICANON:
+            self.watch(0.05)
+        self.watch(0.05)
+        self.terminal.send(f"{answer}\r")
+
+    def watch(self, seconds: float) -> None:
+        """Let the run go on for a while."""
+        self.terminal.expect([pexpect.TIMEOUT, pexpect.EOF], timeout=seconds)
 
     def finish(self) -> int:
         """Answer all questions, and return the exit code."""
@@ -103,9 +107,9 @@ class Laptop:
     def bootstrap(self, *variables: str, **answers: str) -> Session:
         """Start the playbook."""
         words = [word for one in (f"inventory={self.inventory}", *variables) for word in ("-e", one)]
-        program, *rest = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
+        command = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
         options = {"cwd": ROOT, "env": self.environment, "timeout": PATIENCE, "encoding": "utf-8"}
-        return Session(pexpect.spawn(program, rest, dimensions=(50, 120), **options), ANSWERS | answers)
+        return Session(pexpect.spawn(command[0], command[1:], dimensions=(50, 120), **options), ANSWERS | answers)
 
     def run(self, *command: str) -> str:
         """Run a command, and return its output. Raise Failure if it fails."""

@@ -18,7 +18,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import pexpect
 from _path import ROOT
 from cairn.client import Cairn
 from cairn.models import Edit, RunState
@@ -28,10 +27,10 @@ from guest_image import NAME_WITH_PACKAGES, ensure
 from host import BUILD, read_variables, require, run, ssh_command
 from login import Manager
 from network import link
+from person import Laptop, Session
 from plan import LabError
 
 from lab import Lab
-from tests.acceptance.bootstrap.person import Laptop, Session
 
 PLACE = ROOT / "build/bootstrap"
 # In the middle of a disk that has no signature.
@@ -115,10 +114,13 @@ class Room:
         """Start the playbook with the three addresses."""
         return self.laptop.bootstrap(self.servers, self.image, *variables, **answers)
 
+    def manager(self, laptop: Laptop) -> str:
+        """The manager's address."""
+        return str(re.findall(r"console: \{ansible_host: ([\d.]+)", (laptop.inventory / "hosts").read_text())[0])
+
     def console(self, laptop: Laptop) -> Cairn:
         """Log in to the console with its first password."""
-        [address] = re.findall(r"console: \{ansible_host: ([\d.]+)", (laptop.inventory / "hosts").read_text())
-        files = ("first-password", "certificate.pem")
+        address, files = self.manager(laptop), ("first-password", "certificate.pem")
         password, authority = (laptop.run("ssh", f"debian@{address}", f"sudo cat /etc/cairn/{name}") for name in files)
         return Manager("console", address, password, authority).log_in()
 
@@ -131,6 +133,7 @@ class Room:
         expect(devices == ["fence-bmc-node1", "fence-bmc-node2"], f"node3 has the fence devices {devices}")
         self.on("node3", "stonith_admin --query fence-bmc-node1 && stonith_admin --query fence-bmc-node2")
         expect("dynamic" not in self.on("node1", "ip -4 address"), "node1 still has a lease")
+        expect(laptop.run("git", "ls-remote", f"cairn@{self.manager(laptop)}:inventory.git"), "git shows no inventory")
         self.check_precious()
 
 
@@ -213,7 +216,9 @@ def restored(room: Room) -> str:
     """Create a VM in the console, destroy the manager with its disk, and restore it with another laptop."""
     settings = {"vm_memory": "384MiB", "vm_disks": [{"size": "4GiB"}], "ansible_host": "10.92.0.101"}
     with room.console(room.laptop) as cairn:
-        done = cairn.wait(cairn.apply(cairn.propose(Edit(host="web1", settings=settings, new=True)).id))
+        change = cairn.propose(Edit(host="web1", settings=settings, new=True))
+        # Asking more often would take half of the emulated manager's time.
+        *_before, done = cairn.follow(cairn.apply(change.id), every=10)
         expect(done.state == RunState.DONE, f"web1 was not created: {[problem.text for problem in done.problems]}")
         node, history = str(cairn.vm("web1").node), {change.id for change in cairn.changes()}
     process = room.on(node, "cat /run/libvirt/qemu/web1.pid")
@@ -246,9 +251,8 @@ def interrupted(room: Room) -> str:
             session.until(f"{text}|Prepare the nodes" if "fencing" in text else text), f"the run ended before {text}"
         )
         if text.endswith(":"):
-            wait(lambda terminal=session: ["no question"] * terminal.is_cooked(), 10)
-            session.terminal.send("yes\r")
-        session.terminal.expect([pexpect.TIMEOUT, pexpect.EOF], timeout=chance.uniform(0, most))
+            session.type("yes")
+        session.watch(chance.uniform(0, most))
         expect(session.terminal.isalive(), f"the run ended by itself after {text}")
         how = chance.choice([signal.SIGKILL, signal.SIGINT, signal.SIGHUP])
         session.terminal.kill(how)

@@ -118,10 +118,10 @@ def test_sixteen_servers_are_rows_and_the_odd_ones_are_pointed_out(world: Any) -
     room.servers[11].found["ports"][1]["switch"] = None
     room.servers[12].found["ports"][1]["speed"] = 1000
     assert room.remarks() == [
-        "node5: it has less memory than the others (16 GiB), so fewer VMs fit on it.",
-        "node8: its processor is of another generation (EPYC 7302); VMs get what all have.",
-        "node12: it has no port in the network where 15 others have eno2 10 Gb/s; check its cables.",
-        "node13: it has eno2 1 Gb/s where others have eno2 10 Gb/s; check its cables.",
+        "node5: less memory than the others (16 GiB), so fewer VMs fit on it.",
+        "node8: a processor of another generation (EPYC 7302); VMs get what all have.",
+        "node12: no port in the network where 15 others have eno2 10 Gb/s; check its cables.",
+        "node13: eno2 1 Gb/s where others have eno2 10 Gb/s; check its cables.",
         "Storage and VMs share the LAN: no other network that is as fast connects all servers.",
     ]
     table = overview.comparison(room.servers, [], bmc=True)
@@ -196,12 +196,11 @@ def test_the_manager_cannot_have(room: Room, address: str) -> None:
 
 
 def test_doubtful_disks_are_only_taken_by_name(room: Room) -> None:
-    lun = {"wwn": "0x6001"}
-    room.servers[1].found["disks"].append(disk("scsi-LUN", **lun))
+    room.servers[1].found["disks"].append(disk("scsi-LUN", wwn="0x6001"))
     room.servers[0].found["disks"] += [
         disk("nvme-OLD", doubt="has data without a signature"),
         disk("ata-DOM", 64 * 10**9),
-        disk("scsi-LUN", **lun),
+        disk("scsi-LUN", wwn="0x6001"),
     ]
     assert room.node()["ceph_osd_devices"] == [f"{BY_ID}nvme-node1"]
     assert room.remarks()[:3] == [
