@@ -17,6 +17,7 @@ minor_changes:
   - named - Also accepts a list of names.
   - replace_disk.yml - The error message says which of its conditions isn't met.
 bugfixes:
+  - vm - A VM that changes while it joins the cluster no longer fails with "cannot undefine transient domain". This stopped the growth from one server to three.
   - ceph_pool - Changing only ``size`` no longer changes ``min_size``, which could block all writes until the data had been copied.
   - destroy.yml - The other nodes are removed from ``/etc/hosts``, too.
   - preflight - ``vm_cpu_model`` is also refused on a node that can provide no named model at all.

@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.plugin_utils import controller, ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, overview, proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server, bridge_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
@@ -32,7 +32,9 @@ class ActionModule(Dialog):
         """An inventory that exists is never overwritten: it counts more than what the servers show."""
         self.options, self.folder = options, Path(options["inventory"])
         self.bmc = options["bmc"] or "new"
-        self.servers = [Server(one["address"], one["name"], one["node"], one["server"]) for one in options["servers"]]
+        self.servers = [
+            NewServer(one["address"], one["name"], one["node"], one["server"]) for one in options["servers"]
+        ]
         problems = Problems()
         for server in self.servers:
             proposal.check_words(server, problems)
@@ -44,7 +46,7 @@ class ActionModule(Dialog):
         if answer == "edit":
             prompt(f"Edit {self.folder / inventory_folder.HOSTS} in another window, then press Enter:", UNATTENDED)
         passphrase = inventory_folder.unlock(self.folder, None if new else options["passphrase"])
-        groups = inventory_folder.groups_of(self.folder, passphrase)
+        groups = inventory_folder.read_groups(self.folder, passphrase)
         self.check_spelling(groups)
         self.find_in(groups["nodes"], strict=not new)
         if answer != "yes" and not self.go_on(groups["nodes"]):
@@ -120,7 +122,7 @@ class ActionModule(Dialog):
         for server in self.servers:
             server.name = names[server.address]
 
-    def unfenced(self, nodes: dict[str, Object]) -> list[Server]:
+    def unfenced(self, nodes: dict[str, Object]) -> list[NewServer]:
         """The servers whose BMC is still to be tried."""
         return [
             server

@@ -45,7 +45,7 @@ class ActionModule(Dialog):
         found = self.ask_all(first, insist=True)
         copies.check_out(self.login(found[0].address), found[0], draft)
         # That node may have been away when the inventory last changed.
-        nodes = inventory_folder.groups_of(draft, passphrase)["nodes"].values()
+        nodes = inventory_folder.read_groups(draft, passphrase)["nodes"].values()
         addresses = [str(node["ansible_host"]) for node in nodes]
         strangers = [address for address in addresses if not self.is_known(address)]
         newest = max([*found, *self.ask_all([address for address in addresses if address not in strangers])])
@@ -60,7 +60,7 @@ class ActionModule(Dialog):
         if not options["confirm"] and prompt('Type "yes" to do this:', "-e confirm=true") != "yes":
             raise ResourceError(f'The answer was not "yes". {UNCHANGED}')
         copies.check_out(self.login(newest.address), newest, folder)
-        groups = inventory_folder.groups_of(folder, passphrase)
+        groups = inventory_folder.read_groups(folder, passphrase)
         manager = str(next(iter(groups["manager"].values()))["ansible_host"])
         if not answers_ssh(manager):
             laptop.forget_host_key(manager)
@@ -76,11 +76,11 @@ class ActionModule(Dialog):
             raise ResourceError(f"{file} is not a recovery file; name yours with -e recovery=FILE. {UNCHANGED}")
         passphrase = inventory_folder.passphrase_for(text, file.parent, given)
         content = json.loads(str(inventory_folder.decrypted(text, passphrase)))
-        laptop.write_whole(laptop.scratch("recovery_key"), content["ssh_key"], 0o600)
+        laptop.write_safely(laptop.scratch("recovery_key"), content["ssh_key"], 0o600)
         lines = [f"{address} {key}\n" for address, keys in content["host_keys"].items() for key in keys]
         # A node may have been reinstalled since. Then only this machine can know its key.
         unknown = [line for line in lines if not laptop.knows_host(line.split()[0])]
-        laptop.write_whole(laptop.scratch("known_hosts"), "".join(unknown))
+        laptop.write_safely(laptop.scratch("known_hosts"), "".join(unknown))
         self.pinned = set(content["host_keys"])
         return passphrase
 
@@ -92,10 +92,10 @@ class ActionModule(Dialog):
         """The way into a node."""
         return Login(address, options=("-o", f"IdentityFile={laptop.scratch('recovery_key')}"))
 
-    def ask_all(self, addresses: list[str], *, insist: bool = False) -> list[copies.Copy]:
+    def ask_all(self, addresses: list[str], *, insist: bool = False) -> list[copies.Bundle]:
         """Return the newest copy of each node that lets us in. With `insist`, all must, and have one."""
 
-        def ask(address: str) -> copies.Copy | str:
+        def ask(address: str) -> copies.Bundle | str:
             try:
                 return copies.newest_copy(self.login(address))
             except Denied:
@@ -104,7 +104,7 @@ class ActionModule(Dialog):
                 return f"{address}: {error}"
 
         answers = laptop.at_once(ask, addresses).values()
-        found = [one for one in answers if isinstance(one, copies.Copy)]
+        found = [one for one in answers if isinstance(one, copies.Bundle)]
         errors = [one for one in answers if isinstance(one, str)]
         if insist and not any(copy.name for copy in found):
             reason = " ".join(errors) or f"{some(addresses)} has no copy of the inventory; name another node."

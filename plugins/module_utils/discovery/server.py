@@ -39,7 +39,7 @@ def lasting_name(links: list[str]) -> str | None:
     return next((names[0] for names in ranked if names), None)
 
 
-def held(disk: Object) -> str | None:
+def known_use(disk: Object) -> str | None:
     """What is known to be on a disk, or keeps it from being used."""
     if disk["mounts"]:
         return "is the system disk" if "/" in disk["mounts"] else f"is mounted on {disk['mounts'][0]}"
@@ -65,7 +65,7 @@ def doubted(disk: Object) -> str | None:
 
 def judge_disk(disk: Object) -> Object:
     """Describe a disk. It is free for the cluster if it has neither a `use` nor a `doubt`."""
-    use = held(disk)
+    use = known_use(disk)
     return {
         "name": lasting_name(disk["links"]) or disk["path"],
         "aliases": [*disk["links"], disk["path"]],

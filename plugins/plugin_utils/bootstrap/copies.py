@@ -24,17 +24,17 @@ BUNDLE = re.compile(r"^\d+-\d+-[0-9a-f]+\.bundle$", re.MULTILINE)
 
 
 @dataclass(frozen=True, order=True)
-class Copy:
+class Bundle:
     """The newest bundle of a node. Newer ones are greater."""
 
     name: str
     address: str
 
 
-def newest_copy(login: Login) -> Copy:
+def newest_copy(login: Login) -> Bundle:
     """Return a node's newest copy, without a name if it has none. Raise ResourceError if it doesn't let us in."""
     listed = login.shell(f"ls {FOLDER}").stdout.decode(errors="replace")
-    return Copy(max(BUNDLE.findall(listed), default=""), login.address)
+    return Bundle(max(BUNDLE.findall(listed), default=""), login.address)
 
 
 def git(folder: Path, *words: str) -> str:
@@ -45,7 +45,7 @@ def git(folder: Path, *words: str) -> str:
         raise ResourceError("This machine has no git; install it.") from None
 
 
-def check_out(login: Login, copy: Copy, folder: Path) -> str:
+def check_out(login: Login, copy: Bundle, folder: Path) -> str:
     """Bring a folder up to a copy, without losing anything that is there. Return who committed what, and when."""
     bundle = laptop.scratch(copy.name)
     bundle.write_bytes(login.shell(f"cat {FOLDER}/{copy.name}").stdout)

@@ -135,25 +135,25 @@ def create_folder(folder: Path, text: str, host_keys: dict[str, list[str]]) -> N
         if old.exists():
             old.rename(f"{old}.{old.stat().st_mtime_ns}")
     passphrase, key = laptop.new_passphrase(), Ed25519PrivateKey.generate()
-    laptop.write_whole(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
+    laptop.write_safely(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
     recovery = {
         "usage": "ansible-playbook playbooks/bootstrap.yml -e restore=ADDRESS_OF_A_NODE -e recovery=THIS_FILE",
         "ssh_key": key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode(),
         "host_keys": host_keys,
     }
-    laptop.write_whole(folder / RECOVERY, encrypted(json.dumps(recovery, indent=1), passphrase), 0o600)
+    laptop.write_safely(folder / RECOVERY, encrypted(json.dumps(recovery, indent=1), passphrase), 0o600)
     public = key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
     keys = "".join(f"  - {flow(line)}\n" for line in (laptop.ensure_own_key(), f"{public} cairn-recovery"))
-    laptop.write_whole(folder / KEYS, f"# These keys may log in to all nodes as root.\nbase_ssh_keys:\n{keys}")
+    laptop.write_safely(folder / KEYS, f"# These keys may log in to all nodes as root.\nbase_ssh_keys:\n{keys}")
     value = textwrap.indent(encrypted(passphrase, passphrase), "  ")
     comment = "# The passphrase, encrypted with itself: that is how the manager gets it."
-    laptop.write_whole(folder / VAULT, f"{comment}\nmanager_vault_password: !vault |\n{value}")
-    laptop.write_whole(folder / HOSTS, text)
+    laptop.write_safely(folder / VAULT, f"{comment}\nmanager_vault_password: !vault |\n{value}")
+    laptop.write_safely(folder / HOSTS, text)
 
 
-def groups_of(folder: Path, passphrase: str) -> dict[str, dict[str, Object]]:
+def read_groups(folder: Path, passphrase: str) -> dict[str, dict[str, Object]]:
     """The variables of the hosts in the groups nodes and manager. Raise ResourceError if Ansible can't read them."""
-    laptop.write_whole(laptop.scratch("passphrase"), passphrase, 0o600)
+    laptop.write_safely(laptop.scratch("passphrase"), passphrase, 0o600)
     command = (sys.executable, "-m", "ansible", "inventory", "--list", "-i", str(folder / HOSTS))
     strict = {"ANSIBLE_INVENTORY_UNPARSED_FAILED": "true", "ANSIBLE_INVENTORY_ENABLED": "yaml", "ANSIBLE_NOCOLOR": "1"}
     try:
@@ -178,7 +178,7 @@ def groups_of(folder: Path, passphrase: str) -> dict[str, dict[str, Object]]:
 
 def handed_on(folder: Path, passphrase: str, groups: dict[str, dict[str, Object]]) -> Object:
     """Let this machine work with the cluster, and return what the rest of playbooks/bootstrap.yml needs to know."""
-    laptop.write_whole(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
+    laptop.write_safely(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
     laptop.keep_host_keys()
     manager, node = (next(iter(groups[name].values())) for name in ("manager", "nodes"))
     port = manager.get("manager_port", 443)

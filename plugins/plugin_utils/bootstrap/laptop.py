@@ -34,7 +34,7 @@ def scratch(name: str) -> Path:
     return Path(constants.DEFAULT_LOCAL_TMP, name)
 
 
-def write_whole(path: Path, text: str, mode: int = 0o644) -> None:
+def write_safely(path: Path, text: str, mode: int = 0o644) -> None:
     """Write a file so that it is complete or missing, whenever the run is interrupted."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o755 if mode & 0o044 else 0o700)
     new = path.with_name(f".{path.name}.new")
@@ -99,7 +99,7 @@ def over_ssh(
 
 def allow_passwords() -> None:
     """Write the program that tells ssh a password, which is then in no file and on no command line."""
-    write_whole(scratch("askpass"), "#!/bin/sh\nprintf '%s\\n' \"$ANSWER\"\n", 0o700)
+    write_safely(scratch("askpass"), "#!/bin/sh\nprintf '%s\\n' \"$ANSWER\"\n", 0o700)
 
 
 def at_once(work: Callable[[str], Answer], addresses: Iterable[str]) -> dict[str, Answer]:

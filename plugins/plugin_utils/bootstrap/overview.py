@@ -15,7 +15,7 @@ from pathlib import PurePath
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
 # With more servers, each gets a row instead of a column.
@@ -31,7 +31,7 @@ def link_words(ports: list[Object]) -> str:
     return "+".join(port["name"] for port in ports) + speed
 
 
-def cells(server: Server, servers: list[Server], named: list[str], *, bmc: bool) -> dict[str, str]:
+def cells(server: NewServer, servers: list[NewServer], named: list[str], *, bmc: bool) -> dict[str, str]:
     """What the table says about a server."""
     storage, facts, found = wiring.storage_of(servers), server.facts, server.found
     disks = Counter(f"{human(one['size'])} {one['type']}" for one in proposal.osd_disks(server, servers, named))
@@ -49,7 +49,7 @@ def cells(server: Server, servers: list[Server], named: list[str], *, bmc: bool)
     }
 
 
-def comparison(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
+def comparison(servers: list[NewServer], named: list[str], *, bmc: bool) -> list[str]:
     """The servers as a table."""
     described = [cells(server, servers, named, bmc=bmc) for server in servers]
     rows = [list(described[0]), *(list(one.values()) for one in described)]
@@ -59,7 +59,7 @@ def comparison(servers: list[Server], named: list[str], *, bmc: bool) -> list[st
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
 
 
-def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
+def inequalities(server: NewServer, servers: list[NewServer]) -> Iterator[str]:
     """How a server differs from most others."""
     memory = proposal.usual(one.facts["memory"] >> 30 for one in servers) << 30
     if server.facts["memory"] < ABOUT_EQUAL * memory:
@@ -82,7 +82,7 @@ def inequalities(server: Server, servers: list[Server]) -> Iterator[str]:
             yield f"{own} where others have {model}; check its cables."
 
 
-def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
+def remarks(servers: list[NewServer], named: list[str], *, bmc: bool) -> list[str]:
     """What people should know about their servers."""
     found = Problems()
     for server in servers:
@@ -102,7 +102,7 @@ def remarks(servers: list[Server], named: list[str], *, bmc: bool) -> list[str]:
     return found.sentences()
 
 
-def consequences(nodes: dict[str, Object], servers: list[Server], fenced: list[Server]) -> Iterator[str]:
+def consequences(nodes: dict[str, Object], servers: list[NewServer], fenced: list[NewServer]) -> Iterator[str]:
     """What a yes does. `nodes` are the variables from the inventory; the BMCs of `fenced` get a user."""
     yield "- Your SSH key (a new one, if you have none) and a recovery key may log in as root."
     yield "- Debian's packages for the cluster are installed."

@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip, nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
@@ -45,7 +45,7 @@ def is_named(disk: Object, named: list[str]) -> bool:
     return any(one in named or PurePath(one).name in named for one in disk["aliases"] if "/by-id/" in one)
 
 
-def objection(disk: Object, server: Server, servers: list[Server], smallest: int = SMALLEST_OSD) -> str | None:
+def objection(disk: Object, server: NewServer, servers: list[NewServer], smallest: int = SMALLEST_OSD) -> str | None:
     """Why a disk is left alone, unless people name it."""
     for other in servers:
         if disk["wwn"] and any(one["wwn"] == disk["wwn"] and one is not disk for one in other.found["disks"]):
@@ -53,7 +53,7 @@ def objection(disk: Object, server: Server, servers: list[Server], smallest: int
     return disk["use"] or disk["doubt"] or (f"has only {human(disk['size'])}" if disk["size"] < smallest else None)
 
 
-def system_disks(server: Server, servers: list[Server]) -> list[Object]:
+def system_disks(server: NewServer, servers: list[NewServer]) -> list[Object]:
     """Where a server that runs from memory gets Debian: its smallest disk, or two equal ones if it can spare them."""
     free = [disk for disk in server.found["disks"] if not objection(disk, server, servers, SMALLEST_SYSTEM)]
     if not server.found["in_memory"] or not free:
@@ -62,7 +62,7 @@ def system_disks(server: Server, servers: list[Server]) -> list[Object]:
     return smallest[: 2 if len(smallest) < len(free) or len(free) > REPLICAS else 1]
 
 
-def osd_disks(server: Server, servers: list[Server], named: list[str]) -> list[Object]:
+def osd_disks(server: NewServer, servers: list[NewServer], named: list[str]) -> list[Object]:
     """The disks for Ceph: the empty ones, and those without a signature that people have named."""
     return [
         disk
@@ -72,7 +72,7 @@ def osd_disks(server: Server, servers: list[Server], named: list[str]) -> list[O
     ]
 
 
-def left_alone(server: Server, servers: list[Server], named: list[str]) -> list[str]:
+def left_alone(server: NewServer, servers: list[NewServer], named: list[str]) -> list[str]:
     """The disks of a server that are not used, each with the reason."""
     used = osd_disks(server, servers, named) + system_disks(server, servers)
     return [
@@ -82,12 +82,12 @@ def left_alone(server: Server, servers: list[Server], named: list[str]) -> list[
     ]
 
 
-def usable_bmc(server: Server) -> bool:
+def usable_bmc(server: NewServer) -> bool:
     """Whether a server can reach its BMC, and that has an address."""
     return bool(server.found["bmc"] and not server.found["bmc"]["problem"])
 
 
-def node_variables(server: Server, servers: list[Server], named: list[str], *, bmc: bool) -> Object:
+def node_variables(server: NewServer, servers: list[NewServer], named: list[str], *, bmc: bool) -> Object:
     """All variables of one server."""
     disks = osd_disks(server, servers, named)
     found = {"ansible_host": server.address, "ceph_osd_devices": [disk["name"] for disk in disks]}
@@ -102,7 +102,7 @@ def node_variables(server: Server, servers: list[Server], named: list[str], *, b
     return found | wiring.network_variables(server, servers) | {name: one for name, one in further.items() if one}
 
 
-def taken(servers: list[Server]) -> set[IPv4Address]:
+def taken(servers: list[NewServer]) -> set[IPv4Address]:
     """The addresses that are known to be in use. If all answer, a router does so for them, and that says nothing."""
     answered = {one for server in servers for one in server.found["neighbors"]}
     known = set() if len(answered) >= searched(servers[0].own).num_addresses - 2 else answered
@@ -112,7 +112,7 @@ def taken(servers: list[Server]) -> set[IPv4Address]:
     return {found for one in known if isinstance(found := ip.address(one), IPv4Address)}
 
 
-def free_address(servers: list[Server]) -> str | None:
+def free_address(servers: list[NewServer]) -> str | None:
     """An address for the manager: just below the servers, or far from them if they are in a DHCP server's range."""
     used, around = taken(servers), searched(servers[0].own)
     # Routers and switches like to be at the ends.
@@ -126,7 +126,7 @@ def free_address(servers: list[Server]) -> str | None:
     return str(free[0]) if free else None
 
 
-def address_problem(text: str, servers: list[Server]) -> str | None:
+def address_problem(text: str, servers: list[NewServer]) -> str | None:
     """Why the manager can't have an address."""
     address, network = ip.address(text), servers[0].own.network
     if address is None or not ip.usable(network, address):
@@ -143,7 +143,7 @@ def _texts(value: Any) -> Iterator[str]:
             yield from _texts(item if isinstance(value, list) else list(item))
 
 
-def check_words(server: Server, problems: Problems) -> None:
+def check_words(server: NewServer, problems: Problems) -> None:
     """Check all that a server reports and that ends up in files. Ansible would run a template there on this machine."""
     found, facts = server.found, server.facts
     written = [
@@ -156,14 +156,14 @@ def check_words(server: Server, problems: Problems) -> None:
         problems.add(server.address, f"it reports {odd[0]!r}, which is not a plain name; write the inventory yourself.")
 
 
-def check_server(server: Server) -> Iterator[str]:
+def check_server(server: NewServer) -> Iterator[str]:
     """Check what concerns one server alone."""
     yield from nodes.check_system(Machine(server.name, {}, server.address, None, None, None), server.facts)
     if server.found["uplink"] is None:
         yield f"it doesn't have the address {server.address} itself; name it by the one that it has."
 
 
-def check_lan(servers: list[Server], problems: Problems) -> None:
+def check_lan(servers: list[NewServer], problems: Problems) -> None:
     """Check that the servers' addresses are in one network, in which VMs can move between them."""
     lan = wiring.lan_of(servers)
     inside = [server for server in servers if server.uplink in lan.get(server.address, [])]
@@ -182,7 +182,7 @@ def check_lan(servers: list[Server], problems: Problems) -> None:
         problems.add("", "Only some servers have a bridge, or their names differ; make them alike, or remove them.")
 
 
-def check_disks(servers: list[Server], named: list[str], problems: Problems) -> None:
+def check_room_for_ceph(servers: list[NewServer], named: list[str], problems: Problems) -> None:
     """Check that there are disks for three copies of all data, and memory to run them."""
     for name in named:
         matches = [disk for server in servers for disk in server.found["disks"] if is_named(disk, [name])]
@@ -205,7 +205,7 @@ def check_disks(servers: list[Server], named: list[str], problems: Problems) -> 
             problems.add(server.name, f"it has {human(server.facts['memory'])} of memory; it needs {human(needed)}.")
 
 
-def check_alike(servers: list[Server], problems: Problems) -> None:
+def check_alike(servers: list[NewServer], problems: Problems) -> None:
     """Check that the servers have one release of Debian, and about the same time."""
     if len(releases := Counter(server.facts["distribution_name"] for server in servers)) > 1:
         problems.add("", f"The servers run {' and '.join(releases)}; install the same release on all.")
@@ -214,12 +214,12 @@ def check_alike(servers: list[Server], problems: Problems) -> None:
         problems.add("", f"The clocks of {clocks[0][1]} and {clocks[-1][1]} are {apart:.0f} s apart; set them.")
 
 
-def check(servers: list[Server], named: list[str], problems: Problems) -> None:
+def check(servers: list[NewServer], named: list[str], problems: Problems) -> None:
     """Run all checks."""
     for server in servers:
         for sentence in check_server(server):
             problems.add(server.name, sentence)
     if all(server.found["uplink"] for server in servers):
         check_lan(servers, problems)
-    check_disks(servers, named, problems)
+    check_room_for_ceph(servers, named, problems)
     check_alike(servers, problems)

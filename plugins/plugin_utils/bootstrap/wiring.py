@@ -22,7 +22,7 @@ Segment = dict[str, list[Object]]
 
 
 @dataclass
-class Server:
+class NewServer:
     """A server with the results of node_info (`facts`) and server_info (`found`)."""
 
     address: str
@@ -58,7 +58,7 @@ class Server:
         return next((one["via"] for one in routes if one["interface"] == self.uplink["name"]), None)
 
 
-def segments(servers: list[Server]) -> list[Segment]:
+def segments(servers: list[NewServer]) -> list[Segment]:
     """The networks: groups of ports that are connected, because they hear each other."""
     ports = {(server.address, name): port for server in servers for name, port in server.ports.items()}
     groups = {place: {place} for place in ports}
@@ -73,7 +73,7 @@ def segments(servers: list[Server]) -> list[Segment]:
     ]
 
 
-def lan_of(servers: list[Server]) -> Segment:
+def lan_of(servers: list[NewServer]) -> Segment:
     """The network in which most servers have their uplink."""
 
     def uplinks(segment: Segment) -> int:
@@ -101,7 +101,7 @@ def shared_ranges(segment: Segment) -> list[str]:
     return sorted(one for one in set.intersection(*has) if "." in one)
 
 
-def unfit_for_storage(server: Server) -> set[str]:
+def unfit_for_storage(server: NewServer) -> set[str]:
     """The links with a router, the one below a tagged uplink, and VLANs of what goes below the bridge."""
     found = {route["interface"] for route in server.facts["routes"] if route["via"]}
     below = {name: port["vlan"]["interface"] for name, port in server.ports.items() if port["vlan"]}
@@ -111,7 +111,7 @@ def unfit_for_storage(server: Server) -> set[str]:
     return found | {below.get(server.uplink["name"], "")}
 
 
-def further_segments(servers: list[Server]) -> list[Segment]:
+def further_segments(servers: list[NewServer]) -> list[Segment]:
     """The networks other than the LAN: the widest first, then those with addresses, then the fastest."""
     lan = lan_of(servers)
     found = [segment for segment in segments(servers) if len(segment) > 1 and segment != lan]
@@ -120,7 +120,7 @@ def further_segments(servers: list[Server]) -> list[Segment]:
     )
 
 
-def storage_of(servers: list[Server]) -> Segment | None:
+def storage_of(servers: list[NewServer]) -> Segment | None:
     """The best other network that all servers share, unless it is slower than the LAN."""
     unfit = {server.address: unfit_for_storage(server) for server in servers}
     for segment in further_segments(servers):
@@ -130,7 +130,7 @@ def storage_of(servers: list[Server]) -> Segment | None:
     return None
 
 
-def storage_range(servers: list[Server], segment: Segment) -> str:
+def storage_range(servers: list[NewServer], segment: Segment) -> str:
     """The range that all servers have in this network, or else a private one that none of them uses.
 
     It depends on the servers, so that two clusters on one switch don't get the same.
@@ -150,7 +150,7 @@ def storage_range(servers: list[Server], segment: Segment) -> str:
     return text
 
 
-def declare(server: Server, port: Object, variables: Object) -> None:
+def declare(server: NewServer, port: Object, variables: Object) -> None:
     """Add an existing bridge, bond or VLAN and all below it to the variables, by their present names."""
     parts = [one for one in server.ports.values() if one["master"] == port["name"]]
     names = [one["name"] for one in parts]
@@ -170,7 +170,7 @@ def declare(server: Server, port: Object, variables: Object) -> None:
         declare(server, part, variables)
 
 
-def joined_link(server: Server, ports: list[Object], name: str, variables: Object) -> str:
+def joined_link(server: NewServer, ports: list[Object], name: str, variables: Object) -> str:
     """Declare a team of ports, several as a bond with this name. Return the link that stands for them."""
     if len(ports) == 1:
         declare(server, ports[0], variables)
@@ -179,12 +179,12 @@ def joined_link(server: Server, ports: list[Object], name: str, variables: Objec
     return name
 
 
-def bridge_name(server: Server) -> str:
+def bridge_name(server: NewServer) -> str:
     """The name of the bridge for VMs. One that is there already keeps its own."""
     return str(server.uplink["name"]) if server.uplink["kind"] == "bridge" else "lan"
 
 
-def fixed_lease(server: Server) -> Object:
+def fixed_lease(server: NewServer) -> Object:
     """The options of the bridge that turn a lease into a fixed address: nodes must start without a DHCP server."""
     addresses = [f"{{{{ ansible_host }}}}/{server.own.network.prefixlen}", *server.uplink["addresses"]]
     addresses += ["auto"] * any(":" in one for one in server.uplink["leases"])
@@ -192,7 +192,7 @@ def fixed_lease(server: Server) -> Object:
     return {name: value for name, value in options.items() if value}
 
 
-def network_variables(server: Server, servers: list[Server]) -> Object:
+def network_variables(server: NewServer, servers: list[NewServer]) -> Object:
     """The network variables of one server."""
     variables: Object = {"network_bridges": {}}
     link = joined_link(server, team(lan_of(servers)[server.address], server.uplink), "uplink", variables)

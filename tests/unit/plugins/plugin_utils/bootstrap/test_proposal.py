@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, overview, proposal
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import Server, bridge_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 GIB, TB = 1 << 30, 10**12
@@ -39,7 +39,7 @@ class Room:
             world.add_node(f"node{number}")
         self.servers = [self.server(name, world.hosts[name]["ansible_host"]) for name in world.groups["nodes"]]
 
-    def server(self, name: str, address: str) -> Server:
+    def server(self, name: str, address: str) -> NewServer:
         """One of them."""
         found = {
             "uplink": "eno1",
@@ -52,9 +52,9 @@ class Room:
             "in_memory": False,
             "neighbors": [],
         }
-        return Server(address, name, self.world.facts[name], found)
+        return NewServer(address, name, self.world.facts[name], found)
 
-    def listen(self) -> list[Server]:
+    def listen(self) -> list[NewServer]:
         """Let the ports on each switch hear each other."""
         for server in self.servers:
             for own in server.found["ports"]:
@@ -253,7 +253,7 @@ def test_the_watchdog_stands_in_for_a_bmc(room: Room) -> None:
         (lambda one: one.facts.update(version="12", distribution_name="Debian 12"), "The servers run Debian 12 and"),
     ],
 )
-def test_one_sentence(room: Room, spoil: Callable[[Server], None], sentence: str) -> None:
+def test_one_sentence(room: Room, spoil: Callable[[NewServer], None], sentence: str) -> None:
     spoil(room.servers[0])
     assert [found[: len(sentence)] for found in room.problems()] == [sentence]
 
