@@ -220,7 +220,7 @@ def restored(room: Room) -> str:
         # Asking more often would take half of the emulated manager's time.
         *_before, done = cairn.follow(cairn.apply(change.id), every=10)
         expect(done.state == RunState.DONE, f"web1 was not created: {[problem.text for problem in done.problems]}")
-        node, history = str(cairn.vm("web1").node), {change.id for change in cairn.changes()}
+        node = str(cairn.vm("web1").node)
     process = room.on(node, "cat /run/libvirt/qemu/web1.pid")
     room.on("node1", "crm_resource -r vm-console --meta -p target-role -v Stopped")
     for name in room.addresses:
@@ -231,8 +231,9 @@ def restored(room: Room) -> str:
     session = laptop.bootstrap(*variables, passphrase=room.laptop.passphrase()).succeed()
     minutes = (time.monotonic() - start) / 60
     room.check_cluster(laptop)
-    with room.console(laptop) as cairn:
-        expect(history <= {change.id for change in cairn.changes()}, "the new manager lacks the old one's history")
+    laptop.run("git", "-C", str(laptop.inventory), "fetch", f"cairn@{room.manager(laptop)}:inventory.git", "main")
+    history = laptop.run("git", "-C", str(laptop.inventory), "log", "--format=%s", "FETCH_HEAD")
+    expect("web1: new VM" in history, "the new manager lacks the old one's history")
     expect(room.on(node, "cat /run/libvirt/qemu/web1.pid") == process, "web1 was restarted")
     return (
         f"{minutes:.1f} min, {len(session.asked)} questions; web1 from the console kept running, the history is there"
