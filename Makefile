@@ -14,11 +14,12 @@ ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
 APART := failover manager storage
-OURS := $(wildcard benchmarks docs lab manager molecule tests)
+INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
+OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installer/files tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-manager bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -40,6 +41,15 @@ guest-image: venv
 
 clean: venv ## remove the lab
 	$(LAB) down -i $(INVENTORY)
+
+##### Servers without an operating system
+
+installer: ## build build/installer/cairn-installer.iso, a Debian that runs from memory and lets your SSH keys in
+	$(SUDO) python3 installer/build.py --mirror='$(INSTALLER_MIRROR)' --options='$(INSTALLER_OPTIONS)' $(INSTALLER_KEYS)
+
+installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that network
+	[ -x /usr/sbin/dnsmasq ] || { $(APT) update && $(APT) install --no-install-recommends dnsmasq-base; }
+	$(SUDO) python3 roles/installer/files/cairn_pxe.py build/installer '$(INTERFACE)'
 
 ##### Tests
 

@@ -32,6 +32,7 @@ build_ignore:
   - collections
   - docs/generate.py
   - execution-environment.yml
+  - installer
   - inventories/lab
   - lab
   - molecule

@@ -32,6 +32,7 @@ action_groups:
     - domain_info
     - ha_info
     - image_file
+    - installation
     - libvirt_secret
     - migration
     - mirrored_vm

@@ -171,6 +171,7 @@ node:
     boot_id: 0b8f6a52-3c1d-4c8e-9a07-5d0f2f4d7e11
     architecture: x86_64
     container: false
+    in_memory: false
     user: 0
     cpus: 16
     boot: {vendor: GenuineIntel, options: [ro, quiet], next_options: [ro, quiet, intel_iommu=on], grub: true}

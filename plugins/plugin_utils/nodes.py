@@ -79,6 +79,19 @@ def check_system(node: Machine, facts: Object) -> Iterator[str]:
         )
 
 
+def check_installed(inventory: Inventory, problems: Problems, *, predicting: bool) -> None:
+    """Check that no node runs from memory, unless check mode has just predicted its installation."""
+    for node in inventory.nodes.values():
+        if not (node.facts or {}).get("in_memory"):
+            continue
+        if not node.get("installer_disks"):
+            problems.add(
+                node.name, "it runs the installer from memory; name the disk for its system in installer_disks."
+            )
+        elif not predicting:
+            problems.add(node.name, "it runs the installer from memory; run site.yml, which copies it to its disk.")
+
+
 def check_links(node: Machine, facts: Object) -> Iterator[str]:
     """Check that the node supports the links, MTUs and VLANs of the inventory."""
     links = {link["name"]: link for link in facts["interfaces"]}

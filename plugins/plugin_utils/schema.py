@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 PREFIXES = (
     *("base_", "network_", "ceph_", "libvirt_", "vm_", "ha_", "backup_"),
-    *("manager_", "mirror_", "monitoring_", "preflight_", "verify_"),
+    *("installer_", "manager_", "mirror_", "monitoring_", "preflight_", "verify_"),
 )
 SIZES = {
     "vm_memory",

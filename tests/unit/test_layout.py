@@ -16,7 +16,7 @@ LAYERS = (
     {"module_utils"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node"},
-    {"module_utils/ceph"},
+    {"module_utils/ceph", "module_utils/installer"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/libvirt"},
     {"module_utils/pacemaker"},

@@ -12,11 +12,13 @@ Private to the collection.
 from __future__ import annotations
 
 import hashlib
+import os
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
 # Enough for the superblocks of ext4, XFS, Btrfs and ZFS, for LUKS, and for the label of an OSD with that of its BlueFS.
 HEAD = 256 << 10
+SAMPLES, BLOCK = 256, 4096
 
 
 def content_digest(device: Path, starts: Iterable[int] = ()) -> str | None:
@@ -47,3 +49,17 @@ def word(names: Collection[str], content: str | None) -> str:
 def consented(names: Iterable[str], content: str | None, wipe: Collection[str]) -> bool:
     """Whether ceph_osd_wipe names a device with this content."""
     return content is not None and any(f"{Path(name).name}@{content}" in wipe for name in names)
+
+
+def looks_empty(device: Path) -> bool:
+    """Whether a device has only zeros at its ends and in blocks all over it. Not all data has a signature."""
+    try:
+        with device.open("rb", buffering=0) as file:
+            size = file.seek(0, os.SEEK_END)
+            # An odd step doesn't keep hitting the gaps of a regular layout.
+            step = (size // BLOCK // SAMPLES | 1) * BLOCK
+            places = [(0, 16 << 20), (max(0, size - (1 << 20)), 1 << 20)]
+            places += [(start, BLOCK) for start in range(step, size, step)]
+            return not any(os.pread(file.fileno(), length, start).strip(b"\0") for start, length in places)
+    except OSError:
+        return False

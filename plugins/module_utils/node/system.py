@@ -21,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
 ROOT = Path("/")
+# A system that runs from memory has this file.
+INSTALLER = "run/cairn-installer"
 # The comment of a manager's SSH key begins with this.
 MANAGER = " cairn-manager@"
 # dpkg's states for a package that is neither installed nor removed.
@@ -53,6 +55,7 @@ def system(root: Path = ROOT) -> Object:
         "boot_id": read_text(root / "proc/sys/kernel/random/boot_id").strip(),
         "architecture": machine.machine,
         "container": container(root),
+        "in_memory": (root / INSTALLER).exists(),
         "user": os.geteuid(),
         "ssh": ssh(root),
     }

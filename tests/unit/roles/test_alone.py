@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
-ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.name not in ("cairn", "preflight"))
+ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.name not in ("cairn", "installer", "preflight"))
 
 
 @pytest.fixture(scope="module")

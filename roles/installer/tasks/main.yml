@@ -1,0 +1,42 @@
+---
+# The role preflight explains why a node doesn't answer.
+- name: Check the disks for the system
+  cairn.hci.installation: &installation
+    name: "{{ inventory_hostname }}"
+    disks: "{{ installer_disks }}"
+    wipe: "{{ installer_wipe }}"
+    # A filter skips disks that are in use.
+    osd_devices: "{{ [] if ceph_osd_filter | default({}) else [ceph_osd_devices | default([])] | flatten }}"
+    osd_db_devices: "{{ [ceph_osd_db_devices | default([])] | flatten }}"
+  check_mode: true
+  diff: "{{ ansible_check_mode }}"
+  register: _installer_checked
+  changed_when: ansible_check_mode and _installer_checked is changed
+  ignore_unreachable: true
+  when: installer_disks | length > 0
+
+- name: Install the system
+  when: not ansible_check_mode and _installer_checked.installations[0].runs_from | default('disk') == 'memory'
+  block:
+    - name: Copy the system to the disks
+      cairn.hci.installation: *installation
+
+    # If the installer boots again, it has another host key, and SSH refuses it.
+    - name: Reboot into the installed system
+      ansible.builtin.reboot:
+        reboot_timeout: "{{ installer_reboot_timeout }}"
+      failed_when: false
+
+    - name: Check where the system runs from
+      ansible.builtin.stat:
+        path: /run/cairn-installer
+      register: _installer_after
+      ignore_unreachable: true
+
+    - name: Fail if the node has not booted from its disk
+      ansible.builtin.assert:
+        that: not _installer_after.stat.exists | default(true)
+        fail_msg: >-
+          The system is installed, but {{ inventory_hostname }} has not come back from its disk; if its console shows the installer again, remove
+          the medium or put the disk first in the boot order, then reboot it and run this again.
+        quiet: true
