@@ -118,7 +118,7 @@ class ActionModule(ActionBase):
         if not inventory.nodes:
             return None
         nodes.check(inventory, problems, bad)
-        nodes.check_installed(inventory, problems, predicting=bool(self._task.check_mode))
+        nodes.check_installed(inventory, problems, predicting=bool(variables.get("ansible_check_mode")))
         self.examine(inventory, problems, variables)
         if bad & inventory.nodes.keys():
             return None

@@ -51,7 +51,7 @@ def _release(disks: list[Object]) -> None:
 
 
 def _make_partitions(disks: list[Object]) -> None:
-    """Mark all disks as ours, then partition them; sfdisk keeps the mark."""
+    """Mark all disks as ours, then partition them; sfdisk keeps the mark, unless it wipes the disk itself."""
     for disk in disks:
         with open(disk["path"], "r+b", buffering=0) as file:
             file.write(layout.UNFINISHED.ljust(layout.MIB, b"\0"))
@@ -60,7 +60,8 @@ def _make_partitions(disks: list[Object]) -> None:
         table.write(layout.partition_table([disk["size"] for disk in disks]))
         table.flush()
         for disk in disks:
-            command = 'sfdisk --quiet --lock --wipe always --wipe-partitions always "$0" <"$1"'
+            run("wipefs", "--all", "--force", f"/dev/{disk['kernel']}")
+            command = 'sfdisk --quiet --lock --wipe never --wipe-partitions always "$0" <"$1"'
             run("sh", "-c", command, f"/dev/{disk['kernel']}", table.name)
     run("udevadm", "settle")
 

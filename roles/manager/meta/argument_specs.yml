@@ -107,3 +107,12 @@ argument_specs:
         description:
           - The password with which parts of the inventory are encrypted. The manager needs it to run playbooks.
           - Pass it with C(-e), or encrypt it with itself. It never leaves the manager.
+      manager_pxe:
+        type: bool
+        default: false
+        description:
+          - Whether the manager serves the image of C(make installer) by PXE, with its own SSH key added. It hands out no addresses.
+          - Every machine in its network that boots by PXE gets the installer.
+      manager_pxe_interface:
+        type: str
+        description: The manager's interface in the network of new servers. By default, the one with the default route.

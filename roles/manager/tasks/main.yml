@@ -7,7 +7,7 @@
 
 - name: Get the state of the manager
   cairn.hci.node_info:
-    packages: "{{ manager_packages }}"
+    packages: "{{ manager_packages + manager_pxe | bool | ternary(['dnsmasq-base'], []) }}"
     digest_key: "{{ manager_digest_key }}"
 
 - name: Fail if the manager's Debian is too old
@@ -34,3 +34,7 @@
 - name: Set up the manager
   ansible.builtin.include_tasks: setup.yml
   when: not (ansible_check_mode and cairn_node.missing_packages | length > 0)
+
+- name: Start or stop serving the installer by PXE
+  ansible.builtin.include_tasks: pxe.yml
+  when: manager_pxe | bool or manager_pxe_unit in cairn_node.files

@@ -127,3 +127,11 @@ manager_users_file:
 manager_vault_file: >-
   {{ [{'path': '/etc/cairn/vault-password', 'secret': manager_vault_password, 'owner': 'cairn', 'mode': '0400'}]
      if manager_vault_password is defined else [] }}
+
+manager_pxe_source: "{{ (role_path | realpath) ~ '/../../build/installer' }}"
+manager_pxe_program: "{{ lookup('ansible.builtin.file', role_path ~ '/../installer/files/cairn_pxe.py', rstrip=false) }}"
+manager_pxe_folder: /usr/local/share/cairn-installer
+manager_pxe_unit: /etc/systemd/system/cairn-pxe.service
+manager_pxe_link: >-
+  {{ manager_pxe_interface | default(cairn_node.routes | selectattr('to', 'equalto', 'default') | map(attribute='interface') | first)
+     | default(undef(hint='The manager has no default route; set manager_pxe_interface.')) }}

@@ -42,6 +42,9 @@ class World:
             return {"failed": True, "msg": "The inventory has a mistake."}
         return {"ansible_facts": {"cairn_plan": {"disks_absent": []}}}
 
+    def installation(self, name: str, **_options: Any) -> Object:
+        return self.state["systems"][name]
+
     def ceph_osd_map_info(self, **options: Any) -> Object:
         there = [self.osds[str(ident)] for ident in options.get("id", self.osds) if str(ident) in self.osds]
         return {"osds": [osd | self.state["judged"] for osd in there]}

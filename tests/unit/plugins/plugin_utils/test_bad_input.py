@@ -483,6 +483,14 @@ CASES = {
         put("facts", "node2", "libvirt_hangs", True),
         "node2: libvirtd hangs; run 'systemctl restart libvirtd', which keeps its guests running.",
     ),
+    "in memory": (
+        put("facts", "node2", "in_memory", True),
+        "node2: it runs the installer from memory; name the disk for its system in installer_disks.",
+    ),
+    "in memory, and not installed by this run": (
+        both(put("facts", "node2", "in_memory", True), put("hosts", "node2", "installer_disks", ["/dev/sda"])),
+        "node2: it runs the installer from memory; run site.yml, which copies it to its disk.",
+    ),
     "not root": (
         put("facts", "node2", "user", 1000),
         "node2: Ansible has no root privileges; set ansible_user: root, or ansible_become: true.",
