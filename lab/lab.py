@@ -37,6 +37,8 @@ class Lab:
         driver = os.environ.get("LAB_DRIVER", "container")
         if driver not in DRIVERS:
             raise LabError(f"LAB_DRIVER={driver} is unknown; use {' or '.join(DRIVERS)}")
+        if driver != "qemu" and (empty := [node.name for node in self.plan.nodes if node.empty]):
+            raise LabError(f"{empty[0]}: a container can't boot an installer; lab_empty needs LAB_DRIVER=qemu")
         release = os.environ.get("LAB_RELEASE", "trixie")
         self.driver = DRIVERS[driver](self.plan, self.state, release, os.environ.get("LAB_OSD_SIZE", "8G"))
 

@@ -46,6 +46,15 @@ class Bmc:
 
 
 @dataclass(frozen=True)
+class Empty:
+    """What a server without an operating system has instead: firmware, the installer's medium, and system disks."""
+
+    firmware: str
+    medium: str
+    disks: tuple[str, ...]
+
+
+@dataclass(frozen=True)
 class Machine:
     """A machine. ``nics[0]`` has its address; ``disks`` are device paths inside the machine."""
 
@@ -59,7 +68,7 @@ class Machine:
 class Node(Machine):
     """A server of the cluster. ``cpu`` has changes of its processor's features, such as ``avx2=off``.
 
-    ``login``, ``dhcp`` and ``ipmi`` make it a stock server; README.md explains them.
+    ``login``, ``dhcp``, ``ipmi`` and ``empty`` make it a stock server; README.md explains them.
     """
 
     bmc: Bmc
@@ -67,6 +76,7 @@ class Node(Machine):
     login: str = "root"
     dhcp: bool = False
     ipmi: str = ""
+    empty: Empty | None = None
 
 
 @dataclass(frozen=True)
@@ -182,6 +192,14 @@ def _choice(host: str, variables: dict[str, Any], name: str, choices: tuple[str,
     return value
 
 
+def _empty(host: str, variables: dict[str, Any]) -> Empty | None:
+    """Return what a node has instead of a system; None if it has one."""
+    firmware = _choice(host, variables, "lab_empty", ("bios", "uefi", "secure_boot"))
+    medium = _choice(host, variables, "lab_medium", ("pxe", "cd", "usb")) or "pxe"
+    disks = variables.get("installer_disks") or [f"/dev/disk/by-id/ata-SYSTEM_{host[-20:]}"]
+    return Empty(firmware, medium, tuple(disks)) if firmware else None
+
+
 def _managers(inventory: dict[str, Any], hostvars: dict[str, Any]) -> list[str]:
     """Return the managers that are machines of their own; a VM of the cluster is created by the cluster."""
     others = {*group_hosts(inventory, "nodes"), *group_hosts(inventory, "vms")}
@@ -215,7 +233,8 @@ def build(inventory: dict[str, Any], name: str, disks: int = 1, prefix: int = 24
             bmc=_bmc(host, place, hostvars.get(host, {})),
             cpu=str(hostvars.get(host, {}).get("lab_cpu", "")),
             login=_choice(host, hostvars.get(host, {}), "lab_login", ("root", "su", "sudo")) or "root",
-            dhcp=bool(hostvars.get(host, {}).get("lab_dhcp")),
+            dhcp=any(hostvars.get(host, {}).get(name) for name in ("lab_dhcp", "lab_empty")),
+            empty=_empty(host, hostvars.get(host, {})),
             ipmi=_choice(host, hostvars.get(host, {}), "lab_ipmi", ("open", "locked")),
         )
         for place, host in enumerate(hosts, 1)

@@ -15,10 +15,12 @@ from pathlib import Path
 import disk
 import host
 import network
+import power
 import qmp
 import rootfs
 from driver import Driver
-from plan import LabError, Machine, Node
+from plan import MANAGEMENT, Empty, LabError, Machine, Node
+from stock import empty
 
 SYSTEM_SIZE = 16 * 1024 * disk.MIB
 LABEL = "lab"
@@ -89,10 +91,24 @@ class QemuDriver(Driver):
             raise LabError(f"LAB_BOOT={BOOT} is unknown; use disk or network")
         commands = {"qemu-system-x86_64": "qemu-system-x86", **disk.TOOLS}
         host.require(*disk.GRUB, "ipxe-qemu", commands=commands)
+        if any(_lack(machine) for machine in self.missing()):
+            empty.build_image(KERNEL_OPTIONS)
         super().create(gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Install a node's system on a bootable disk, and create its other disks if they are missing."""
+        directory = self.directory(node)
+        if lack := _lack(node):
+            empty.create(lack, directory, SYSTEM_SIZE)
+        else:
+            self._install_system(node, gateway)
+        for number, _ in enumerate(node.disks):
+            path = directory / "disks" / str(number)
+            if not path.exists():
+                host.run("truncate", "--size", self.disk_size, path)
+        self._write_spec(node)
+
+    def _install_system(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         directory = self.directory(node)
         lower = rootfs.ensure(self.release, kernel=True)
         work = directory / "install"
@@ -106,15 +122,17 @@ class QemuDriver(Driver):
         finally:
             host.run("umount", work / "root")
         shutil.rmtree(work)
-        for number, _ in enumerate(node.disks):
-            path = directory / "disks" / str(number)
-            if not path.exists():
-                host.run("truncate", "--size", self.disk_size, path)
-        self._write_spec(node)
 
     def uninstall(self, node: Machine) -> None:
         """Remove the system disk."""
-        (self.directory(node) / "system.img").unlink()
+        (self.directory(node) / "system.img").unlink(missing_ok=True)
+
+    def start_dhcp(self, gateway: ipaddress.IPv4Address) -> None:
+        """Start the DHCP server and, if a node boots the installer by PXE, the server for that."""
+        super().start_dhcp(gateway)
+        cgroup = self.cgroup / ":pxe"
+        if any(node.empty and node.empty.medium == "pxe" for node in self.plan.nodes) and not power.running(cgroup):
+            empty.serve(network.bridge(self.plan, MANAGEMENT), cgroup, self.state / "dhcp/pxe.log")
 
     def start(self, node: Machine) -> None:
         """Boot a node that is powered off, with the current LAB_MEMORY, LAB_CPUS, LAB_CPU and LAB_BOOT."""
@@ -165,7 +183,8 @@ class QemuDriver(Driver):
         command += ["-device", "virtio-balloon-pci,free-page-reporting=on"]
         # The chipset's own watchdog works, too, because the kernel may choose that one for /dev/watchdog.
         command += ["-device", "i6300esb", "-global", "ICH9-LPC.noreboot=off", "-action", "watchdog=reset"]
-        command += [*_drive("system", directory / "system.img"), "-device", "virtio-blk-pci,drive=system,bootindex=1"]
+        system = [*_drive("system", directory / "system.img"), "-device", "virtio-blk-pci,drive=system,bootindex=1"]
+        command += empty.options(lack, directory) if (lack := _lack(node)) else system
         return [*command, *self._nics(node), *self._disks(node), *self._ipmi(node)]
 
     def _ipmi(self, node: Machine) -> list[str]:
@@ -183,7 +202,11 @@ class QemuDriver(Driver):
         for number, nic in enumerate(self.cables(node)):
             address = network.nic_mac(self.plan.lab_id, self.plan.number(node), number)
             first = BOOT == "network" and not number
-            card = f"virtio-net-pci,netdev={nic['link']},mac={address},{'bootindex=0' if first else 'romfile='}"
+            boot = "bootindex=0" if first else "romfile="
+            if lack := _lack(node):
+                boot = f"id=nic{number},{empty.card_options(lack, number)}"
+                command += empty.onboard(nic["name"], f"nic{number}")
+            card = f"virtio-net-pci,netdev={nic['link']},mac={address},{boot}"
             command += ["-netdev", f"tap,id={nic['link']},ifname={nic['link']},script=no,downscript=no"]
             command += ["-device", card]
         return command
@@ -206,6 +229,11 @@ class QemuDriver(Driver):
         if sata > SATA_PORTS:
             raise LabError(f"{node.name}: {sata} SATA disks do not fit on {SATA_PORTS} ports; use fewer, or NVMe disks")
         return command
+
+
+def _lack(node: Machine) -> Empty | None:
+    """Return what a machine has instead of a system, if it has none."""
+    return node.empty if isinstance(node, Node) else None
 
 
 def _udev_rule(path: str) -> str:

@@ -83,3 +83,13 @@ def test_the_first_nic_may_be_what_a_node_starts_from(
     monkeypatch.setattr(qemu, "BOOT", boot)
     cards = devices(tmp_path, "virtio-net-pci", network_bridges={"lan": {"ports": ["eno1", "eno2"]}})
     assert [card.rpartition(",")[2] for card in cards] == [first, "romfile="]
+
+
+def test_an_empty_node_has_the_disks_of_the_inventory_and_boots_them_first(tmp_path: Path) -> None:
+    own = {"lab_empty": "uefi", "installer_disks": ["/dev/disk/by-id/ata-A_1", "/dev/disk/by-id/ata-A_2"]}
+    assert devices(tmp_path, "virtio-blk-pci", **own) == []
+    assert devices(tmp_path, "ide-hd", **own) == [
+        "ide-hd,drive=system0,model=A,serial=1,bus=system.0,bootindex=0",
+        "ide-hd,drive=system1,model=A,serial=2,bus=system.1,bootindex=1",
+    ]
+    assert devices(tmp_path, "virtio-net-pci", **own)[0].endswith(",bootindex=9")
