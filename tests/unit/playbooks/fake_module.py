@@ -43,7 +43,7 @@ class World:
         return {"ansible_facts": {"cairn_plan": {"disks_absent": []}}}
 
     def installation(self, name: str, **_options: Any) -> Object:
-        return self.state["systems"][name]
+        return dict(self.state["systems"][name])
 
     def ceph_osd_map_info(self, **options: Any) -> Object:
         there = [self.osds[str(ident)] for ident in options.get("id", self.osds) if str(ident) in self.osds]
