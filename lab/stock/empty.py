@@ -55,6 +55,9 @@ def options(empty: Empty, directory: Path) -> list[str]:
     if empty.firmware in UEFI:
         command += ["-drive", f"if=pflash,format=raw,readonly=on,file={OVMF / UEFI[empty.firmware][0]}"]
         command += ["-drive", f"if=pflash,format=raw,file={directory}/system/variables"]
+    else:
+        # SeaBIOS reads SATA disks in system management mode, where an emulated processor has hung (QEMU 7.2).
+        command += ["-machine", "smm=off"]
     if empty.medium != "pxe":
         command += ["-drive", f"id=medium,file={IMAGE}/cairn-installer.iso,format=raw,if=none,readonly=on"]
     if empty.medium == "cd":
