@@ -34,6 +34,7 @@ action_groups:
     - first_login
     - ha_info
     - image_file
+    - installation
     - libvirt_secret
     - migration
     - mirrored_vm

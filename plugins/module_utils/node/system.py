@@ -21,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
 ROOT = Path("/")
+# A system that runs from memory has this file.
+INSTALLER = "run/cairn-installer"
 # The comment of a manager's SSH key begins with this.
 MANAGER = " cairn-manager@"
 # The identity of softdog, which runs in the kernel and hangs with it.
@@ -55,6 +57,7 @@ def system(root: Path = ROOT) -> Object:
         "boot_id": read_text(root / "proc/sys/kernel/random/boot_id").strip(),
         "architecture": machine.machine,
         "container": container(root),
+        "in_memory": (root / INSTALLER).exists(),
         "user": os.geteuid(),
         "ssh": ssh(root),
     }
