@@ -54,7 +54,6 @@ server:
       true if those of 9000 bytes did, too. C(uplink) is the link with O(address), if the server has that.
     - A disk is empty if both C(use) and C(doubt) are null. One with only a C(doubt) has no signature.
     - C(bmc) is null if the server has no IPMI device. C(watchdogs) are only those in hardware.
-    - C(in_memory) is true if the server runs from the image of C(make installer).
   returned: success
   type: dict
   sample:
@@ -70,11 +69,9 @@ server:
     bmc: {maker: Supermicro, address: 192.0.2.21, lan: true, problem: null}
     watchdogs: [{path: /dev/watchdog0, identity: iTCO_wdt}]
     time_servers: [192.0.2.1]
-    in_memory: false
     neighbors: [192.0.2.1, 192.0.2.11]
 """
 
-import os
 from ipaddress import IPv4Interface
 
 from ansible.module_utils.basic import AnsibleModule
@@ -97,7 +94,6 @@ def discover(params: Object) -> Object:
         "bmc": ipmi.describe(),
         "watchdogs": system.watchdogs(),
         "time_servers": server.time_servers(uplink["name"]) if uplink else [],
-        "in_memory": os.path.exists("/run/cairn-installer"),
         "neighbors": neighbors.addresses_in_use(uplink, IPv4Interface(own)) if uplink and params["neighbors"] else [],
     }
 

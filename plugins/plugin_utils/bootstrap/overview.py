@@ -39,7 +39,7 @@ def cells(server: NewServer, servers: list[NewServer], named: list[str], *, bmc:
     return {
         "": server.name,
         "address": server.address + " (DHCP)" * server.leased,
-        "system": "none yet" if found["in_memory"] else f"Debian {facts['version']}",
+        "system": "none yet" if facts["in_memory"] else f"Debian {facts['version']}",
         "CPUs": str(facts["cpus"]),
         "memory": human(facts["memory"]),
         "LAN": link_words(wiring.team(wiring.lan_of(servers)[server.address], server.uplink)),
@@ -108,7 +108,7 @@ def consequences(nodes: dict[str, Object], servers: list[NewServer], fenced: lis
     yield "- Debian's packages for the cluster are installed."
     yield "- The network changes as the inventory says. A server that can't be reached afterwards undoes that."
     for server in servers:
-        if server.found["in_memory"] and (disks := nodes[server.name].get("installer_disks")):
+        if server.facts["in_memory"] and (disks := nodes[server.name].get("installer_disks")):
             yield f"- {server.name} gets Debian on {' and '.join(PurePath(disk).name for disk in disks)}, and reboots."
     yield "- Ceph takes these disks, and ERASES those that it doesn't have yet:"
     for name, variables in nodes.items():

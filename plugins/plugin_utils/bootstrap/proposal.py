@@ -56,7 +56,7 @@ def objection(disk: Object, server: NewServer, servers: list[NewServer], smalles
 def system_disks(server: NewServer, servers: list[NewServer]) -> list[Object]:
     """Where a server that runs from memory gets Debian: its smallest disk, or two equal ones if it can spare them."""
     free = [disk for disk in server.found["disks"] if not objection(disk, server, servers, SMALLEST_SYSTEM)]
-    if not server.found["in_memory"] or not free:
+    if not server.facts["in_memory"] or not free:
         return []
     smallest = [disk for disk in free if disk["size"] == min(one["size"] for one in free)]
     return smallest[: 2 if len(smallest) < len(free) or len(free) > REPLICAS else 1]
@@ -193,7 +193,7 @@ def check_room_for_ceph(servers: list[NewServer], named: list[str], problems: Pr
     without = [server for server in servers if not osd_disks(server, servers, named)]
     for server in servers:
         reasons = "; ".join(left_alone(server, servers, named)) or "it has only the system disk"
-        if server.found["in_memory"] and not system_disks(server, servers):
+        if server.facts["in_memory"] and not system_disks(server, servers):
             problems.add(server.name, f"no empty disk is left for Debian ({reasons}); add one, or erase one.")
         elif server in without and len(servers) - len(without) < REPLICAS:
             problems.add(

@@ -49,9 +49,9 @@ class Room:
             "bmc": None,
             "watchdogs": [],
             "time_servers": [],
-            "in_memory": False,
             "neighbors": [],
         }
+        self.world.facts[name]["in_memory"] = False
         return NewServer(address, name, self.world.facts[name], found)
 
     def listen(self) -> list[NewServer]:
@@ -217,7 +217,7 @@ def test_doubtful_disks_are_only_taken_by_name(room: Room) -> None:
 )
 def test_a_server_without_a_system_gives_up_its_smallest_disks(room: Room, sizes: tuple[int, ...], system: int) -> None:
     disks = [disk(f"nvme-{number}", size * TB) for number, size in enumerate(sizes)]
-    room.servers[0].found |= {"in_memory": True, "disks": disks}
+    room.servers[0].found["disks"], room.servers[0].facts["in_memory"] = disks, True
     found, names = room.node(), [one["name"] for one in disks]
     assert (found["installer_disks"], found["ceph_osd_devices"]) == (names[:system], names[system:])
 
@@ -246,7 +246,10 @@ def test_the_watchdog_stands_in_for_a_bmc(room: Room) -> None:
             lambda one: one.found["disks"][1].update(use="has partitions"),
             "node1: no empty disk is left for Ceph (nvme-",
         ),
-        (lambda one: one.found.update(in_memory=True, disks=[]), "node1: no empty disk is left for Debian"),
+        (
+            lambda one: one.facts.update(in_memory=True) or one.found.update(disks=[]),
+            "node1: no empty disk is left for Debian",
+        ),
         (lambda one: one.found.update(uplink=None), "node1: it doesn't have the address 192.0.2.11 itself"),
         (lambda one: one.facts.update(memory=4 * GIB), "node1: it has 4 GiB of memory; it needs 6 GiB."),
         (lambda one: one.facts.update(clock_offset=-3600), "The clocks of node1 and node3 are 3600 s apart"),
