@@ -6,12 +6,8 @@
 from __future__ import annotations
 
 import json
-import os
-import signal
 import subprocess
 import sys
-import threading
-import time
 from pathlib import Path
 
 from ansible.utils.color import ANSIBLE_COLOR
@@ -22,13 +18,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import CLOCKS
 
 SITE = Path(__file__).resolve().parents[2] / "playbooks/site.yml"
-
-
-def end_with_parent(parent: int) -> None:
-    """End this worker and its children when ansible-playbook is killed. Otherwise they'd keep the cluster's lock."""
-    while os.getppid() == parent:
-        time.sleep(0.5)
-    os.killpg(0, signal.SIGTERM)
 
 
 class ActionModule(Dialog):
@@ -43,7 +32,6 @@ class ActionModule(Dialog):
         # The run installs chrony before the clocks matter.
         command += [f"--vault-password-file={options['passphrase_file']}"]
         command += ["-e", json.dumps({"preflight_max_clock_skew": CLOCKS}), *["-v"] * Display().verbosity]
-        threading.Thread(target=end_with_parent, args=[os.getppid()], daemon=True).start()
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         colors = {"ANSIBLE_FORCE_COLOR": "true"} if ANSIBLE_COLOR else {}
         with start(*command, environment={"PYTHONUNBUFFERED": "1", **colors}, **pipes) as process:

@@ -8,6 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
+import os
+import signal
+import threading
+import time
 from typing import Any
 
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
@@ -51,6 +55,13 @@ def stop_at(problems: Problems) -> None:
         raise ResourceError("\n".join([*problems.sentences(), UNCHANGED]))
 
 
+def end_with_parent(parent: int) -> None:
+    """End this worker and its children when ansible-playbook is killed. They would wait for ever, or hold the lock."""
+    while os.getppid() == parent:
+        time.sleep(0.5)
+    os.killpg(0, signal.SIGTERM)
+
+
 class Dialog(ActionBase):
     """An action on the controller that may ask questions, and fails with a sentence."""
 
@@ -61,6 +72,7 @@ class Dialog(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the result of `hold`."""
         result: dict[str, Any] = super().run(tmp, task_vars)
+        threading.Thread(target=end_with_parent, args=[os.getppid()], daemon=True).start()
         try:
             return result | {"changed": False} | self.hold(dict.fromkeys(self._VALID_ARGS) | plain(self._task.args))
         except ResourceError as error:

@@ -68,9 +68,10 @@ class Session:
         self.terminal.expect([pexpect.TIMEOUT, pexpect.EOF], timeout=seconds)
 
     def finish(self) -> int:
-        """Answer all questions, and return the exit code."""
+        """Answer all questions, and return the status, which is 0 for success."""
         self.until()
-        return int(self.terminal.wait())
+        self.terminal.wait()
+        return int(self.terminal.status)
 
     def succeed(self) -> Session:
         """The same; raise Failure unless it succeeds."""
