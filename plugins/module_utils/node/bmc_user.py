@@ -56,7 +56,7 @@ RUNS = f"{string.ascii_lowercase} 01234567890 qwertyuiop asdfghjkl zxcvbnm"
 def password() -> str:
     """A random password for any maker's BMC: 15 characters of four kinds, without repetitions or runs like "abc"."""
     while True:
-        text = secrets.choice(string.ascii_letters) + "".join(secrets.choice("".join(KINDS)) for _ in range(14))
+        text = secrets.choice(string.ascii_letters) + "".join(secrets.choice("".join(KINDS)) for _n in range(14))
         small = text.lower()
         runs = any(small[start : start + 3] in RUNS + RUNS[::-1] for start in range(len(text) - 2))
         if all(set(kind) & set(text) for kind in KINDS) and not runs and not re.search(r"(.)\1", small):
@@ -96,11 +96,11 @@ def slot_name(device: IpmiDevice, number: int) -> str:
 
 def user_slots(device: IpmiDevice, channel: int) -> dict[int, UserSlot]:
     """All slots that can be read, by number."""
-    count, _, fixed = (byte & 0x3F for byte in device.ask(GET_ACCESS, channel, 1)[:3])
+    count, _enabled, fixed = (byte & 0x3F for byte in device.ask(GET_ACCESS, channel, 1)[:3])
     slots = {}
     for number in range(1, count + 1):
         with suppress(IpmiRefusal):
-            _, status, _, access = device.ask(GET_ACCESS, channel, number)[:4]
+            _count, status, _fixed, access = device.ask(GET_ACCESS, channel, number)[:4]
             slots[number] = UserSlot(
                 name=slot_name(device, number),
                 privilege=next((name for name, level in LEVELS.items() if level == access & 0x0F), None),

@@ -105,7 +105,8 @@ class IpmiDevice:
         fcntl.ioctl(self.file, SEND, request)
         while select.select([self.file], [], [], max(end - time.monotonic(), 0))[0]:
             room = ANSWER.pack(0, to, len(address), 0, 0, 0, len(buffer), at)
-            _, _, _, number, _, _, length, _ = ANSWER.unpack(fcntl.ioctl(self.file, RECEIVE, room))
+            fields = ANSWER.unpack(fcntl.ioctl(self.file, RECEIVE, room))
+            number, length = fields[3], fields[6]
             if number == self.sent:  # Otherwise it is the late answer to an earlier command.
                 return buffer.raw[:length]
         return b""

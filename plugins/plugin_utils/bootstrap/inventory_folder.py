@@ -24,8 +24,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.archive import RECOVERY
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, prompt
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import usual
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 HOSTS, KEYS, VAULT = "hosts", "group_vars/nodes/keys.yml", "group_vars/manager/vault.yml"
 # The variables that nodes may share, in their order in the file.
@@ -134,16 +132,18 @@ def create_folder(folder: Path, text: str, host_keys: dict[str, list[str]]) -> N
     for old in (laptop.passphrase_file(folder), folder / RECOVERY):
         if old.exists():
             old.rename(f"{old}.{old.stat().st_mtime_ns}")
-    passphrase, key = laptop.new_passphrase(), Ed25519PrivateKey.generate()
+    passphrase, key = laptop.new_passphrase(), laptop.scratch("recovery_key")
+    run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "cairn-recovery", "-f", str(key))
     laptop.write_safely(laptop.passphrase_file(folder), f"{passphrase}\n", 0o600)
     recovery = {
         "usage": "ansible-playbook playbooks/bootstrap.yml -e restore=ADDRESS_OF_A_NODE -e recovery=THIS_FILE",
-        "ssh_key": key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode(),
+        "ssh_key": key.read_text(encoding="ascii"),
         "host_keys": host_keys,
     }
     laptop.write_safely(folder / RECOVERY, encrypted(json.dumps(recovery, indent=1), passphrase), 0o600)
-    public = key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
-    keys = "".join(f"  - {flow(line)}\n" for line in (laptop.ensure_own_key(), f"{public} cairn-recovery"))
+    key.unlink()
+    public = key.with_suffix(".pub").read_text(encoding="ascii").strip()
+    keys = "".join(f"  - {flow(line)}\n" for line in (laptop.ensure_own_key(), public))
     laptop.write_safely(folder / KEYS, f"# These keys may log in to all nodes as root.\nbase_ssh_keys:\n{keys}")
     value = textwrap.indent(encrypted(passphrase, passphrase), "  ")
     comment = "# The passphrase, encrypted with itself: that is how the manager gets it."

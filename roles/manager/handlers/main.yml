@@ -1,4 +1,9 @@
 ---
+- name: Reload SSH
+  ansible.builtin.systemd_service:
+    name: ssh.service
+    state: reloaded
+
 # Playbooks that the manager runs carry on.
 - name: Restart the manager
   ansible.builtin.systemd_service:
@@ -18,8 +23,3 @@
   retries: 60
   delay: 1
   when: not ansible_check_mode
-
-- name: Reload SSH
-  ansible.builtin.systemd_service:
-    name: ssh.service
-    state: reloaded

@@ -74,6 +74,8 @@
     state: started
     enabled: true
   when: not cairn_node.services['cairn-manager.service'].ready
+  # The first run may have been interrupted before its handlers.
+  notify: Reload SSH
 
 # The callback cairn.hci.brief shows it at the end of a run that changed something.
 - name: Add the console's address to the state of the cluster

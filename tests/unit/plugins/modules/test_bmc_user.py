@@ -117,7 +117,7 @@ def test_create_keep_change_and_remove(bmc: Bmc, run_module: Run) -> None:
     changed = run_module("bmc_user", **other)
     assert changed["diff"]["after"] == {"cairn-fence": {"privilege": "administrator", "password": "(new)"}}
     assert bmc.users[4] == user("cairn-fence", "seventeen-letters", size=20)
-    assert [run_module("bmc_user", name="cairn-fence", state="absent")["changed"] for _ in range(2)] == [True, False]
+    assert [run_module("bmc_user", name="cairn-fence", state="absent")["changed"] for _n in range(2)] == [True, False]
     assert bmc.users | {4: replace(bmc.users[4], password=bytes(16))} == before
 
 
@@ -293,7 +293,7 @@ def test_a_server_without_an_ipmi_device(run_module: Run, monkeypatch: pytest.Mo
 
 
 def test_passwords_meet_the_policies_of_all_makers() -> None:
-    passwords = {bmc_user.password() for _ in range(200)}
+    passwords = {bmc_user.password() for _n in range(200)}
     assert len(passwords) == 200
     for text in passwords:
         assert re.fullmatch(r"(?=.*[A-Z])(?=.*[a-z])(?=.*\d)(?=.*[-_.])[A-Za-z][\w.-]{14}", text)
