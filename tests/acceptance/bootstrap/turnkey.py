@@ -40,7 +40,7 @@ FINGERPRINT = f"dd if={DATA} bs=1M count=32 | sha256sum; dd if={DATA} bs=1M coun
 TRACES = r"""
 find /etc /home /root /usr/local /var/lib/dpkg /tmp -xdev -mindepth 1 \
   -type d -print -o -printf '%p %T@\n' | grep -v -e ^/etc/resolv.conf -e /.sudo_as_admin -e ^/tmp/systemd
-ip -o link; ip -brief -4 address; grep . /proc/sys/net/ipv6/conf/*/disable_ipv6
+ip -o link | sed 's/qdisc [a-z_]*//'; ip -brief -4 address; grep . /proc/sys/net/ipv6/conf/*/disable_ipv6
 """
 # Where the run is interrupted: after this text, and up to so many seconds.
 MOMENTS = (
