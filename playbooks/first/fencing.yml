@@ -50,6 +50,8 @@
     name: "{{ first_bmc.user }}"
     state: absent
     lan: "{{ first_server.server.bmc.lan }}"
+  register: first_removed
+  # The cluster can do without this BMC. The last task reports the error.
   failed_when: false
   when: first_given.bmc_user is not defined and first_trouble | length > 0
 
@@ -65,4 +67,5 @@
     msg: >-
       {{ first_name }} is fenced {{ first_watchdog | ternary('by its watchdog', 'only at the storage') }}, not by its BMC.
       {{ first_trouble }}. {{ first_fencing_file }} says how to try again.
+      {{ first_removed.msg | default('') | regex_replace('^(?=.)', 'The user cairn-fence may still be there: ') }}
   when: first_trouble | length > 0

@@ -21,7 +21,7 @@
     - name: Copy the system to the disks
       cairn.hci.installation: *installation
 
-    # If the installer boots again, it has another host key, and SSH refuses it.
+    # If the installer boots again, it has another host key, and SSH refuses it. The last task reports that.
     - name: Reboot into the installed system
       ansible.builtin.reboot:
         reboot_timeout: "{{ installer_reboot_timeout }}"

@@ -196,7 +196,9 @@ def test_a_signal_may_come_after_the_playbook_has_ended(tmp_path: Path) -> None:
         folder.write_progress(Progress(started=datetime.now(UTC), process=playbook.pid))
     with folder.alive.open("w") as alive:
         fcntl.flock(alive, fcntl.LOCK_EX)
+        assert folder.is_alive()
         folder.signal(signal.SIGTERM)
+        assert folder.progress().state == RunState.RUNNING
 
 
 def test_a_queued_run_needs_an_author_who_still_may(runs: Callable[[], Runs]) -> None:

@@ -14,8 +14,8 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from typing import Self
 
+from cairn.server.background import Background
 from cairn.server.inventory.git import MAIN, Git, GitError
 from cairn.server.settings import Settings
 
@@ -33,7 +33,7 @@ STORE = (
 log = logging.getLogger(__name__)
 
 
-class Copies:
+class Copies(Background):
     """Sends each commit to all nodes while it is used as a context manager."""
 
     def __init__(self, settings: Settings) -> None:
@@ -41,17 +41,6 @@ class Copies:
         self.git = Git(settings.home / "inventory.git")
         # For each node, the commit that it was last sent, and when to send that again.
         self._sent: dict[str, tuple[str, float]] = {}
-
-    async def __aenter__(self) -> Self:
-        """Start to watch the repository."""
-        self._task = asyncio.create_task(self._work())
-        return self
-
-    async def __aexit__(self, *_other: object) -> None:
-        """Stop."""
-        self._task.cancel()
-        with suppress(asyncio.CancelledError):
-            await self._task
 
     async def _work(self) -> None:
         while True:

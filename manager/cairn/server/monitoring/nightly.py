@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from contextlib import suppress
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING
 
 from cairn.errors import Refused
 from cairn.models import Role, Run, User
+from cairn.server.background import Background
 
 if TYPE_CHECKING:
     from cairn.server.runs import Runs
@@ -27,22 +27,11 @@ def pause(now: datetime) -> timedelta:
     return today - now if today > now else today + timedelta(days=1) - now
 
 
-class Nightly:
+class Nightly(Background):
     """Starts the check while it is used as a context manager."""
 
     def __init__(self, runs: Runs) -> None:
         self.runs = runs
-
-    async def __aenter__(self) -> Self:
-        """Wait for the night."""
-        self._task = asyncio.create_task(self._work())
-        return self
-
-    async def __aexit__(self, *_other: object) -> None:
-        """Stop to wait."""
-        self._task.cancel()
-        with suppress(asyncio.CancelledError):
-            await self._task
 
     async def _work(self) -> None:
         while True:

@@ -1,0 +1,25 @@
+"""Work that goes on for as long as the server runs."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from typing import Self
+
+
+class Background:
+    """Runs `_work` while it is used as a context manager."""
+
+    async def __aenter__(self) -> Self:
+        """Start."""
+        self._task = asyncio.create_task(self._work())
+        return self
+
+    async def __aexit__(self, *_other: object) -> None:
+        """Stop."""
+        self._task.cancel()
+        with suppress(asyncio.CancelledError):
+            await self._task
+
+    async def _work(self) -> None:
+        raise NotImplementedError
