@@ -55,6 +55,11 @@ linux /vmlinuz root=LABEL={LABEL} ro {KERNEL_OPTIONS} quiet
 initrd /initrd.img
 boot
 """
+# Files that help a slow node. No idle timeout: an emulated libvirtd needs so long to start that it seems to hang.
+EMULATED = {
+    "etc/systemd/system/libvirtd.service.d/lab.conf": "[Service]\nEnvironment=LIBVIRTD_ARGS=\n",
+    "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
+}
 
 
 def hardware(features: str = "") -> list[str]:
@@ -82,7 +87,7 @@ def serial(path: str) -> str:
 class QemuDriver(Driver):
     """Nodes with their own kernel."""
 
-    BOOT_SECONDS = 600.0
+    BOOT_SECONDS = 1800.0
     STOP_SECONDS = 180.0
 
     def create(self, gateway: ipaddress.IPv4Address) -> None:
@@ -169,9 +174,7 @@ class QemuDriver(Driver):
             "etc/fstab": f"LABEL={LABEL} / ext4 errors=remount-ro 0 1\n",
             "etc/default/grub": GRUB_DEFAULTS,
             "boot/grub/grub.cfg": GRUB_MENU,
-            # No idle timeout: an emulated libvirtd needs so long to start that it seems to hang.
-            "etc/systemd/system/libvirtd.service.d/lab.conf": "[Service]\nEnvironment=LIBVIRTD_ARGS=\n",
-            "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
+            **EMULATED,
         }
 
     def _command(self, node: Machine) -> list[str]:

@@ -4,8 +4,8 @@
 
 With --work, test what administrators do: edits, the operator's playbooks, mistakes. With --nodes, test servers that
 come and go. With --manager, test the console and its API. With --data, test snapshots, backups and
-restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, which
-makes its own lab.
+restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, and
+with --installer, the same on empty machines; these two make their own lab.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -136,6 +136,10 @@ BOOTSTRAP: Lines = {
     95: ("the manager restored from node2", (TURNKEY, "restored")),
     96: ("ten interruptions", (TURNKEY, "interrupted")),
 }
+METAL: Lines = {
+    97: ("three empty machines, booted by PXE", (f"{ACCEPTANCE}/bootstrap/metal.py", "booted")),
+    98: ("from the command to the console", (f"{ACCEPTANCE}/bootstrap/metal.py", "installed")),
+}
 KINDS = {
     "work": ("what administrators do", WORK),
     "nodes": ("servers that come and go", NODES),
@@ -143,6 +147,7 @@ KINDS = {
     "data": ("snapshots, backups and restores", DATA),
     "networks": ("isolated networks and security groups", NETWORKS),
     "bootstrap": ("the way from three addresses to a cluster", BOOTSTRAP),
+    "installer": ("servers without an operating system", METAL),
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
 

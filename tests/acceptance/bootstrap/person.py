@@ -16,7 +16,6 @@ import pexpect
 from _path import ROOT
 from cluster import Failure
 
-PATIENCE = 3600
 # ssh finds its folder by /etc/passwd, so the laptop's is mounted over that, for these processes only.
 INSIDE = ("unshare", "--mount", "sh", "-c", 'mkdir -p ~/.ssh && mount --bind "$0" ~/.ssh && exec "$@"')
 QUESTIONS = {
@@ -88,18 +87,17 @@ class Session:
 class Laptop:
     """A machine without SSH keys, known hosts or inventories."""
 
-    def __init__(self, home: Path, *, new: bool = False) -> None:
-        """Use a folder as the home directory."""
-        self.home, self.inventory = home, home / "cluster"
+    def __init__(self, home: Path, *, new: bool = False, patience: int = 3600) -> None:
+        """Use a folder as the home directory. `patience` is the most seconds that a run may take."""
+        self.home, self.inventory, self.patience = home, home / "cluster", patience
         if new:
             shutil.rmtree(home, ignore_errors=True)
         (home / ".ssh").mkdir(parents=True, exist_ok=True, mode=0o700)
         self.prefix = [*INSIDE, str(home / ".ssh")]
+        own = {"XDG_CONFIG_HOME": str(home / ".config"), "SSH_AUTH_SOCK": ""}
+        own["ANSIBLE_SSH_CONTROL_PATH_DIR"] = f"/run/cairn-lab-{os.getpid()}-{id(self)}"
         # Emulated guests answer slowly.
-        own = {"XDG_CONFIG_HOME": str(home / ".config"), "ANSIBLE_TIMEOUT": "30", "SSH_AUTH_SOCK": ""}
-        self.environment = (
-            os.environ | own | {"ANSIBLE_SSH_CONTROL_PATH_DIR": f"/run/cairn-lab-{os.getpid()}-{id(self)}"}
-        )
+        self.environment = {"ANSIBLE_TIMEOUT": "30", **os.environ, **own}
 
     def files(self) -> list[str]:
         """All files that it has."""
@@ -109,7 +107,7 @@ class Laptop:
         """Start the playbook."""
         words = [word for one in (f"inventory={self.inventory}", *variables) for word in ("-e", one)]
         command = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
-        options = {"cwd": ROOT, "env": self.environment, "timeout": PATIENCE, "encoding": "utf-8"}
+        options = {"cwd": ROOT, "env": self.environment, "timeout": self.patience, "encoding": "utf-8"}
         return Session(pexpect.spawn(command[0], command[1:], dimensions=(50, 120), **options), ANSWERS | answers)
 
     def run(self, *command: str) -> str:

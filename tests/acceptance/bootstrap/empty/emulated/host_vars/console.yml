@@ -1,0 +1,2 @@
+---
+vm_vcpus: 1 # An emulated node has no more.
