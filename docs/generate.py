@@ -19,7 +19,6 @@ import yaml
 ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
 # The roles that run before there is a plan.
-WITHOUT_PLAN = ("installer", "preflight")
 PLAY = """\
 - hosts: {group}
   gather_facts: false
@@ -184,8 +183,8 @@ def verbs_page() -> str:
 
 def example(name: str) -> str:
     """A playbook that runs only one role, after the plan was made."""
-    plays = {"nodes": [name if name in WITHOUT_PLAN else "preflight"]}
-    if name not in WITHOUT_PLAN:
+    plays = {"nodes": ["preflight"]}
+    if name != "preflight":
         plays.setdefault("manager" if name == "manager" else "nodes", []).append(name)
     text = (
         PLAY.format(group=group, roles="".join(f"    - cairn.hci.{role}\n" for role in roles))
@@ -212,7 +211,7 @@ def role_page(name: str, spec: dict[str, Any]) -> str:
 def role_meta(name: str, spec: dict[str, Any]) -> str:
     """meta/main.yml of a role. Most need the plan, and the role cairn says so where it is missing."""
     description = yaml.safe_dump({"description": spec["main"]["short_description"]}, width=sys.maxsize).strip()
-    return META.format(description=description, dependencies="[]" if name in WITHOUT_PLAN else "[cairn.hci.cairn]")
+    return META.format(description=description, dependencies="[]" if name == "preflight" else "[cairn.hci.cairn]")
 
 
 def runtime() -> str:

@@ -49,6 +49,7 @@
         rolespec_validate: false
       vars:
         _preflight_moving: "{{ node_names }}"
+        _preflight_installing: true
 
 - name: Remove the OSDs that have gone with the old server
   hosts: replaced_speakers[0]

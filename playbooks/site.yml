@@ -1,7 +1,7 @@
 ---
 - {name: Compare the inventory with the manager's, ansible.builtin.import_playbook: steps/inventory.yml}
+- {name: Check the inventory and the nodes, ansible.builtin.import_playbook: steps/preflight.yml, vars: {_preflight_installing: true}}
 - {name: Install Debian on empty servers, ansible.builtin.import_playbook: steps/installer.yml}
-- {name: Check the inventory and the nodes, ansible.builtin.import_playbook: steps/preflight.yml}
 - name: Prepare the nodes
   hosts: nodes
   gather_facts: false

@@ -1,11 +1,22 @@
 ---
 - name: Install Debian on nodes that run from memory
-  hosts: "{{ groups['nodes'] | default([]) }}"
+  hosts: nodes
   gather_facts: false
-  max_fail_percentage: 0 # any_errors_fatal would also end the run for a node that does not answer.
+  max_fail_percentage: 0 # any_errors_fatal would end the run silently for a node that does not come back.
   tasks:
     - name: Install Debian on nodes that run from memory
       ansible.builtin.import_role:
         name: cairn.hci.installer
-        rolespec_validate: false # The module checks its options, and the role preflight the variables.
+        rolespec_validate: false # The role preflight has checked the variables.
       tags: installer
+
+    # Their disks may have other names now. This also ends a run whose tags have skipped the installation.
+    - name: Check the inventory and the nodes again
+      ansible.builtin.include_role:
+        name: cairn.hci.preflight
+        rolespec_validate: false
+        apply: {tags: always}
+      when:
+        - not ansible_check_mode
+        - groups['nodes'] | map('extract', hostvars) | map(attribute='cairn_node.in_memory', default=false) is any
+      tags: always

@@ -49,7 +49,7 @@ class ActionModule(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = False
     _supports_check_mode = True
-    _VALID_ARGS = frozenset(("leaving", "moving", "others"))
+    _VALID_ARGS = frozenset(("leaving", "moving", "installing", "others"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the fact cairn_plan, or fail with a sentence for each error."""
@@ -118,7 +118,7 @@ class ActionModule(ActionBase):
         if not inventory.nodes:
             return None
         nodes.check(inventory, problems, bad)
-        nodes.check_installed(inventory, problems, predicting=bool(variables.get("ansible_check_mode")))
+        nodes.check_installed(inventory, problems, installing=bool(self._task.args.get("installing")))
         self.examine(inventory, problems, variables)
         if bad & inventory.nodes.keys():
             return None

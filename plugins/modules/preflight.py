@@ -32,6 +32,10 @@ options:
     type: list
     elements: str
     default: []
+  installing:
+    description: Whether this run will install the nodes that run the installer from memory. Otherwise, they are refused.
+    type: bool
+    default: false
   others:
     description:
       - Results of M(cairn.hci.node_info) for nodes that are not part of the play, from a loop over their names.

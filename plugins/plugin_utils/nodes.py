@@ -79,8 +79,8 @@ def check_system(node: Machine, facts: Object) -> Iterator[str]:
         )
 
 
-def check_installed(inventory: Inventory, problems: Problems, *, predicting: bool) -> None:
-    """Check that no node runs from memory, unless check mode has just predicted its installation."""
+def check_installed(inventory: Inventory, problems: Problems, *, installing: bool) -> None:
+    """Check that no node runs from memory, unless this run is about to install it."""
     for node in inventory.nodes.values():
         if not (node.facts or {}).get("in_memory"):
             continue
@@ -88,8 +88,8 @@ def check_installed(inventory: Inventory, problems: Problems, *, predicting: boo
             problems.add(
                 node.name, "it runs the installer from memory; name the disk for its system in installer_disks."
             )
-        elif not predicting:
-            problems.add(node.name, "it runs the installer from memory; run site.yml, which copies it to its disk.")
+        elif not installing:
+            problems.add(node.name, "it runs the installer from memory; run all of site.yml, which installs it.")
 
 
 def check_links(node: Machine, facts: Object) -> Iterator[str]:

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Install Debian on servers that run the installer from memory
     description:
       - Copies the system of C(make installer) to the node's disks, and reboots into it. A node that runs from a disk is left alone.
-      - It runs before the role C(preflight). No disk is written unless those of all nodes that answer are fit.
+      - Run the role C(preflight) before it, and again afterwards. No disk is written unless those of all nodes are fit.
     options:
       installer_disks:
         type: list

@@ -1,26 +1,25 @@
 ---
-# The role preflight explains why a node doesn't answer.
-- name: Check the disks for the system
-  cairn.hci.installation: &installation
-    name: "{{ inventory_hostname }}"
-    disks: "{{ installer_disks }}"
-    wipe: "{{ installer_wipe }}"
-    # A filter skips disks that are in use.
-    osd_devices: "{{ [] if ceph_osd_filter | default({}) else [ceph_osd_devices | default([])] | flatten }}"
-    osd_db_devices: "{{ [ceph_osd_db_devices | default([])] | flatten }}"
-  check_mode: true
-  diff: "{{ ansible_check_mode }}"
-  register: _installer_checked
-  changed_when: ansible_check_mode and _installer_checked is changed
-  ignore_unreachable: true
-  when: installer_disks | length > 0
-
 - name: Install the system
-  when: not ansible_check_mode and _installer_checked.installations[0].runs_from | default('disk') == 'memory'
+  when: cairn_node.in_memory
   block:
+    - name: Check the disks for the system
+      cairn.hci.installation: &installation
+        name: "{{ inventory_hostname }}"
+        disks: "{{ installer_disks }}"
+        wipe: "{{ installer_wipe }}"
+        # A filter skips disks that are in use.
+        osd_devices: "{{ [] if ceph_osd_filter | default({}) else [ceph_osd_devices | default([])] | flatten }}"
+        osd_db_devices: "{{ [ceph_osd_db_devices | default([])] | flatten }}"
+      check_mode: true
+      diff: false
+      changed_when: false
+
     - name: Copy the system to the disks
       cairn.hci.installation: *installation
 
+- name: Boot the installed system
+  when: cairn_node.in_memory and not ansible_check_mode
+  block:
     # If the installer boots again, it has another host key, and SSH refuses it. The last task reports that.
     - name: Reboot into the installed system
       ansible.builtin.reboot:

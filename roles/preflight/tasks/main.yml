@@ -51,6 +51,7 @@
   cairn.hci.preflight:
     leaving: "{{ _preflight_leaving | default([]) }}"
     moving: "{{ _preflight_moving | default([]) }}"
+    installing: "{{ _preflight_installing | default(false) }}"
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
 

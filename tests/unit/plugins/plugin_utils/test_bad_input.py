@@ -489,7 +489,7 @@ CASES = {
     ),
     "in memory, and not installed by this run": (
         both(put("facts", "node2", "in_memory", True), put("hosts", "node2", "installer_disks", ["/dev/sda"])),
-        "node2: it runs the installer from memory; run site.yml, which copies it to its disk.",
+        "node2: it runs the installer from memory; run all of site.yml, which installs it.",
     ),
     "not root": (
         put("facts", "node2", "user", 1000),
