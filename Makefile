@@ -19,7 +19,7 @@ OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installe
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -210,6 +210,11 @@ test-installer: export ANSIBLE_TIMEOUT = 120
 test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; takes hours without KVM
 	python tests/acceptance/field.py --installer $(FAULTS)
+	$(MAKE) clean INVENTORY=$(FAULTS)
+
+test-fourth: FAULTS = tests/acceptance/bootstrap/fourth
+test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console; takes hours without KVM
+	python tests/acceptance/field.py --fourth $(FAULTS)
 	$(MAKE) clean INVENTORY=$(FAULTS)
 
 test-manager: FAULTS = molecule/default/hosts

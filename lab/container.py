@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ipaddress
 import shutil
+from collections.abc import Sequence
 from pathlib import Path
 
 import bmc
@@ -71,11 +72,11 @@ def _raise_limit(name: str, least: int) -> None:
 class ContainerDriver(Driver):
     """Nodes that share this machine's kernel."""
 
-    def create(self, gateway: ipaddress.IPv4Address) -> None:
-        """Create the disks and root file systems of all nodes without starting them."""
+    def create(self, machines: Sequence[Machine], gateway: ipaddress.IPv4Address) -> None:
+        """Create the disks and root file systems of machines, without starting them."""
         _raise_limit("fs/inotify/max_user_instances", INOTIFY_INSTANCES)
         _raise_limit("fs/aio-max-nr", AIO_REQUESTS)
-        super().create(gateway)
+        super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Mount a node's overlay, and create its disks if they are missing."""

@@ -51,9 +51,9 @@ class Driver(ABC):
 
     # -- creating and removing
 
-    def create(self, gateway: ipaddress.IPv4Address) -> None:
-        """Create the disks and root file systems of all machines that are missing, without starting them."""
-        for machine in self.missing():
+    def create(self, machines: Sequence[Machine], gateway: ipaddress.IPv4Address) -> None:
+        """Create the disks and root file systems of machines, without starting them."""
+        for machine in machines:
             (self.directory(machine) / "disks").mkdir(parents=True, exist_ok=True)
             self.install(machine, gateway)
 

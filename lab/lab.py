@@ -10,6 +10,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Sequence
+from itertools import groupby
 from pathlib import Path
 
 import guest_image
@@ -37,10 +38,12 @@ class Lab:
         driver = os.environ.get("LAB_DRIVER", "container")
         if driver not in DRIVERS:
             raise LabError(f"LAB_DRIVER={driver} is unknown; use {' or '.join(DRIVERS)}")
-        if driver != "qemu" and (empty := [node.name for node in self.plan.nodes if node.empty]):
-            raise LabError(f"{empty[0]}: a container can't boot an installer; lab_empty needs LAB_DRIVER=qemu")
-        release = os.environ.get("LAB_RELEASE", "trixie")
-        self.driver = DRIVERS[driver](self.plan, self.state, release, os.environ.get("LAB_OSD_SIZE", "8G"))
+        options = self.plan, self.state, os.environ.get("LAB_RELEASE", "trixie"), os.environ.get("LAB_OSD_SIZE", "8G")
+        self.driver, self.qemu = DRIVERS[driver](*options), QemuDriver(*options)
+
+    def driver_of(self, machine: Machine) -> Driver:
+        """Return the driver of a machine: a container can't boot an installer."""
+        return self.qemu if isinstance(machine, Node) and machine.empty else self.driver
 
     def select(self, name: str) -> list[Machine]:
         """Return the machine with a name, or every machine for ``all``."""
@@ -64,14 +67,18 @@ class Lab:
         if self.exists():
             off = [machine.name for machine in self.plan.machines if not self.driver.running(machine)]
             host.say(f"booting {', '.join(off)}" if off else "the lab is already up")
-            self.driver.create(self.gateway)
+            self._create(self.gateway)
         else:
             self.down()
             gateway = network.create(self.plan)
-            self.driver.create(gateway)
+            self._create(gateway)
             description = {"inventory": str(self.inventory), "gateway": str(gateway)}
             (self.state / "lab.json").write_text(json.dumps(description, indent=1))
         self.start(self.plan.machines)
+
+    def _create(self, gateway: ipaddress.IPv4Address) -> None:
+        for driver, machines in groupby(self.driver.missing(), self.driver_of):
+            driver.create(list(machines), gateway)
 
     @property
     def gateway(self) -> ipaddress.IPv4Address:
@@ -82,28 +89,28 @@ class Lab:
         """Reinstall and boot nodes."""
         gateway = self.gateway
         for node in nodes:
-            self.driver.reinstall(node, gateway, keep_disks=keep_disks)
+            self.driver_of(node).reinstall(node, gateway, keep_disks=keep_disks)
         self.start(nodes)
 
     def start(self, nodes: Sequence[Machine]) -> None:
         """Start nodes and their BMCs, and wait until the nodes answer on SSH."""
-        self.driver.start_dhcp(self.gateway)
+        self.qemu.start_dhcp(self.gateway)
         for node in nodes:
             if isinstance(node, Node):
-                self.driver.start_bmc(node, node.bmc.address or str(self.gateway))
-            self.driver.start(node)
-        deadline = time.monotonic() + self.driver.BOOT_SECONDS
+                self.driver_of(node).start_bmc(node, node.bmc.address or str(self.gateway))
+            self.driver_of(node).start(node)
+        start = time.monotonic()
         for node in nodes:
             if not self.driver.unplugged(node):
-                self._wait(node, deadline)
+                self._wait(node, start)
 
-    def _wait(self, node: Machine, deadline: float) -> None:
-        command = [*host.ssh_command(_ip(node)), "true"]
+    def _wait(self, node: Machine, start: float) -> None:
+        command, driver = [*host.ssh_command(_ip(node)), "true"], self.driver_of(node)
         while subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False).returncode:
-            if time.monotonic() > deadline:
-                log = self.driver.directory(node) / "console.log"
-                raise LabError(f"{node.name} does not answer on SSH after {self.driver.BOOT_SECONDS:.0f} s; see {log}")
-            self.driver.start(node)  # It may have been shutting down when it was first started.
+            if time.monotonic() > start + driver.BOOT_SECONDS:
+                log = driver.directory(node) / "console.log"
+                raise LabError(f"{node.name} does not answer on SSH after {driver.BOOT_SECONDS:.0f} s; see {log}")
+            driver.start(node)  # It may have been shutting down when it was first started.
             time.sleep(0.1)
 
     def down(self) -> None:
@@ -191,7 +198,7 @@ def act_on(lab: Lab, nodes: list[Machine], options: argparse.Namespace) -> None:
         segments = {options.network} if options.network else set(lab.plan.segments)
         cable = network.IN if verb == "join" else network.SILENT if options.silent else network.OUT
         for node in nodes:
-            lab.driver.connect(node, segments, cable)
+            lab.driver_of(node).connect(node, segments, cable)
 
 
 def act(options: argparse.Namespace) -> int:

@@ -195,7 +195,7 @@ def _choice(host: str, variables: dict[str, Any], name: str, choices: tuple[str,
 def _empty(host: str, variables: dict[str, Any]) -> Empty | None:
     """Return what a node has instead of a system; None if it has one."""
     firmware = _choice(host, variables, "lab_empty", ("bios", "uefi", "secure_boot"))
-    medium = _choice(host, variables, "lab_medium", ("pxe", "cd", "usb")) or "pxe"
+    medium = _choice(host, variables, "lab_medium", ("pxe", "manager", "cd", "usb")) or "pxe"
     disks = variables.get("installer_disks") or [f"/dev/disk/by-id/ata-SYSTEM_{host[-20:]}"]
     return Empty(firmware, medium, tuple(disks)) if firmware else None
 

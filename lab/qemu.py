@@ -10,6 +10,7 @@ import ipaddress
 import os
 import re
 import shutil
+from collections.abc import Sequence
 from pathlib import Path
 
 import disk
@@ -90,15 +91,15 @@ class QemuDriver(Driver):
     BOOT_SECONDS = 1800.0
     STOP_SECONDS = 180.0
 
-    def create(self, gateway: ipaddress.IPv4Address) -> None:
-        """Create the disks and root file systems of all nodes without starting them."""
+    def create(self, machines: Sequence[Machine], gateway: ipaddress.IPv4Address) -> None:
+        """Create the disks and root file systems of machines, without starting them."""
         if BOOT not in ("disk", "network"):
             raise LabError(f"LAB_BOOT={BOOT} is unknown; use disk or network")
         commands = {"qemu-system-x86_64": "qemu-system-x86", **disk.TOOLS}
         host.require(*disk.GRUB, "ipxe-qemu", commands=commands)
-        if any(_lack(machine) for machine in self.missing()):
+        if any(_lack(machine) for machine in machines):
             empty.build_image(KERNEL_OPTIONS)
-        super().create(gateway)
+        super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Install a node's system on a bootable disk, and create its other disks if they are missing."""

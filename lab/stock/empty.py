@@ -17,6 +17,7 @@ UEFI = {"uefi": ("OVMF_CODE_4M.fd", "OVMF_VARS_4M.fd"), "secure_boot": ("OVMF_CO
 OVMF = Path("/usr/share/OVMF")
 # The medium comes after the disks in the boot order.
 LAST = "bootindex=9"
+NETWORK = ("pxe", "manager")
 
 
 def build_image(options: str) -> None:
@@ -58,7 +59,7 @@ def options(empty: Empty, directory: Path) -> list[str]:
     else:
         # SeaBIOS reads SATA disks in system management mode, where an emulated processor has hung (QEMU 7.2).
         command += ["-machine", "smm=off"]
-    if empty.medium != "pxe":
+    if empty.medium not in NETWORK:
         command += ["-drive", f"id=medium,file={IMAGE}/cairn-installer.iso,format=raw,if=none,readonly=on"]
     if empty.medium == "cd":
         command += ["-device", f"ide-cd,drive=medium,bus=system.5,{LAST}"]
@@ -69,7 +70,7 @@ def options(empty: Empty, directory: Path) -> list[str]:
 
 def card_options(empty: Empty, number: int) -> str:
     """Return the options of a NIC. The first one can boot: with iPXE as its ROM for BIOS, and by itself in UEFI."""
-    if number or empty.medium != "pxe":
+    if number or empty.medium not in NETWORK:
         return "romfile="
     return LAST if empty.firmware == "bios" else f"romfile=,{LAST}"
 

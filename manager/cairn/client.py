@@ -25,6 +25,7 @@ from websockets.sync.connection import Connection
 
 from cairn.errors import Refused, Unavailable
 from cairn.models import (
+    Acceptance,
     Capacity,
     Change,
     Edit,
@@ -32,8 +33,10 @@ from cairn.models import (
     Login,
     Loss,
     Networks,
+    Newcomer,
     NewToken,
     Node,
+    Offer,
     Order,
     Place,
     Problem,
@@ -87,6 +90,14 @@ class Cairn:
     def nodes(self) -> list[Node]:
         """Return all nodes."""
         return self._get(list[Node], "nodes")
+
+    def newcomers(self) -> list[Newcomer]:
+        """Return the servers that have booted the installer from the manager."""
+        return self._get(list[Newcomer], "newcomers")
+
+    def accept(self, address: str, host_key: str) -> Offer:
+        """Trust the host key on such a server's screen. Return the edit that makes it a node, to be proposed."""
+        return self._send(Offer, f"newcomers/{address}/accept", Acceptance(host_key=host_key))
 
     def loss(self, node: str) -> Loss:
         """Return what would happen if a node were lost now."""

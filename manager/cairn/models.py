@@ -322,6 +322,28 @@ class Edit(BaseModel):
     group: str = "vms"  # for a new host
     new: bool = False
     remove: bool = False
+    replaced: bool = False  # the node has a new server
+
+
+class Newcomer(BaseModel):
+    """A server that has booted the installer from the manager."""
+
+    address: str
+    host_key: str  # the fingerprint that it reports; its screen shows the true one
+    node: str = ""  # the lost node that has this address
+
+
+class Acceptance(BaseModel, extra="forbid", strict=True):
+    """The host key that somebody has read on a new server's screen."""
+
+    host_key: str
+
+
+class Offer(BaseModel):
+    """What the inventory should say about a new server, and what the manager has seen on it."""
+
+    edit: Edit
+    remarks: list[str]
 
 
 class VmDetails(Vm):

@@ -33,7 +33,7 @@ options:
     elements: str
     default: []
   installing:
-    description: Whether this run will install the nodes that run the installer from memory. Otherwise, they are refused.
+    description: Whether this run will install the nodes that run from memory. Otherwise, they are refused.
     type: bool
     default: false
   others:

@@ -5,7 +5,7 @@
 With --work, test what administrators do: edits, the operator's playbooks, mistakes. With --nodes, test servers that
 come and go. With --manager, test the console and its API. With --data, test snapshots, backups and
 restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, and
-with --installer, the same on empty machines; these two make their own lab.
+with --installer, the same on empty machines. With --fourth, test PXE from the manager. These three make their own lab.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -140,6 +140,11 @@ METAL: Lines = {
     97: ("three empty machines, booted by PXE", (f"{ACCEPTANCE}/bootstrap/metal.py", "booted")),
     98: ("from the command to the console", (f"{ACCEPTANCE}/bootstrap/metal.py", "installed")),
 }
+FOURTH: Lines = {
+    101: ("a server that boots from the manager", (f"{ACCEPTANCE}/bootstrap/fourth.py", "served")),
+    102: ("confirmed in the console as the fourth node", (f"{ACCEPTANCE}/bootstrap/fourth.py", "added")),
+    103: ("replaced in the same way", (f"{ACCEPTANCE}/bootstrap/fourth.py", "replaced")),
+}
 KINDS = {
     "work": ("what administrators do", WORK),
     "nodes": ("servers that come and go", NODES),
@@ -148,6 +153,7 @@ KINDS = {
     "networks": ("isolated networks and security groups", NETWORKS),
     "bootstrap": ("the way from three addresses to a cluster", BOOTSTRAP),
     "installer": ("servers without an operating system", METAL),
+    "fourth": ("a server that boots the installer from the manager", FOURTH),
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
 

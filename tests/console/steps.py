@@ -141,6 +141,13 @@ class Console:
         self.see("main h1", vm.name)
         self.see(".lead p", "^Runs on")
 
+    def confirm(self, link: str, host_key: str) -> None:
+        """Accept the host key of a server that waits, and see what it would become."""
+        self.press(link, "main")
+        self.see(".drawer pre", f"^{re.escape(host_key)}$")
+        self.press("It is the same", ".drawer footer")
+        self.see("#outcome .diff ins", "installer_disks|node")
+
     def node_of(self, vm: str) -> str:
         """Return where a VM runs."""
         self.open(f"/vms/{vm}")

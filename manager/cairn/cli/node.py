@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import typer
 
-from cairn.cli.command import Wait, command
+from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
-from cairn.cli.follow import follow
+from cairn.cli.follow import consent, follow
 from cairn.cli.names import NodeName
-from cairn.models import Loss, Node, Run
+from cairn.models import Loss, Newcomer, Node, Run
 
 app = typer.Typer(help="Servers of the cluster.", no_args_is_help=True)
 
@@ -18,6 +18,21 @@ def list_all() -> list[Node]:
     """List all nodes."""
     with connect() as cairn:
         return cairn.nodes()
+
+
+@command(app, "waiting")
+def waiting() -> list[Newcomer]:
+    """List the servers that have booted the installer from the manager."""
+    with connect() as cairn:
+        return cairn.newcomers()
+
+
+@command(app, "confirm")
+def confirm(address: str, host_key: str, *, name: str = "", yes: Yes = False, wait: Wait = True) -> Run:
+    """Make such a server a node, or replace the lost node at its address. Read the host key on its screen."""
+    with connect() as cairn:
+        edit = cairn.accept(address, host_key).edit
+        return consent(cairn, cairn.propose(edit.model_copy(update={"host": name or edit.host})), yes=yes, wait=wait)
 
 
 @command(app, "loss")

@@ -17,6 +17,7 @@ from cairn.models import (
     Level,
     Loss,
     Networks,
+    Newcomer,
     Node,
     NodeState,
     Place,
@@ -251,6 +252,7 @@ VIEWS: dict[type, Callable[[Any], RenderableType]] = {
 }
 LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Change: lambda found: history("Change", found),
+    Newcomer: lambda found: table("Address,Replaces", [(one.address, one.node) for one in found]),
     Node: nodes,
     Place: lambda found: table("Node, ", [(place.node, place.text) for place in found]),
     Problem: problems,

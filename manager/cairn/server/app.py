@@ -17,6 +17,7 @@ from cairn.server.cluster import Cluster
 from cairn.server.inventory import Changes, Inventory
 from cairn.server.inventory.copies import Copies
 from cairn.server.manager import Manager
+from cairn.server.newcomers import Newcomers
 from cairn.server.runs import Catalogue, Runs
 from cairn.server.settings import Settings
 
@@ -34,7 +35,8 @@ def assemble(settings: Settings) -> Manager:
     cluster = Cluster(settings, inventory)
     runs.silent = partial(silent_nodes, cluster)
     changes.waits = lambda name: [variable for vm in cluster.state().vms if vm.name == name for variable in vm.waits]
-    return Manager(settings, catalogue, inventory, runs, changes, cluster, access.Users(settings, inventory, cluster))
+    users, newcomers = access.Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
+    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers)
 
 
 def silent_nodes(cluster: Cluster) -> list[str]:

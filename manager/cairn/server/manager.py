@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from cairn.server.access import Users
     from cairn.server.cluster import Cluster
     from cairn.server.inventory import Changes, Inventory
+    from cairn.server.newcomers import Newcomers
     from cairn.server.runs import Catalogue, Runs
     from cairn.server.settings import Settings
 
@@ -27,6 +28,7 @@ class Manager:
     changes: Changes
     cluster: Cluster
     users: Users
+    newcomers: Newcomers
 
 
 def manager(connection: HTTPConnection) -> Manager:

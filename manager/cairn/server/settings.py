@@ -20,6 +20,7 @@ class Settings(BaseModel):
     ssh: Path | None = None  # settings for ssh; by default, those of the system
     nodes: Path = Path("/etc/cairn/nodes")  # the addresses of those that get copies of the inventory
     copies: Path = Path("/var/lib/cairn-inventory")  # where they keep them
+    waiting: Path = Path("/run/cairn-pxe")  # the reports of servers that run the installer
     users: Path = Path("/etc/cairn/users.json")  # who may do what; only the service reads it
     share: Path = Path("/usr/share")  # where Debian has the JavaScript of others
     vault: Path = Path("/etc/cairn/vault-password")  # only needed if parts of the inventory are encrypted

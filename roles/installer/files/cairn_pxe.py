@@ -4,7 +4,7 @@
 """Serve the installer by PXE, beside the network's own DHCP server.
 
 dnsmasq hands out no addresses: as a proxy, it only tells the firmware to load iPXE by TFTP. iPXE then loads the kernel
-and the initrd by HTTP. Servers that run the installer report here, and /waiting lists them.
+and the initrd by HTTP. Servers that run the installer report their host keys here.
 """
 
 from __future__ import annotations
@@ -20,7 +20,6 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 from contextlib import suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -30,9 +29,7 @@ PORT = 8069
 # iPXE for each kind of firmware, by dnsmasq's names. x86-64 UEFI is known under two of them.
 LOADERS = {"x86PC": "undionly.kpxe", "X86-64_EFI": "snponly.efi", "BC_EFI": "snponly.efi"}
 LARGE = ("vmlinuz", "initrd.img")
-REPORT = re.compile(r"/report/(SHA256:[A-Za-z0-9+/]{43})")
-# Seconds after its last report for which a server counts as waiting.
-FRESH = 45
+REPORT = re.compile(r"/report/(AAAAC3NzaC1lZDI1NTE5AAAAI[A-Za-z0-9+/]{43})")
 
 
 def dnsmasq_options(interface: str, network: ipaddress.IPv4Network, folder: Path) -> list[str]:
@@ -59,41 +56,36 @@ def boot_script(url: str, options: str, keys: list[bytes]) -> str:
 
 
 class Server(ThreadingHTTPServer):
-    """The HTTP server. `reports` has the time and the host key of each address."""
+    """The HTTP server. The folder `reports` gets a file with the host key of each address."""
 
-    def __init__(self, address: tuple[str, int], folder: Path) -> None:
+    def __init__(self, address: tuple[str, int], folder: Path, reports: Path) -> None:
         super().__init__(address, Handler)
-        self.folder = folder
-        self.reports: dict[str, tuple[float, str]] = {}
+        self.folder, self.reports = folder, reports
 
-    def waiting(self) -> str:
-        """Return a line for each server that runs the installer now."""
-        now = time.monotonic()
-        return "".join(f"{host} {key}\n" for host, (seen, key) in sorted(self.reports.items()) if now - seen < FRESH)
+    def note(self, address: str, key: str) -> None:
+        """Note that a server runs the installer now."""
+        file = self.reports / address
+        if not file.exists() or file.read_text(encoding="ascii") != key:
+            file.write_text(key, encoding="ascii")
+            sys.stderr.write(f"{address} runs the installer\n")
+        file.touch()
 
 
 class Handler(BaseHTTPRequestHandler):
-    """Serves the two large files and the list of servers, and nothing else."""
+    """Serves the two large files, takes reports, and does nothing else."""
 
     server: Server
     timeout = 120
 
     def do_GET(self) -> None:
         """Answer a request."""
-        client = self.client_address[0]
         if self.path[1:] in LARGE:
             with (self.server.folder / self.path[1:]).open("rb") as file, suppress(OSError):
                 self._begin(Path(file.name).stat().st_size)
                 self.connection.sendfile(file)
         elif report := REPORT.fullmatch(self.path):
-            if self.server.reports.get(client, (0, ""))[1] != report[1]:
-                sys.stderr.write(f"{client} runs the installer, with the host key {report[1]}\n")
-            self.server.reports[client] = (time.monotonic(), report[1])
+            self.server.note(self.client_address[0], report[1])
             self._begin(0)
-        elif self.path == "/waiting":
-            text = self.server.waiting().encode()
-            self._begin(len(text))
-            self.wfile.write(text)
         else:
             self.send_error(HTTPStatus.NOT_FOUND)
 
@@ -112,12 +104,12 @@ def own_address(interface: str) -> ipaddress.IPv4Interface:
     raise SystemExit(f"This machine has no IPv4 address on {interface!r}; name its interface in the servers' network.")
 
 
-def serve(folder: Path, interface: str, port: int, keys: list[Path]) -> int:
+def serve(folder: Path, interface: str, port: int, keys: list[Path], reports: Path) -> int:
     """Serve until dnsmasq ends or a signal arrives."""
     if not (folder / "initrd.img").exists():
         raise SystemExit(f"There is no installer in {folder}; run 'make installer'.")
     own = own_address(interface)
-    server = Server((str(own.ip), port), folder)
+    server = Server((str(own.ip), port), folder, reports)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     options = (folder / "options").read_text(encoding="utf-8")
     script = boot_script(f"http://{own.ip}:{port}", options, [key.read_bytes() for key in keys])
@@ -142,9 +134,11 @@ def main() -> int:
     parser.add_argument("interface", help="this machine's interface in the network of the servers")
     parser.add_argument("--port", type=int, default=PORT, help="the TCP port for HTTP")
     parser.add_argument("--key", type=Path, action="append", default=[], help="a further public SSH key for root")
+    parser.add_argument("--reports", type=Path, help="a folder for the host keys of the servers that run the installer")
     given = parser.parse_args()
     try:
-        return serve(given.folder, given.interface, given.port, given.key)
+        with tempfile.TemporaryDirectory() as unread:
+            return serve(given.folder, given.interface, given.port, given.key, given.reports or Path(unread))
     except OSError as error:
         raise SystemExit(f"The installer can't be served: {error}.") from error
 

@@ -7,7 +7,6 @@ INVENTORY only describes the lab. The step `booted` recreates that; `installed` 
 
 from __future__ import annotations
 
-import os
 import shlex
 import shutil
 import sys

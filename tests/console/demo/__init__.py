@@ -19,18 +19,25 @@ from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
 
-from tests.unit.manager.demo.manager import USERS
+from tests.unit.manager.demo.manager import KEY, USERS
+from tests.unit.manager.demo.parts import DemoNewcomers
 
 from .cluster import PlayedCluster
 from .runs import PlayedRuns
 
 HERE = Path(__file__).parent
+NEWCOMER = "192.0.2.14"
 
 
 def create(home: Path) -> Manager:
     """Return a manager that keeps its files in a folder."""
     share = Path(os.environ.get("CAIRN_SHARE", "/usr/share"))
     settings = Settings(home=home, users=home / "users.json", collections=HERE.parents[2] / "collections", share=share)
+    settings.waiting = home / "waiting"
+    settings.waiting.mkdir()
+    # A report from the future never gets old.
+    (settings.waiting / NEWCOMER).write_text(KEY)
+    os.utime(settings.waiting / NEWCOMER, (0, 1 << 32))
     settings.users.write_text(People(users=USERS).model_dump_json())
     laptop = home / "laptop"
     laptop.mkdir()
@@ -42,4 +49,5 @@ def create(home: Path) -> Manager:
     played: Any = runs
     changes = Changes(inventory, played)
     shown: Any = cluster
-    return Manager(settings, catalogue, inventory, played, changes, shown, Users(settings, inventory, shown))
+    users, newcomers = Users(settings, inventory, shown), DemoNewcomers(settings, inventory, shown)
+    return Manager(settings, catalogue, inventory, played, changes, shown, users, newcomers)

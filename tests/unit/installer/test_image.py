@@ -42,11 +42,11 @@ def test_a_further_key_is_not_among_the_options_that_stay() -> None:
     assert kernel.endswith(" cairn.key=a2V5Cg== --- console=tty0")
 
 
-def test_the_server_has_only_the_image_and_the_waiting_servers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_server_has_only_the_image_and_notes_host_keys(tmp_path: Path) -> None:
     for name in ("vmlinuz", "options"):
         (tmp_path / name).write_text(name)
 
-    with cairn_pxe.Server(("127.0.0.1", 0), tmp_path) as server:
+    with cairn_pxe.Server(("127.0.0.1", 0), tmp_path, tmp_path) as server:
 
         def get(path: str) -> str:
             threading.Thread(target=server.handle_request).start()
@@ -57,7 +57,6 @@ def test_the_server_has_only_the_image_and_the_waiting_servers(tmp_path: Path, m
         for path in ("/options", "/../etc/passwd", "/report/%1b[2J"):
             with pytest.raises(HTTPError):
                 get(path)
-        get(f"/report/SHA256:{'a' * 43}")
-        assert get("/waiting") == f"127.0.0.1 SHA256:{'a' * 43}\n"
-        monkeypatch.setattr(cairn_pxe, "FRESH", 0)
-        assert get("/waiting") == ""
+        key = f"AAAAC3NzaC1lZDI1NTE5AAAAI//{'+' * 41}"
+        get(f"/report/{key}")
+        assert (tmp_path / "127.0.0.1").read_text() == key

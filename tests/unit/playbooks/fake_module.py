@@ -34,10 +34,13 @@ class World:
         ha = {"running": self.state.get("pacemaker", True), "services": [], "nodes": {}, "peers": {}}
         node: Object = {"ceph": ceph, "ha": ha, "domains": [], "hosts": {}, "boot_id": f"boot-of-{self.host}"}
         node["hostname"] = self.state["names"].get(self.host, self.host)
+        node["in_memory"] = self.host in self.state.get("in_memory", [])
         node["images"] = self.state.get("images") if images else None
         return {"ansible_facts": {"cairn_node": node}}
 
-    def preflight(self, **_options: Any) -> Object:
+    def preflight(self, installing: bool = False, **_options: Any) -> Object:
+        if self.state.get("in_memory") and not installing:
+            return {"failed": True, "msg": "It runs from memory."}
         if not self.state.get("valid"):
             return {"failed": True, "msg": "The inventory has a mistake."}
         return {"ansible_facts": {"cairn_plan": {"disks_absent": []}}}

@@ -8,11 +8,14 @@ from fastapi import APIRouter, Query
 
 from cairn.errors import Missing
 from cairn.models import (
+    Acceptance,
     Capacity,
     Disk,
     Load,
     Loss,
+    Newcomer,
     Node,
+    Offer,
     Place,
     Problem,
     Role,
@@ -55,6 +58,19 @@ def node(node: NodeName, parts: Parts, _user: Everything) -> Node:
 def loss(node: NodeName, parts: Parts, _user: Everything) -> Loss:
     """Return what would happen if a node were lost now."""
     return parts.cluster.without(node)
+
+
+@router.get("/newcomers")
+def newcomers(parts: Parts, _user: Everything) -> list[Newcomer]:
+    """Return the servers that have booted the installer from the manager."""
+    return parts.newcomers.waiting()
+
+
+@router.post("/newcomers/{address}/accept")
+def accept(address: str, seen: Acceptance, parts: Parts, user: CurrentUser) -> Offer:
+    """Trust the host key of such a server, and return the edit that makes it a node. Propose that as a change."""
+    check_role(parts.users, user, Role.CHANGE)
+    return parts.newcomers.accept(address, seen.host_key, user)
 
 
 @router.get("/vms")

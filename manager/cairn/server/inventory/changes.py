@@ -127,7 +127,7 @@ class Changes:
 
     def _check(self, record: Record, user: User) -> Change:
         verb, answers, about = progress.how(record)
-        if verb == "site" and not record.problems:
+        if verb != "power" and not record.problems:
             record.check = self.runs.start(verb, answers, user, **about, check=True).id
             self.history.save(record)
         return self._show(record)

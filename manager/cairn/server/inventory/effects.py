@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from pathlib import PurePath
 
 from cairn.models import Edit, Effect, Run
 from cairn.words import size
@@ -43,6 +44,10 @@ def _describe(edit: Edit, notes: Sequence[str]) -> Iterator[Effect]:
     waiting = {field for fields in later for field in fields.split(", ")}
     now = [tidy(note).partition(": ")[2] for note in notes if LATER not in note]
     now = [text for text in now if text.partition(" ")[0] not in waiting]
+    if system := (edit.new or edit.replaced) and edit.settings.get("installer_disks"):
+        where = " and ".join(PurePath(str(disk)).name for disk in system)
+        yield Effect(text=f"{host} gets Debian on {where}, and joins the cluster.", about=host, warning=True)
+        return
     if edit.new or edit.remove:
         disks = "go to the trash" if edit.settings.get("vm_delete_disks") else "are kept"
         text = f"{host} is shut down and removed. Its disks {disks}." if edit.remove else f"{host} is created."

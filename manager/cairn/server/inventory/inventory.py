@@ -187,7 +187,8 @@ class Inventory:
     def write(self, draft: Draft, title: str, user: User) -> str:
         """Commit a draft beside the main branch."""
         if not draft.files:
-            raise Refused("This is what the inventory says already.")
+            again = ' Choose "Replace a server" under Maintenance.' * any(edit.replaced for edit in draft.edits)
+            raise Refused(f"This is what the inventory says already.{again}")
         content = {
             name: None if text is None else text.encode(errors="surrogateescape") for name, text in draft.files.items()
         }

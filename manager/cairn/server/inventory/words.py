@@ -18,13 +18,13 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared) -> str:
     found: dict[str, list[str]] = {}
     for edit in edits:
         old, new = (declared.find(edit.host) or {} for declared in (before, after))
-        found.setdefault(_describe(edit, old, new), []).append(edit.host)
+        found.setdefault(_describe(edit, old, new, "node" if edit.host in after.nodes else "VM"), []).append(edit.host)
     return "; ".join(f"{some(hosts)}: {what}" for what, hosts in found.items())
 
 
-def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any]) -> str:
-    if edit.new:
-        return "new VM"
+def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str) -> str:
+    if edit.new or edit.replaced:
+        return f"new {kind}" if edit.new else "new server"
     if edit.remove:
         return "removed"
     parts = (phrase(name, before.get(name), after.get(name)) for name in edit.settings)

@@ -16,8 +16,8 @@ from cairn.server.settings import Settings
 HERE = Path(__file__).parent
 
 
-def environment(settings: Settings, folder: Folder) -> dict[str, str]:
-    """Return the settings of ansible-playbook that aren't in `ansible.cfg`."""
+def environment(settings: Settings) -> dict[str, str]:
+    """Return the settings of Ansible that aren't in `ansible.cfg`."""
     return {
         "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callbacks"),
         "ANSIBLE_COLLECTIONS_PATH": str(settings.collections),
@@ -27,7 +27,6 @@ def environment(settings: Settings, folder: Folder) -> dict[str, str]:
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_STDOUT_CALLBACK": "cairn.hci.brief",
         **({"ANSIBLE_VAULT_PASSWORD_FILE": str(settings.vault)} if settings.vault.exists() else {}),
-        "CAIRN_STOP": str(folder.stop),
         "PATH": f"{Path(sys.executable).parent}:{os.environ.get('PATH', os.defpath)}",
     }
 
@@ -44,7 +43,7 @@ def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, opt
         "playbook": f"playbooks/{playbook}",
         "inventory": [str(source) for source in sources if source],
         "cmdline": shlex.join(["--diff", *options]),
-        "envvars": environment(settings, folder),
+        "envvars": environment(settings) | {"CAIRN_STOP": str(folder.stop)},
     }
 
 

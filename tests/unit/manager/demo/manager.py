@@ -20,13 +20,14 @@ from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
 
-from .parts import DemoChanges, DemoCluster, DemoInventory, DemoRuns
+from .parts import DemoChanges, DemoCluster, DemoInventory, DemoNewcomers, DemoRuns
 
 ROOT = Path(__file__).parents[4]
 # "cairn"
 PASSWORD = (
     "$6$rounds=1000$stones$spKZ12BSDDZLa9m2BaURswfW2a2rTPOzPUHiB6LlmSgjs2tVZl41JDs9WtnkUmdU9A2mOwZc3A0xnq2P.05Ti/"
 )
+KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIJ0YXJ0IGhlcmUgYW5kIGJ1aWxkIHN0b25lcyB1cCBoa"  # of a new server
 TOKEN = "cairn"  # of ops1
 TOKENS = [DeclaredToken(name="demo", hash=fingerprint(TOKEN))]
 USERS = [
@@ -42,7 +43,9 @@ USERS = [
 def demo_manager(home: Path, *, real: bool = False) -> Manager:
     """Return a manager that keeps its files in a folder. With a `real` inventory in git, it needs a second more."""
     (home / "users.json").write_text(People(users=USERS).model_dump_json())
-    settings = Settings(home=home, users=home / "users.json", collections=ROOT / "collections")
+    settings = Settings(
+        home=home, users=home / "users.json", waiting=home / "waiting", collections=ROOT / "collections"
+    )
     catalogue = Catalogue(settings)
     runs: Any = DemoRuns(catalogue)
     cluster: Any = DemoCluster()
@@ -50,4 +53,5 @@ def demo_manager(home: Path, *, real: bool = False) -> Manager:
         adopt(settings, Path(__file__).parent / "inventory")
     inventory: Any = Inventory(settings) if real else DemoInventory()
     changes: Any = Changes(inventory, runs) if real else DemoChanges(inventory, runs)
-    return Manager(settings, catalogue, inventory, runs, changes, cluster, Users(settings, inventory, cluster))
+    users, newcomers = Users(settings, inventory, cluster), DemoNewcomers(settings, inventory, cluster)
+    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers)

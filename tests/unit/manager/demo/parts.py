@@ -28,6 +28,7 @@ from cairn.models import (
     Step,
     User,
 )
+from cairn.server.newcomers import Newcomers
 from cairn.server.runs import Catalogue
 from cairn.server.runs.catalogue import hosts_in
 
@@ -117,6 +118,13 @@ class DemoCluster(_Part):
         return await asyncio.open_connection(*server.sockets[0].getsockname())
 
     screen = serial
+
+
+class DemoNewcomers(Newcomers):
+    """Servers that are not there to be looked at."""
+
+    def examine(self, address: str) -> dict[str, Any]:
+        return story.server(ata_A=240, ata_B=240, nvme_C=960)
 
 
 ROLE = Path(__file__).parents[4] / "roles/vm/meta/argument_specs.yml"

@@ -102,3 +102,18 @@ def load(name: str, hours: int) -> Load:
     }
     start = datetime.now(NOW.tzinfo) - timedelta(hours=hours)
     return Load(start=start, step=hours * 20, values=values)
+
+
+def server(**disks: int | tuple[int, str]) -> dict[str, Any]:
+    """Return what server_info says about a server with disks of so many GB, and perhaps with their use."""
+
+    def disk(name: str, size: int, use: str | None = None) -> dict[str, Any]:
+        path = f"/dev/disk/by-id/{name.replace('_', '-')}"
+        return {"name": path, "aliases": [path], "wwn": None, "size": size * 10**9, "use": use, "doubt": None}
+
+    return {
+        "uplink": "eno1",
+        "ports": [{"name": name, "kind": "ether", "speed": 10000} for name in ("eno1", "eno2")],
+        "disks": [disk(name, *(one if isinstance(one, tuple) else (one,))) for name, one in disks.items()],
+        "bmc": None,
+    }

@@ -161,20 +161,27 @@ def words_in(value: Any) -> Iterator[str]:
         yield value
 
 
+def objection(edit: Edit, declared: Declared) -> str:
+    """Return why an edit can't be about its host, if so. Raise Missing if there is no such host."""
+    host = edit.host
+    if edit.replaced and (host not in declared.nodes or edit.remove):
+        return f"{host} is not a node that stays, so it can't get a new server."
+    if not edit.new:
+        if host in declared.groups or not declared.variables(host):
+            raise Missing(f"The inventory has no VM or node {host}.")
+        return ""
+    if not NAME.fullmatch(host):
+        return f"{host!r} is not a name for a host; use letters, digits, dots, hyphens and underscores."
+    if host in declared.order or host in declared.groups or host in declared.layout.hosts:
+        return f"The inventory has {host} already; choose another name."
+    return "" if edit.group in declared.groups else f"The inventory has no group {edit.group}; choose another one."
+
+
 def check(edit: Edit, declared: Declared) -> list[Problem]:
     """Return what is wrong with an edit before anything is read or written."""
-    host, found = edit.host, []
-    if edit.new:
-        if not NAME.fullmatch(host):
-            found.append(f"{host!r} is not a name for a VM; use letters, digits, dots, hyphens and underscores.")
-        elif host in declared.order or host in declared.groups or host in declared.layout.hosts:
-            found.append(f"The inventory has {host} already; choose another name.")
-        elif edit.group not in declared.groups:
-            found.append(f"The inventory has no group {edit.group}; choose another one.")
-    elif host in declared.groups or not declared.variables(host):
-        raise Missing(f"The inventory has no VM or node {host}.")
-    problems = [Problem(text=text, about=host) for text in found]
-    node = host in declared.nodes or (edit.new and edit.group == "nodes")
+    host = edit.host
+    problems = [Problem(text=text, about=host)] if (text := objection(edit, declared)) else []
+    node = host in declared.nodes or (edit.new and is_of_nodes(edit.group, declared))
     for name, value in edit.settings.items():
         pattern = REACHED.get(name)
         if pattern:
@@ -186,9 +193,15 @@ def check(edit: Edit, declared: Declared) -> list[Problem]:
     return problems
 
 
+def is_of_nodes(group: str, declared: Declared) -> bool:
+    """Whether the hosts of a group are nodes."""
+    hosts = set(declared.groups.get(group, []))
+    return group == "nodes" or bool(hosts and hosts <= declared.nodes.keys())
+
+
 def check_group(edit: Edit, declared: Declared) -> Iterator[Problem]:
     """Yield what is wrong with settings for all hosts of a group."""
-    if edit.host not in declared.groups or edit.new or edit.remove:
+    if edit.host not in declared.groups or edit.new or edit.remove or edit.replaced:
         yield Problem(text=f"The inventory has no group {edit.host}.", about=edit.host)
         return
     hosts = set(declared.groups[edit.host])

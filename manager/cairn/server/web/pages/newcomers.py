@@ -1,0 +1,99 @@
+"""From a server that has booted the installer to a node: compare its host key, then confirm its disks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Annotated, Any
+
+from fastapi import APIRouter, Form
+from fastapi.responses import RedirectResponse, Response
+
+from cairn.errors import Refused
+from cairn.models import Edit, Problem, Role
+from cairn.server.access import check_role
+from cairn.server.inventory.files.edits import is_of_nodes
+from cairn.server.web.fields import Field, field_of
+from cairn.server.web.live import part
+from cairn.server.web.pages.drawer import beneath
+from cairn.server.web.proposals import Answers, propose, read
+from cairn.server.web.view import Look, View
+
+NAME = Field("name", "text", "Name", "With the name of a lost node, it replaces that node's server.")
+FIRST = {
+    "installer_disks": ("Disks for Debian", "One, or two for a mirror."),
+    "ceph_osd_devices": ("Disks for Ceph", "Empty ones are erased."),
+}
+# Without a value, the node has that of its group.
+MORE = ("installer_wipe", "network_bridges", "network_bonds", "network_vlans", "network_storage")
+router = APIRouter()
+
+
+@part("newcomers")
+def waiting(view: View) -> dict[str, Any]:
+    """List the servers that wait."""
+    view.check_whole()
+    return {"newcomers": view.parts.newcomers.waiting()}
+
+
+@router.get("/newcomers/{address}")
+def compare(view: Look, address: str) -> Response:
+    """Ask whether the server has the host key that was reported."""
+    check_role(view.parts.users, view.user, Role.CHANGE)
+    newcomer = view.parts.newcomers.get(address)
+    return view.drawer("drawers/newcomer.html", lambda: beneath(view, []), newcomer=newcomer, back="/")
+
+
+@router.post("/newcomers/{address}")
+def accept(view: Look, address: str, host_key: Annotated[str, Form()]) -> Response:
+    """Trust the host key, and look at the server."""
+    check_role(view.parts.users, view.user, Role.CHANGE)
+    view.parts.newcomers.accept(address, host_key, view.user)
+    return RedirectResponse(f"/newcomers/{address}/node", 303)
+
+
+def _fields(view: View) -> dict[str, Field]:
+    """Return the fields for the node's variables."""
+    fields = {name: field_of(name, view.parts.inventory.declared().specs[name]) for name in (*FIRST, *MORE)}
+    return fields | {name: replace(fields[name], label=label, help=text) for name, (label, text) in FIRST.items()}
+
+
+@router.get("/newcomers/{address}/node")
+def ask(view: Look, address: str) -> Response:
+    """Show what the server would become."""
+    check_role(view.parts.users, view.user, Role.CHANGE)
+    offer, fields = view.parts.newcomers.offer(address), _fields(view)
+    declared = view.parts.inventory.declared()
+    groups = [name for name in declared.groups if is_of_nodes(name, declared)]
+    group = Field("group", "choice", "Group", "A new node has the settings of its group.", "nodes", groups)
+    context = {
+        "title": f"The server at {address}",
+        "remarks": offer.remarks,
+        "at_once": True,
+        "first": [NAME, *(fields[name] for name in FIRST)],
+        "more": [group, *(fields[name] for name in MORE)],
+        "values": {"name": offer.edit.host, **offer.edit.settings},
+        "action": f"/newcomers/{address}/node",
+        "back": "/",
+    }
+    return view.drawer("drawers/form.html", lambda: beneath(view, []), **context)
+
+
+@router.post("/newcomers/{address}/node")
+def add(view: Look, address: str, given: Answers) -> Response:
+    """Propose the new node, or the new server for a lost one."""
+    check_role(view.parts.users, view.user, Role.CHANGE)
+    name, fields = given.get("name", "").strip(), _fields(view)
+    replaced = name in view.parts.newcomers.lost()
+
+    def make() -> list[Edit]:
+        view.parts.newcomers.offer(address)
+        if not name:
+            raise Refused(Problem(text="The node needs a name.", field="name"))
+        typed = {variable: value for variable, value in read(fields, given).items() if value is not None}
+        # An empty field means no disks, not those of the group.
+        settings = {"ansible_host": address} | {variable: [] for variable in FIRST} | typed
+        return [
+            Edit(host=name, settings=settings, group=given.get("group", "nodes"), new=not replaced, replaced=replaced)
+        ]
+
+    return propose(view, make, ["name", *fields], word=f"{'Replace' if replaced else 'Add'} {name}")

@@ -1,0 +1,104 @@
+"""Test the way of a further server: it boots the installer from the manager, and is confirmed in the console.
+
+    fourth.py INVENTORY STEP
+
+INVENTORY is the folder that describes the lab. The step `served` recreates that; the others continue.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+from dataclasses import replace
+from pathlib import Path
+
+from _path import ROOT
+from cairn.errors import Refused
+from cluster import Failure
+from host import run, ssh_command
+from login import find_manager
+from plan import LabError
+from qemu import KERNEL_OPTIONS
+from stock import empty
+from turnkey import expect
+
+from lab import Lab
+from tests.console.steps import Console, start_browser
+
+CLUSTER = "cluster/hosts"
+PICTURE = ROOT / "build/field/fourth.png"
+PATIENCE = 3 * 3600
+
+
+def on(address: str, command: str) -> str:
+    """Run a command on a machine, by the lab's own way in."""
+    return run(*ssh_command(address), command).strip()
+
+
+def served(room: Path) -> str:
+    """Create a cluster whose manager serves the installer, and switch on an empty machine."""
+    Lab(room).down()
+    Lab(room / CLUSTER).up()
+    empty.build_image(KERNEL_OPTIONS)
+    run("ansible-playbook", "-i", room / CLUSTER, "playbooks/site.yml", "-e", f"manager_pxe_source={empty.IMAGE}")
+    start = time.monotonic()
+    Lab(room).up()
+    return f"it answers over SSH after {(time.monotonic() - start) / 60:.1f} min"
+
+
+def confirm(room: Path, link: str, button: str) -> float:
+    """Confirm the waiting server in a browser, as node4. Return the minutes until it is done."""
+    manager, server = find_manager(room / CLUSTER), Lab(room).select("spare")[0].address.partition("/")[0]
+    host_key = on(server, "cat /etc/issue").partition("Host key: ")[2].strip()
+    chrome, start = start_browser("--ignore-certificate-errors"), time.monotonic()
+    try:
+        console = Console(chrome, manager.url, 900)
+        console.log_in("admin", manager.password)
+        console.confirm(link, host_key)
+        console.see("#outcome .effects", "node4 gets Debian on ata-SYSTEM_")
+        console.press(button, "#buttons")
+        console.see(".drawer .progress", "Done|Failed|Refused", PATIENCE)
+        console.see(".drawer .progress", "Done", 1)
+    finally:
+        chrome.save_screenshot(str(PICTURE))
+        chrome.quit()
+    expect(on(server, "hostname; findmnt -no FSTYPE /").split() == ["node4", "ext4"], "node4 doesn't run from its disk")
+    expect("4 osds: 4 up" in on("10.87.0.11", "ceph osd stat"), "there are not four OSDs, all up")
+    expect("node4 member" in on("10.87.0.11", "crm_node --list"), "Pacemaker lacks node4")
+    with manager.log_in() as cairn:
+        expect(not cairn.newcomers(), "the console still lists the server")
+    return (time.monotonic() - start) / 60
+
+
+def added(room: Path) -> str:
+    """Make it the fourth node."""
+    return (
+        f"3 clicks and nothing typed; a node with an OSD after {confirm(room, 'Make it a node', 'Add node4'):.0f} min"
+    )
+
+
+def replaced(room: Path) -> str:
+    """Lose that server, and switch on an empty one with other disks."""
+    lab = Lab(room)
+    old = next(node for node in lab.plan.nodes if node.empty)
+    assert old.empty
+    new = replace(old, empty=replace(old.empty, disks=("/dev/disk/by-id/ata-SYSTEM_other",)))
+    lab.qemu.plan = lab.plan = replace(lab.plan, nodes=tuple(new if node is old else node for node in lab.plan.nodes))
+    lab.reinstall([new], keep_disks=False)
+    return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
+
+
+def main(room: Path, step: str) -> int:
+    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
+    os.environ.update(LAB_NAME=str(room), LAB_OSD_SIZE="120G")
+    try:
+        print({"served": served, "added": added, "replaced": replaced}[step](room), flush=True)
+    except (AssertionError, Failure, LabError, Refused) as failure:
+        print(" ".join(str(failure).split()), flush=True)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
