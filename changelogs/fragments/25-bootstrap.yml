@@ -3,7 +3,7 @@ major_changes:
   - bootstrap.yml - Makes a cluster with a console from the addresses of its servers, and writes its inventory. It also restores a lost manager.
 minor_changes:
   - installer - ``make installer`` builds a Debian that runs from memory, and ``site.yml`` copies it to ``installer_disks``.
-  - manager - With ``manager_pxe``, it serves the installer.
+  - manager - With ``manager_pxe``, it serves the installer. A server that has booted it is added as a node, or replaces one, in the console.
   - base - ``base_ssh_keys`` may log in as root.
   - bmc_user - Manages a user in a server's own BMC.
   - ha - ``ha_bmc.privilege`` is the level at which the nodes log in to a BMC.

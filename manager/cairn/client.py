@@ -95,9 +95,9 @@ class Cairn:
         """Return the servers that have booted the installer from the manager."""
         return self._get(list[Newcomer], "newcomers")
 
-    def accept(self, address: str, host_key: str) -> Offer:
+    def accept(self, address: str, host_key: str, name: str = "") -> Offer:
         """Trust the host key on such a server's screen. Return the edit that makes it a node, to be proposed."""
-        return self._send(Offer, f"newcomers/{address}/accept", Acceptance(host_key=host_key))
+        return self._send(Offer, f"newcomers/{address}/accept", Acceptance(host_key=host_key, name=name))
 
     def loss(self, node: str) -> Loss:
         """Return what would happen if a node were lost now."""

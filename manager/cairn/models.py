@@ -337,6 +337,7 @@ class Acceptance(BaseModel, extra="forbid", strict=True):
     """The host key that somebody has read on a new server's screen."""
 
     host_key: str
+    name: str = ""  # of the new node, or of the lost one that it replaces; by default, that at its address or the next
 
 
 class Offer(BaseModel):

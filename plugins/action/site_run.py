@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import CLOCKS
+from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import CLOCKS
 
 SITE = Path(__file__).resolve().parents[2] / "playbooks/site.yml"
 

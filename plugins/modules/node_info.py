@@ -193,6 +193,7 @@ node:
       - name: eno1
         kind: ether
         mac: 52:54:00:12:34:56
+        permanent_mac: 52:54:00:12:34:56
         mtu: 1500
         max_mtu: 9216
         up: true

@@ -71,6 +71,7 @@ ansible_facts:
     cairn_plan:
       description:
         - C(fsid), C(ceph) and C(monitors) describe the Ceph cluster, and C(storage_cidr) its network.
+        - C(speaker) is the node that runs the commands for the whole cluster.
         - C(nodes) contains the location, addresses, links, OSD devices and guest type of each node.
         - C(images), C(uploads), C(disks), C(disks_absent), C(seeds) and C(seeds_absent) are lists of options for
           M(cairn.hci.rbd_image) and M(cairn.hci.cloud_init_seed). C(domains) contains options for M(cairn.hci.domain)

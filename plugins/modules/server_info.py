@@ -83,7 +83,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 def discover(params: Object) -> Object:
     """Return all information about the server."""
     address = params["address"]
-    links = ports.cabling(params["run"], address, params["servers"]) if params["servers"] else ports.read()
+    links = ports.cabling(params["run"], address, params["servers"]) if params["servers"] else ports.read(address)
     found = [(link, one) for link in links for one in link["addresses"] + link["leases"]]
     uplink, own = next((pair for pair in found if pair[1].startswith(f"{address}/")), (None, ""))
     return {

@@ -138,8 +138,11 @@ def check(inventory: Inventory, problems: Problems) -> None:
     if inventory.limited:
         check_new(inventory, problems)
     if there:
+        peers = known(inventory, "peers")
+        online = [name for name, peer in peers.items() if peer["online"]] if peers else (report or {}).get("mon_quorum")
         for node in inventory.nodes.values():
             attempt(problems, node.name, _check_name, node)
+            attempt(problems, node.name, _check_double, node, online)
             attempt(problems, node.name, _check_address, node, node.name in inventory.moving)
 
 
@@ -168,6 +171,16 @@ def _check_name(node: Machine) -> None:
         raise ResourceError(
             f"{node.reached} is {name} in the running cluster; correct ansible_host, or rename the host back to "
             f"{name} (a node keeps its name until it is reinstalled)."
+        )
+
+
+def _check_double(node: Machine, online: list[str] | None) -> None:
+    """Raise ResourceError if a new server would join under the name of one that still runs."""
+    facts = node.facts
+    if facts and node.name in (online or []) and not (facts["ceph"]["ours"] or member(node, {})):
+        raise ResourceError(
+            f"{node.reached} is a new server, but the old one still runs in the cluster; correct ansible_host, or "
+            "drain the old one and switch it off."
         )
 
 

@@ -16,11 +16,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import o
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, check_once, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
 
 SUPPORTED = {("debian", "12"), ("debian", "13")}
+# Seconds by which the clocks may differ before chrony is installed.
+CLOCKS = 60
 # Words in the errors of Ansible, ssh, sudo and su, and what they mean. The first match counts.
 SILENCE = (
     ("sshpass", "{where}: SSH passwords need sshpass on the controller; install it, or log in with a key."),
@@ -122,11 +124,16 @@ def check_links(node: Machine, facts: Object) -> Iterator[str]:
             )
 
 
+def leeway(inventory: Inventory, facts: Object) -> int:
+    """The seconds by which the clock of a joining node may be off: it is about to get its time from the others."""
+    return CLOCKS if cluster_exists(inventory) and "chrony" in facts["missing_packages"] else 0
+
+
 def check_clocks(inventory: Inventory, problems: Problems) -> None:
     """Check that no two clocks differ by more than allowed, measurement error aside."""
     limit = inventory.cluster("preflight_max_clock_skew")
     clocks = [
-        (node.name, node.facts["clock_offset"], node.facts["clock_error"])
+        (node.name, node.facts["clock_offset"], node.facts["clock_error"] + leeway(inventory, node.facts))
         for node in inventory.nodes.values()
         if node.facts and node.facts.get("clock_offset") is not None
     ]

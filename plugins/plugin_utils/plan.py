@@ -57,6 +57,8 @@ def _osds(node: Machine, fsid: str | None, problems: Problems) -> list[Object]:
     """The disks of a node that are or will be OSDs, each with what happens to it."""
     facts, wipe = node.facts or {}, node.get("ceph_osd_wipe") or []
     found = storage_vms.osd_devices(node)
+    if facts.get("in_memory") and node.get("ceph_osd_filter"):  # The filter will skip the disks that get the system.
+        found = [device for device in found if set(device["aliases"]).isdisjoint(node.get("installer_disks"))]
     if facts["osd_error"]:
         problems.add(node.name, facts["osd_error"])
     elif not found and node.get("ceph_osd_devices"):
@@ -281,6 +283,8 @@ def build(
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in monitors(inventory)],
+        # It runs the commands for the whole cluster. In check mode, a new monitor would know nothing.
+        "speaker": min(monitors(inventory), key=lambda name: name in ceph["new_monitors"]),
         "monitor_addresses": [
             one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in monitors(inventory))
         ],

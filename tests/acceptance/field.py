@@ -126,7 +126,7 @@ NETWORKS: Lines = {
     88: ("a run without isolated networks", (ISOLATED, "unused")),
     85: ("the kernel's datapath, a VLAN as uplink, and jumbo frames", (f"{ACCEPTANCE}/scenario.py", "ovn")),
 }
-# The first and the last recreate the lab.
+# The first and the last two recreate the lab.
 TURNKEY = f"{ACCEPTANCE}/bootstrap/turnkey.py"
 BOOTSTRAP: Lines = {
     91: ("bad input", (TURNKEY, "refused")),
@@ -135,6 +135,7 @@ BOOTSTRAP: Lines = {
     94: ("servers of another cluster", (TURNKEY, "taken")),
     95: ("the manager restored from node2", (TURNKEY, "restored")),
     96: ("ten interruptions", (TURNKEY, "interrupted")),
+    99: ("all answers from a file", (TURNKEY, "unattended")),
 }
 METAL: Lines = {
     97: ("three empty machines, booted by PXE", (f"{ACCEPTANCE}/bootstrap/metal.py", "booted")),

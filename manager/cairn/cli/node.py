@@ -29,10 +29,9 @@ def waiting() -> list[Newcomer]:
 
 @command(app, "confirm")
 def confirm(address: str, host_key: str, *, name: str = "", yes: Yes = False, wait: Wait = True) -> Run:
-    """Make such a server a node, or replace the lost node at its address. Read the host key on its screen."""
+    """Make such a server a node, or replace the lost node of its address or name. Read the host key on its screen."""
     with connect() as cairn:
-        edit = cairn.accept(address, host_key).edit
-        return consent(cairn, cairn.propose(edit.model_copy(update={"host": name or edit.host})), yes=yes, wait=wait)
+        return consent(cairn, cairn.propose(cairn.accept(address, host_key, name).edit), yes=yes, wait=wait)
 
 
 @command(app, "loss")

@@ -6,16 +6,20 @@ Anybody in the network can report one. So the manager only logs in after somebod
 from __future__ import annotations
 
 import base64
+import fnmatch
 import hashlib
 import json
 import logging
 import os
 import re
+import socket
 import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 from ipaddress import IPv4Address
 from itertools import count
 from typing import TYPE_CHECKING, Any
@@ -34,10 +38,12 @@ if TYPE_CHECKING:
     from cairn.server.inventory import Inventory
     from cairn.server.settings import Settings
 
+Variables = dict[str, Any]
 log = logging.getLogger(__name__)
 KEY = re.compile(r"AAAAC3NzaC1lZDI1NTE5AAAAI[A-Za-z0-9+/]{43}")
 # Seconds after its last report for which a server counts as waiting, and that a look at it may take.
 FRESH, PATIENCE = 45, 300
+AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED)
 CEPH = re.compile(r"is not empty \((ceph_bluestore|LVM2_member)\)")
 
 
@@ -54,38 +60,60 @@ def next_name(nodes: list[str]) -> str:
     return next(name for name in candidates if name not in nodes)
 
 
-def disks_of(server: NewServer, old: dict[str, Any] | None) -> dict[str, list[str]]:
-    """Return the disks for Debian and for Ceph. A replacement may have those of the `old` node."""
+def address_of(name: str, variables: Variables) -> str:
+    """Return the IPv4 address of a node, which the inventory may give as a name."""
+    with suppress(OSError, UnicodeError):
+        return socket.gethostbyname(variables.get("ansible_host", name))
+    return ""
+
+
+def disks_of(server: NewServer, old: Variables | None, databases: list[str]) -> Variables:
+    """Return the disks for Debian and for Ceph. A replacement may have those of the `old` node.
+
+    `databases` are the cluster's patterns for the disks with Ceph's databases, which are small, too.
+    """
     disks = server.found["disks"]
+    others = [disk for disk in disks if not any(fnmatch.filter(disk["aliases"], one) for one in databases)]
     same = [disk for disk in disks if old and set(disk["aliases"]) & set(old["installer_disks"])]
-    system = same or proposal.system_disks(server, [server])
+    system = same or proposal.system_disks(replace(server, found={"disks": others}), [server])
     # The check refuses the disks of other clusters.
     used = [disk for disk in disks if old and CEPH.fullmatch(disk["use"] or "")]
-    osds = [
-        disk
-        for disk in disks
-        if disk not in system and (disk in used or not proposal.objection(disk, server, [server]))
-    ]
-    return {"installer_disks": [disk["name"] for disk in system], "ceph_osd_devices": [disk["name"] for disk in osds]}
+    osds = [disk for disk in others if disk in used or not proposal.objection(disk, server, [server])]
+    return {
+        "installer_disks": [disk["name"] for disk in system],
+        "ceph_osd_devices": [disk["name"] for disk in osds if disk not in system],
+    }
 
 
-def offer(newcomer: Newcomer, found: dict[str, Any], nodes: dict[str, dict[str, Any]]) -> Offer:
-    """Return what the inventory should say about a server. `found` is the result of the module server_info."""
-    server = NewServer(newcomer.address, newcomer.node or next_name(list(nodes)), {"in_memory": True}, found)
-    # Ansible would run a template in a name.
-    if odd := [disk["name"] for disk in found["disks"] if not proposal.PLAIN.fullmatch(disk["name"])]:
-        raise Conflict(f"{newcomer.address} reports a disk {odd[0]!r}, which is not a plain name.")
-    settings = {"ansible_host": newcomer.address, **disks_of(server, nodes.get(newcomer.node))}
-    ports = [port for port in found["ports"] if port["kind"] == "ether"]
-    remarks = [f"Its ports are {', '.join(link_words([port]) for port in ports)}; {found['uplink']} has the address."]
-    remarks += [
-        f"{disk['name']}, {size(disk['size'])}, {proposal.objection(disk, server, [server], 0) or 'is empty'}."
-        for disk in found["disks"]
-    ]
+def remarks(server: NewServer) -> Iterator[str]:
+    """Yield what was seen on a server."""
+    found = server.found
+    ports = ", ".join(link_words([port]) for port in found["ports"] if port["kind"] == "ether")
+    yield f"Its ports are {ports}; {found['uplink']} has the address."
+    for disk in found["disks"]:
+        yield f"{disk['name']}, {size(disk['size'])}, {proposal.objection(disk, server, [server], 0) or 'is empty'}."
     if proposal.usable_bmc(server):
-        remarks.append(f"Its BMC at {found['bmc']['address']} is not set up by this.")
-    edit = Edit(host=server.name, settings=settings, group="nodes", new=not newcomer.node, replaced=bool(newcomer.node))
-    return Offer(edit=edit, remarks=remarks)
+        yield f"Its BMC at {found['bmc']['address']} is not set up by this."
+
+
+def offer(server: NewServer, nodes: dict[str, Variables], own: Variables, *, replaced: bool) -> Offer:
+    """Return what the inventory should say about a server. `own` is what people have entered."""
+    # Ansible would run a template in a name.
+    if odd := [disk["name"] for disk in server.found["disks"] if not proposal.PLAIN.fullmatch(disk["name"])]:
+        raise Conflict(f"{server.address} reports a disk {odd[0]!r}, which is not a plain name.")
+    old = nodes[server.name] if replaced else None
+    settings: Variables = (
+        {} if old and address_of(server.name, old) == server.address else {"ansible_host": server.address}
+    )
+    settings |= disks_of(server, old, [one for node in nodes.values() for one in node["ceph_osd_db_devices"]]) | own
+    # A filter without a list would take all disks.
+    if not settings["ceph_osd_devices"] and any(node["ceph_osd_filter"] for node in nodes.values()):
+        settings["ceph_osd_filter"] = {}
+    # Fencing must not switch off the old server instead of the new one.
+    if old and old["ha_bmc"] and old["ha_bmc"]["address"] != (server.found["bmc"] or {}).get("address"):
+        settings["ha_bmc"] = None
+    edit = Edit(host=server.name, settings=settings, group="nodes", new=not replaced, replaced=replaced)
+    return Offer(edit=edit, remarks=list(remarks(server)))
 
 
 class Newcomers:
@@ -105,22 +133,22 @@ class Newcomers:
                     found[IPv4Address(file.name)] = file.read_text(encoding="ascii")
         return {str(address): key for address, key in sorted(found.items()) if KEY.fullmatch(key)}
 
-    def lost(self) -> list[str]:
-        """Return the nodes that a new server may replace."""
-        nodes = self.cluster.state(watching=False).nodes
-        return [node.name for node in nodes if node.state in (NodeState.LOST, NodeState.SILENT)]
+    def _away(self) -> list[str]:
+        """Return the nodes that may have lost their server. The check refuses to replace one that runs."""
+        return [node.name for node in self.cluster.state(watching=False).nodes if node.state in AWAY]
 
     def waiting(self) -> list[Newcomer]:
         """Return the servers that wait. Nobody can pass for a node that answers, or for a VM."""
         if not (reports := self._reports()):
             return []
-        declared, lost = self.inventory.declared(), self.lost()
-        owners = {str(host.get("ansible_host", name)): name for name, host in (declared.vms | declared.nodes).items()}
-        return [
-            Newcomer(address=address, host_key=fingerprint(key), node=owners.get(address, ""))
-            for address, key in reports.items()
-            if address not in owners or owners[address] in lost
+        declared, away = self.inventory.declared(), self._away()
+        owners = {str(vm.get("ansible_host")): name for name, vm in declared.vms.items()}
+        owners |= {address_of(name, node): name for name, node in declared.nodes.items()}
+        found = [
+            Newcomer(address=one, host_key=fingerprint(key), node=owners.get(one, "")) for one, key in reports.items()
         ]
+        # A node answers as soon as its new server is accepted.
+        return [one for one in found if one.node in ("", *away) or (one.address, one.host_key) in self._found]
 
     def get(self, address: str) -> Newcomer:
         """Return one of them. Raise Missing if it doesn't wait."""
@@ -129,28 +157,34 @@ class Newcomers:
                 return one
         raise Missing(f"No server is waiting at {address}.")
 
-    def accept(self, address: str, host_key: str, user: User) -> Offer:
+    def accept(self, address: str, host_key: str, user: User) -> None:
         """Trust a host key from now on, and look at its server without changing it."""
         newcomer, key = self.get(address), self._reports().get(address, "")
         if not newcomer.host_key == host_key == fingerprint(key):
             raise Conflict(f"The server at {address} has another host key, {newcomer.host_key}; compare that one.")
         log.warning("%s has accepted the host key %s of %s", user.name, host_key, address)
+        node = self.inventory.declared().nodes.get(newcomer.node)
+        known = self.settings.home / ".ssh/known_hosts"
         with self._lock:
-            known = self.settings.home / ".ssh/known_hosts"
             known.parent.mkdir(mode=0o700, exist_ok=True)
             known.touch()
-            subprocess.run(["ssh-keygen", "-R", address, "-f", known], capture_output=True, check=True)
-            with known.open("a", encoding="ascii") as file:
-                file.write(f"{address} ssh-ed25519 {key}\n")
+            for name in {address, node.get("ansible_host", newcomer.node) if node else address}:
+                subprocess.run(["ssh-keygen", "-R", name, "-f", known], capture_output=True, check=True)
+                with known.open("a", encoding="utf-8") as file:
+                    file.write(f"{name} ssh-ed25519 {key}\n")
         self._found[address, host_key] = self.examine(address)
-        return self.offer(address)
 
-    def offer(self, address: str) -> Offer:
-        """Return what the inventory should say about a server. Raise Conflict unless it has been accepted."""
-        newcomer = self.get(address)
+    def offer(self, address: str, name: str = "", own: Variables | None = None) -> Offer:
+        """Return what the inventory should say about an accepted server. With a lost node's name, it replaces that."""
+        newcomer, nodes = self.get(address), self.inventory.declared().nodes
         if not (found := self._found.get((address, newcomer.host_key))):
             raise Conflict(f"Nobody has compared the host key of {address} since it has booted; do that first.")
-        return offer(newcomer, found, self.inventory.declared().nodes)
+        members = [node.name for node in self.cluster.state(watching=False).nodes]
+        name = name or newcomer.node or next_name([*{*nodes, *members}])
+        if name in members and name not in nodes:
+            raise Conflict(f"{name} is a node that the inventory leaves out; put it back, or choose another name.")
+        server = NewServer(address, name, {"in_memory": True}, found)
+        return offer(server, nodes, own or {}, replaced=name in (newcomer.node, *self._away()))
 
     def examine(self, address: str) -> dict[str, Any]:
         """Return the ports and disks of a server."""

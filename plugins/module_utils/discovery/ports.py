@@ -21,7 +21,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, succeeds
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import INSTALLER, ROOT, read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 SYS = Path("/sys/class/net")
@@ -56,12 +56,22 @@ def describe_port(link: Object) -> Object:
     }
 
 
-def read() -> list[Object]:
-    """Return the links. An `unused` one is a network card without an address, which nothing is built on."""
+def speed_of(name: str) -> int:
+    """The speed of a link in Mbit/s; 0 if it is unknown."""
+    return max(0, int(read_text(SYS / name / "speed") or 0))
+
+
+def read(own: str) -> list[Object]:
+    """Return the links. An `unused` one is a network card without an address, which nothing is built on.
+
+    The installer takes a lease on each port, but only the one with the address `own` stays.
+    """
     links = [describe_port(one) for one in json.loads(output("ip", "-json", "-details", "address")) if "ifname" in one]
     below = {link["vlan"]["interface"] for link in links if link["vlan"]}
     for link in links:
-        used = link["master"] or link["addresses"] or link["leases"] or link["name"] in below
+        leases = [one for one in link["leases"] if one.startswith(f"{own}/") or not (ROOT / INSTALLER).exists()]
+        used = link["master"] or link["addresses"] or leases or link["name"] in below
+        link["speed"] = speed_of(link["name"])
         link["unused"] = link["kind"] in ("ether", "veth") and not used
     return [link for link in links if link["kind"] in KINDS]
 
@@ -125,7 +135,7 @@ class Port:
         return {
             "heard": {server: sorted(ports) for server, ports in self.heard.items()},
             "jumbo": bool(self.heard) and self.jumbo == self.heard.keys(),
-            "speed": max(0, int(read_text(SYS / self.name / "speed") or 0)),
+            "speed": speed_of(self.name),
         }
 
 
@@ -148,7 +158,7 @@ def cabling(token: str, own: str, servers: list[str]) -> list[Object]:
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     with ExitStack() as undo:
         fcntl.flock(undo.enter_context(open("/etc/machine-id", "rb")), fcntl.LOCK_EX)
-        links = read()
+        links = read(own)
         ports = {}
         for link in links:
             if link["unused"]:

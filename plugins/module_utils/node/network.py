@@ -22,6 +22,7 @@ def parse_link(link: Object) -> Object:
         "name": link["ifname"],
         "kind": info.get("info_kind") or link["link_type"],
         "mac": link.get("address", ""),
+        "permanent_mac": link.get("permaddr") or link.get("address", ""),
         "mtu": link["mtu"],
         "max_mtu": link.get("max_mtu") or None,
         "up": "UP" in link["flags"],

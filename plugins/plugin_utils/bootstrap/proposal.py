@@ -29,8 +29,6 @@ SMALLEST_OSD, SMALLEST_SYSTEM = 100 * 10**9, 16 * 10**9
 REPLICAS = 3
 # Memory for a node itself and for the manager, and what an OSD takes by default and at least.
 RESERVED, MANAGER, OSD_USUAL, OSD_LEAST = 2 * GIB, 2 * GIB, 4 * GIB, GIB
-# Seconds by which the clocks may differ before chrony is installed.
-CLOCKS = 60
 PLAIN = re.compile(r"[\w/:][\w ./:@+=,#%\\-]*", re.ASCII)
 
 
@@ -59,6 +57,7 @@ def system_disks(server: NewServer, servers: list[NewServer]) -> list[Object]:
     if not server.facts["in_memory"] or not free:
         return []
     smallest = [disk for disk in free if disk["size"] == min(one["size"] for one in free)]
+    smallest.sort(key=lambda disk: disk["name"])  # The kernel's order may change with each boot.
     return smallest[: 2 if len(smallest) < len(free) or len(free) > REPLICAS else 1]
 
 
@@ -210,7 +209,7 @@ def check_alike(servers: list[NewServer], problems: Problems) -> None:
     if len(releases := Counter(server.facts["distribution_name"] for server in servers)) > 1:
         problems.add("", f"The servers run {' and '.join(releases)}; install the same release on all.")
     clocks = sorted((server.facts["clock_offset"] or 0, server.name) for server in servers)
-    if (apart := clocks[-1][0] - clocks[0][0]) > CLOCKS:
+    if (apart := clocks[-1][0] - clocks[0][0]) > nodes.CLOCKS:
         problems.add("", f"The clocks of {clocks[0][1]} and {clocks[-1][1]} are {apart:.0f} s apart; set them.")
 
 

@@ -12,7 +12,7 @@
     name: [client.bootstrap-osd, client.crash]
     with_secret: true
     timeout: "{{ ceph_timeout }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true
   register: _ceph_keys

@@ -5,5 +5,5 @@
     pools: "{{ ceph_pool_list + ceph_manager_pools }}"
     timeout: "{{ ceph_timeout }}"
   # Not the seed, which may have lost its monitor by now.
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

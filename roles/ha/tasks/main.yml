@@ -4,7 +4,7 @@
     name: client.fence
     caps: {mon: 'allow r, allow command "osd blocklist", allow command "osd down"'}
     with_secret: true
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true
   register: _ha_key

@@ -14,7 +14,9 @@
     lock_timeout: 600
     update_cache: true
     cache_valid_time: 3600
-  when: ha_ups_list | length > 0 and not ha_ups_ready
+  when:
+    - ha_ups_list | length > 0 and not ha_ups_ready
+    - not (ansible_check_mode and 'python3-apt' in cairn_node.missing_packages)
 
 - name: Configure NUT
   cairn.hci.config_file:

@@ -5,6 +5,8 @@
     name: sbd
     install_recommends: false
     lock_timeout: 600
+  # The module's check mode fails on a bare node.
+  when: not (ansible_check_mode and 'python3-apt' in cairn_node.missing_packages)
 
 - name: Configure the watchdog daemon
   cairn.hci.config_file:

@@ -28,6 +28,12 @@ from pathlib import Path
 PORT = 8069
 # iPXE for each kind of firmware, by dnsmasq's names. x86-64 UEFI is known under two of them.
 LOADERS = {"x86PC": "undionly.kpxe", "X86-64_EFI": "snponly.efi", "BC_EFI": "snponly.efi"}
+# Many servers try PXE before their disks. With a status of 1, all firmware goes on to the next device.
+MEMBER = """\
+:member
+prompt --key i --timeout 10000 This node boots from its disk. Press i for the installer. && goto installer ||
+exit 1
+"""
 LARGE = ("vmlinuz", "initrd.img")
 REPORT = re.compile(r"/report/(AAAAC3NzaC1lZDI1NTE5AAAAI[A-Za-z0-9+/]{43})")
 
@@ -48,11 +54,12 @@ def dnsmasq_options(interface: str, network: ipaddress.IPv4Network, folder: Path
     return [f"--{option}" for option in (*options, "pxe-prompt=cairn installer,0")]
 
 
-def boot_script(url: str, options: str, keys: list[bytes]) -> str:
-    """Return the script for iPXE. `keys` may log in, in addition to those in the image."""
+def boot_script(url: str, options: str, keys: list[bytes], members: list[str]) -> str:
+    """Return the script for iPXE. `keys` may log in, too. `members` are the MAC addresses of the cluster's nodes."""
     ours = [f"cairn.report={url}/report", *(f"cairn.key={base64.b64encode(key).decode()}" for key in keys)]
     kernel = " ".join([f"kernel {url}/vmlinuz initrd=initrd.img quiet", *ours, options.strip()])
-    return f"#!ipxe\n{kernel}\ninitrd {url}/initrd.img\nboot\n"
+    known = "".join(f"iseq ${{netX/mac}} {mac} && goto member ||\n" for mac in members)
+    return f"#!ipxe\n{known}:installer\n{kernel}\ninitrd {url}/initrd.img\nboot\n{MEMBER}"
 
 
 class Server(ThreadingHTTPServer):
@@ -104,15 +111,16 @@ def own_address(interface: str) -> ipaddress.IPv4Interface:
     raise SystemExit(f"This machine has no IPv4 address on {interface!r}; name its interface in the servers' network.")
 
 
-def serve(folder: Path, interface: str, port: int, keys: list[Path], reports: Path) -> int:
+def serve(given: argparse.Namespace, reports: Path) -> int:
     """Serve until dnsmasq ends or a signal arrives."""
+    folder, interface, port = given.folder, given.interface, given.port
     if not (folder / "initrd.img").exists():
         raise SystemExit(f"There is no installer in {folder}; run 'make installer'.")
     own = own_address(interface)
     server = Server((str(own.ip), port), folder, reports)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     options = (folder / "options").read_text(encoding="utf-8")
-    script = boot_script(f"http://{own.ip}:{port}", options, [key.read_bytes() for key in keys])
+    script = boot_script(f"http://{own.ip}:{port}", options, [key.read_bytes() for key in given.key], given.member)
     # dnsmasq gives up its privileges, and could not read a home directory.
     with tempfile.TemporaryDirectory() as name:
         public = Path(name)
@@ -134,11 +142,12 @@ def main() -> int:
     parser.add_argument("interface", help="this machine's interface in the network of the servers")
     parser.add_argument("--port", type=int, default=PORT, help="the TCP port for HTTP")
     parser.add_argument("--key", type=Path, action="append", default=[], help="a further public SSH key for root")
+    parser.add_argument("--member", action="append", default=[], help="a MAC address that boots from its disk")
     parser.add_argument("--reports", type=Path, help="a folder for the host keys of the servers that run the installer")
     given = parser.parse_args()
     try:
         with tempfile.TemporaryDirectory() as unread:
-            return serve(given.folder, given.interface, given.port, given.key, given.reports or Path(unread))
+            return serve(given, given.reports or Path(unread))
     except OSError as error:
         raise SystemExit(f"The installer can't be served: {error}.") from error
 

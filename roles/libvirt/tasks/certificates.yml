@@ -5,7 +5,7 @@
     with_key: true
     replace: "{{ _libvirt_replace | default(omit) }}"
     replace_before: "{{ _libvirt_replace_before | default(omit) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true
   register: _libvirt_tls

@@ -3,7 +3,7 @@
   cairn.hci.ceph_key_info:
     name: client.libvirt
     with_secret: true
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true
   register: _libvirt_key

@@ -112,7 +112,7 @@ argument_specs:
         default: false
         description:
           - Whether the manager serves the image of C(make installer) by PXE, with its own SSH key added. It hands out no addresses.
-          - Every machine in its network that boots by PXE gets the installer.
+          - Every machine in its network that boots by PXE gets the installer, except the cluster's nodes.
       manager_pxe_interface:
         type: str
         description: The manager's interface in the network of new servers. By default, the one with the default route.

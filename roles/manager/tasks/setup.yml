@@ -29,7 +29,7 @@
   cairn.hci.tls_certificate:
     certificates: "{{ cairn_plan.certificates | selectattr('name', 'equalto', inventory_hostname) }}"
     with_key: true
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   no_log: true
   register: _manager_tls
   when: manager_certificate is not defined and manager_tls | length == 0

@@ -139,6 +139,9 @@ manager_pxe_source: "{{ (role_path | realpath) ~ '/../../build/installer' }}"
 manager_pxe_program: "{{ lookup('ansible.builtin.file', role_path ~ '/../installer/files/cairn_pxe.py', rstrip=false) }}"
 manager_pxe_folder: /usr/local/share/cairn-installer
 manager_pxe_unit: /etc/systemd/system/cairn-pxe.service
+manager_pxe_members: >-
+  {{ cairn_plan.nodes | map('extract', hostvars, ['cairn_node', 'interfaces']) | flatten | selectattr('kind', 'equalto', 'ether')
+     | map(attribute='permanent_mac') | select('match', '[0-9a-f:]{17}$') | sort }}
 manager_pxe_link: >-
   {{ manager_pxe_interface | default(cairn_node.routes | selectattr('to', 'equalto', 'default') | map(attribute='interface') | first)
      | default(undef(hint='The manager has no default route; set manager_pxe_interface.')) }}

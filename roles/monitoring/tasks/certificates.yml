@@ -4,7 +4,7 @@
     certificates: [{name: exporters, dns: [exporters]}, {name: prometheus}]
     prefix: cairn/monitoring
     with_key: true
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true
   register: _monitoring_tls

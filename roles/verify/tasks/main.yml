@@ -8,7 +8,7 @@
         wait: "{{ verify_timeout }}"
         # A drained node has flags. On any other node, they are reported below.
         ignore: "{{ _verify_plan.expected_checks + ['OSD_FLAGS'] }}"
-      delegate_to: "{{ cairn_plan.monitors[0].name }}"
+      delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true
       register: _verify_ceph
 
@@ -22,7 +22,7 @@
         pool: "{{ cairn_plan.vm_pool }}"
         disks: "{{ cairn_plan.ha_disks }}"
         addresses: "{{ dict(_verify_members | map(attribute='name') | zip(_verify_members | map(attribute='addresses') | map('first'))) }}"
-      delegate_to: "{{ cairn_plan.monitors[0].name }}"
+      delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true
       register: _verify_ha
       when: cairn_plan.ha is not none
@@ -31,7 +31,7 @@
       cairn.hci.ovn_info:
         wait: "{{ verify_timeout }}"
         ignore: "{{ _verify_later }}"
-      delegate_to: "{{ cairn_plan.monitors[0].name }}"
+      delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true
       register: _verify_ovn
       when: cairn_plan.ovn is not none
@@ -39,7 +39,7 @@
     - name: Get the expiry dates of the certificates
       cairn.hci.tls_certificate_info:
         name: "{{ cairn_plan.nodes | list }}"
-      delegate_to: "{{ cairn_plan.monitors[0].name }}"
+      delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true
       register: _verify_tls
       when: _libvirt_tls.certificates is not defined

@@ -7,7 +7,7 @@
   cairn.hci.restored_vm:
     vms: "{{ cairn_plan.restores }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.restores | length > 0
 
@@ -18,7 +18,7 @@
     nodes: "{{ cairn_plan.nodes.keys() | list }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.moves | length > 0
 
@@ -28,7 +28,7 @@
     pool: "{{ cairn_plan.vm_pool }}"
     nodes: "{{ cairn_plan.nodes | list }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.clones | length > 0
 
@@ -36,7 +36,7 @@
   cairn.hci.rbd_image:
     images: "{{ cairn_plan.images + cairn_plan.disks }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
 
 # A killed run may have left them behind.
@@ -44,9 +44,9 @@
   ansible.builtin.file:
     path: /var/tmp/cairn.hci
     state: absent
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
-  when: cairn_plan.uploads | length > 0 or hostvars[cairn_plan.monitors[0].name].cairn_node.uploads
+  when: cairn_plan.uploads | length > 0 or hostvars[cairn_plan.speaker].cairn_node.uploads
 
 - name: Write the cloud-init seeds
   cairn.hci.cloud_init_seed:
@@ -54,7 +54,7 @@
   # With pipelining, no password is written to a file on the controller.
   vars:
     ansible_pipelining: true
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
 
 - name: Configure the isolated networks
@@ -73,9 +73,9 @@
     vms: "{{ cairn_plan.ha_vms + (cairn_plan.ha_released | cairn.hci.named({'state': 'absent'})) }}"
     members: "{{ cairn_plan.ha.members | map(attribute='name') }}"
     pool: "{{ cairn_plan.vm_pool }}"
-    domain_type: "{{ cairn_plan.nodes[cairn_plan.monitors[0].name].domain_type }}"
+    domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].domain_type }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
   when: cairn_plan.ha is not none
@@ -114,13 +114,13 @@
   cairn.hci.rbd_image:
     images: "{{ cairn_plan.disks_absent }}"
     timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.disks_absent | length > 0
 
 - name: Remove the seeds of removed VMs
   cairn.hci.cloud_init_seed:
     seeds: "{{ cairn_plan.seeds_absent }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.seeds_absent | length > 0

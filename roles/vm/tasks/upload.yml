@@ -4,7 +4,7 @@
     path: /var/tmp/cairn.hci
     state: directory
     mode: "0700"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
 
 - name: Copy the images
@@ -15,5 +15,5 @@
   loop: "{{ cairn_plan.uploads }}"
   loop_control:
     label: "{{ item.path }}"
-  delegate_to: "{{ cairn_plan.monitors[0].name }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

@@ -13,9 +13,10 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
+import qmp
 from _path import ROOT
 from cairn.errors import Refused
-from cluster import Failure
+from cluster import Failure, wait
 from host import run, ssh_command
 from login import find_manager
 from plan import LabError
@@ -79,13 +80,19 @@ def added(room: Path) -> str:
 
 
 def replaced(room: Path) -> str:
-    """Lose that server, and switch on an empty one with other disks."""
+    """Lose that server's disks, put in others, and ask for the installer at its keyboard."""
     lab = Lab(room)
     old = next(node for node in lab.plan.nodes if node.empty)
     assert old.empty
     new = replace(old, empty=replace(old.empty, disks=("/dev/disk/by-id/ata-SYSTEM_other",)))
     lab.qemu.plan = lab.plan = replace(lab.plan, nodes=tuple(new if node is old else node for node in lab.plan.nodes))
-    lab.reinstall([new], keep_disks=False)
+    lab.qemu.reinstall(new, lab.gateway, keep_disks=False)
+    screen = lab.qemu.directory(new) / "console.log"
+    screen.write_text("")
+    lab.qemu.start(new)
+    wait(lambda: [] if b"Press i" in screen.read_bytes() else ["the manager doesn't know the node"], 600)
+    qmp.execute(screen.with_name("monitor"), "send-key", keys=[{"type": "qcode", "data": "i"}])
+    lab.start([new])
     return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
 
 

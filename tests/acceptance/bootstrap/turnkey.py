@@ -2,7 +2,7 @@
 
     turnkey.py INVENTORY STEP
 
-INVENTORY only describes the lab. The steps `refused` and `interrupted` recreate that; the others continue.
+INVENTORY only describes the lab. The steps `refused`, `interrupted` and `unattended` recreate that.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import json
 import os
 import random
 import re
+import shlex
 import signal
 import sys
 import time
@@ -265,8 +266,28 @@ def interrupted(room: Room) -> str:
     return f"{len(MOMENTS)} interruptions (seed {seed}), then finished; the data and the other BMC users are as before"
 
 
+def unattended(room: Room) -> str:
+    """Give all answers in a file, with awkward passwords and the BMCs' own account, until site.yml changes nodes."""
+    room.renew()
+    password, bmc = """it's "a" $HOME\\ 100%""", room.lab.plan.nodes[0].bmc
+    for node in room.addresses:
+        room.on(node, f"printf '%s\\n' {shlex.join([f'admin:{password}', f'root:{password[::-1]}'])} | chpasswd")
+    answers = {"user": "admin", "password": password, "root_password": password[::-1], "confirm": True}
+    answers |= {"manager": "10.92.0.10", "bmc_user": bmc.user, "bmc_password": bmc.password}
+    (PLACE / "answers.json").write_text(json.dumps(answers))
+    session = room.bootstrap(f"@{PLACE / 'answers.json'}")
+    expect(session.until("Prepare the nodes"), f"bootstrap.yml has failed: {session.text[-600:]}")
+    session.terminal.kill(signal.SIGINT)
+    session.finish()
+    expect(not session.asked, f"it has asked for {session.asked}")
+    fenced = [path for path in room.laptop.inventory.glob("host_vars/*/fencing.yml") if "ha_bmc:" in path.read_text()]
+    expect(len(fenced) == len(room.addresses), f"only these have a BMC: {fenced}")
+    expect("cairn-fence" not in room.bmc("node1", "user", "list", "1"), "the BMC has got a user")
+    return "no question; all BMCs with the given account; preflight accepts the inventory"
+
+
 STEPS: dict[str, Callable[[Room], str]] = {
-    step.__name__: step for step in (refused, first_run, again, taken, restored, interrupted)
+    step.__name__: step for step in (refused, first_run, again, taken, restored, interrupted, unattended)
 }
 
 

@@ -38,7 +38,7 @@ def test_dnsmasq_hands_out_no_address_and_stays_on_its_interface() -> None:
 
 
 def test_a_further_key_is_not_among_the_options_that_stay() -> None:
-    kernel = cairn_pxe.boot_script("http://192.0.2.1:8069", "--- console=tty0\n", [b"key\n"]).splitlines()[1]
+    kernel = cairn_pxe.boot_script("http://192.0.2.1:8069", "--- console=tty0\n", [b"key\n"], []).splitlines()[2]
     assert kernel.endswith(" cairn.key=a2V5Cg== --- console=tty0")
 
 

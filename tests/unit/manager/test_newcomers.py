@@ -10,8 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.modules.server_info import discover
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
 from cairn.errors import Conflict
-from cairn.models import Newcomer, NodeState
+from cairn.models import NodeState
 from cairn.server.app import create_app
 from cairn.server.manager import Manager
 from cairn.server.newcomers import next_name, offer
@@ -20,7 +22,7 @@ from fastapi.testclient import TestClient
 from .demo import story
 from .demo.manager import KEY, demo_manager
 
-NEW, NODE2, VM = "192.0.2.14", "192.0.2.12", "192.0.2.101"
+NEW, NODE1, NODE2, VM = "192.0.2.14", "192.0.2.11", "192.0.2.12", "192.0.2.101"
 
 
 @pytest.fixture
@@ -48,6 +50,13 @@ def report(manager: Manager, address: str, key: str = KEY) -> str:
         ["ssh-keygen", "-lf", "-"], input=f"ssh-ed25519 {KEY}", capture_output=True, text=True, check=True
     )
     return shown.stdout.split()[1]
+
+
+def offered(found: dict[str, Any], node1: dict[str, Any], *, replaced: bool = False) -> dict[str, Any]:
+    """Return the settings for a server, in a cluster with one node."""
+    old = {"installer_disks": [], "ceph_osd_db_devices": [], "ceph_osd_filter": {}, "ha_bmc": None, "ansible_host": NEW}
+    server = NewServer("127.0.0.1", "node1" if replaced else "node2", {"in_memory": True}, found)
+    return offer(server, {"node1": old | node1}, {}, replaced=replaced).edit.settings
 
 
 def lose(manager: Manager, name: str) -> None:
@@ -78,27 +87,44 @@ def test_the_next_name(nodes: list[str], name: str) -> None:
     ids=["a mirror", "disks with data", "the old OSD in a new server", "an interrupted installation"],
 )
 def test_the_disks(old: str | None, disks: dict[str, Any], system: str, osds: str) -> None:
-    nodes = {"node1": {"installer_disks": [f"/dev/disk/by-id/{old}"]}}
-    found = offer(Newcomer(address=NEW, host_key="", node="node1" if old else ""), story.server(**disks), nodes).edit
-    chosen = [
-        " ".join(Path(disk).name for disk in found.settings[name]) for name in ("installer_disks", "ceph_osd_devices")
-    ]
+    found = offered(story.server(**disks), {"installer_disks": [f"/dev/disk/by-id/{old}"]}, replaced=bool(old))
+    chosen = [" ".join(Path(disk).name for disk in found[name]) for name in ("installer_disks", "ceph_osd_devices")]
     assert chosen == [system, osds]
+
+
+def test_the_small_disks_for_databases_get_no_system() -> None:
+    found = offered(
+        story.server(ata_a=480, nvme_b=240, ata_c=8000), {"ceph_osd_db_devices": ["/dev/disk/by-id/nvme-*"]}
+    )
+    assert found["installer_disks"] == ["/dev/disk/by-id/ata-a"]
+
+
+def test_no_disks_for_ceph_means_none_despite_a_filter() -> None:
+    assert offered(story.server(a=240), {"ceph_osd_filter": {"type": "ssd"}})["ceph_osd_filter"] == {}
+
+
+def test_a_replacement_keeps_the_name_of_its_address_but_not_the_old_bmc() -> None:
+    found = offered(story.server(a=240), {"ansible_host": "localhost", "ha_bmc": {"address": "bmc"}}, replaced=True)
+    assert ("ansible_host" in found, found["ha_bmc"]) == (False, None)
 
 
 def test_a_template_is_no_name_for_a_disk() -> None:
     with pytest.raises(Conflict, match="not a plain name"):
-        offer(Newcomer(address=NEW, host_key=""), story.server(**{"{{ 1 }}": 240}), {})
+        offered(story.server(**{"{{ 1 }}": 240}), {})
+
+
+def test_it_understands_what_the_module_says() -> None:
+    assert offered(discover({"address": "127.0.0.1", "servers": [], "neighbors": False}), {})["ansible_host"]
 
 
 def test_nobody_passes_for_a_node_that_answers_or_a_vm(manager: Manager, client: TestClient) -> None:
     shown = report(manager, NEW)
-    for address in (NODE2, VM, "192.0.2.15", "-oProxyCommand=x"):
+    for address in (NODE1, VM, "192.0.2.15", "-oProxyCommand=x"):
         report(manager, address)
     report(manager, "192.0.2.16", f"{KEY}\n* ssh-ed25519 {KEY}")
     os.utime(manager.settings.waiting / "192.0.2.15", (0, 0))
     assert client.get("/api/v1/newcomers").json() == [{"address": NEW, "host_key": shown, "node": ""}]
-    assert client.post(f"/api/v1/newcomers/{NODE2}/accept", json={"host_key": shown}).status_code == 404
+    assert client.post(f"/api/v1/newcomers/{NODE1}/accept", json={"host_key": shown}).status_code == 404
 
 
 def test_only_the_key_that_somebody_has_compared_is_trusted(manager: Manager, client: TestClient) -> None:
@@ -142,3 +168,14 @@ def test_a_vm_gets_no_new_server(manager: Manager, client: TestClient) -> None:
     edit = {"host": "web1", "settings": {"vm_power": "stopped"}, "replaced": True}
     answer = act_as(manager, client, "shop1").post("/api/v1/changes", json={"edits": [edit]})
     assert (answer.status_code, "can't get a new server" in answer.text) == (422, True)
+
+
+def test_a_lost_node_is_replaced_by_name_at_another_address(manager: Manager, client: TestClient) -> None:
+    lose(manager, "node3")
+    edit = client.post(f"/api/v1/newcomers/{NEW}/accept", json={"host_key": report(manager, NEW), "name": "node3"})
+    change = client.post("/api/v1/changes", json={"edits": [edit.json()["edit"]]}).json()
+    assert (change["title"], change["problems"]) == ("node3: new server", [])
+    assert [
+        line for line in change["diff"].splitlines() if line.startswith("+ ") and NEW in line and "ha_bmc" not in line
+    ]
+    assert client.post("/api/v1/changes", json={"edits": [edit.json()["edit"]] * 2}).status_code == 422

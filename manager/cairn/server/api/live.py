@@ -70,7 +70,8 @@ def newcomers(parts: Parts, _user: Everything) -> list[Newcomer]:
 def accept(address: str, seen: Acceptance, parts: Parts, user: CurrentUser) -> Offer:
     """Trust the host key of such a server, and return the edit that makes it a node. Propose that as a change."""
     check_role(parts.users, user, Role.CHANGE)
-    return parts.newcomers.accept(address, seen.host_key, user)
+    parts.newcomers.accept(address, seen.host_key, user)
+    return parts.newcomers.offer(address, seen.name)
 
 
 @router.get("/vms")

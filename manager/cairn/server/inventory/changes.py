@@ -49,7 +49,8 @@ class Changes:
 
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))
-        if record.merged and (run is None or run.state not in progress.GOOD):
+        by_site = not any(edit.replaced for edit in record.edits)
+        if record.merged and by_site and (run is None or run.state not in progress.GOOD):
             run = self._later(record) or run
         reverted = any(one.reverts == record.id and one.merged for one in self.history.list())
         change = self.inventory.public(progress.describe(record, check, run, reverted=reverted))

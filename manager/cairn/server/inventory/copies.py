@@ -21,8 +21,8 @@ from cairn.server.settings import Settings
 
 NAME = re.compile(r"^\d+-\d+-[0-9a-f]+\.bundle$", re.MULTILINE)
 KEPT = 5
-# Whoever has taken over the address of a node gets nothing.
-OPTIONS = ("BatchMode=yes", "ConnectTimeout=10", "StrictHostKeyChecking=yes")
+# Whoever has taken over the address of a node gets nothing, until site.yml has made it that node.
+OPTIONS = ("BatchMode=yes", "ConnectTimeout=10", "StrictHostKeyChecking=yes", "UserKnownHostsFile=/dev/null")
 # Seconds between two looks at the repository, until a silent node is tried again, and until a copy is checked again.
 LOOK, RETRY, REFRESH = 1, 60, 3600
 # Only a whole file gets its name.

@@ -456,3 +456,30 @@ def test_a_first_run_that_failed_leaves_its_network_free(running: Any, guests: l
     _sentences, plan = running.judge()
     assert plan is not None
     assert {(node["in_use"], node["member"]) for node in plan["nodes"].values()} == {(in_use, False)}
+
+
+def reinstall(world: Any, name: str, *, old_one_runs: bool) -> None:
+    """Let a new server answer for a node."""
+    leave_out(world, name, alive=old_one_runs)
+    join(world, name)
+
+
+def test_a_new_server_does_not_join_beside_the_old_one(running: Any) -> None:
+    reinstall(running, "node1", old_one_runs=True)
+    assert running.judge()[0] == [
+        "node1: 192.0.2.25 is a new server, but the old one still runs in the cluster; correct ansible_host, or drain "
+        "the old one and switch it off."
+    ]
+
+
+def test_a_new_server_does_not_speak_for_the_cluster(running: Any) -> None:
+    assert running.judge()[1]["speaker"] == "node1"
+    reinstall(running, "node1", old_one_runs=False)
+    assert running.judge()[1]["speaker"] == "node2"
+
+
+@pytest.mark.parametrize(("missing", "offset", "refused"), [(["chrony"], 30, 0), (["chrony"], 90, 1), ([], 30, 1)])
+def test_a_joining_node_gets_its_time_from_others(running: Any, missing: list[str], offset: int, refused: int) -> None:
+    join(running, "node4")
+    running.facts["node4"] |= {"missing_packages": missing, "clock_offset": offset}
+    assert len([one for one in running.judge()[0] if "The clocks of" in one]) == refused

@@ -40,6 +40,8 @@ class Editor:
         problems = []
         for edit in edits:
             problems += list((check_group if edit.whole_group else check)(edit, self.declared))
+        if sum(edit.replaced for edit in edits) > 1:
+            problems.append(Problem(text="Replace one server at a time."))
         if problems:
             raise Refused(*problems)
         for edit in edits:

@@ -12,6 +12,7 @@ from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
 from cairn.server.access import check_role
 from cairn.server.inventory.files.edits import is_of_nodes
+from cairn.server.web.entries import under_way
 from cairn.server.web.fields import Field, field_of
 from cairn.server.web.live import part
 from cairn.server.web.pages.drawer import beneath
@@ -24,15 +25,18 @@ FIRST = {
     "ceph_osd_devices": ("Disks for Ceph", "Empty ones are erased."),
 }
 # Without a value, the node has that of its group.
-MORE = ("installer_wipe", "network_bridges", "network_bonds", "network_vlans", "network_storage")
+MORE = (
+    *("installer_wipe", "ceph_osd_wipe", "ceph_osd_db_devices"),
+    *("network_bridges", "network_bonds", "network_vlans", "network_storage"),
+)
 router = APIRouter()
 
 
 @part("newcomers")
 def waiting(view: View) -> dict[str, Any]:
-    """List the servers that wait."""
+    """List the servers that wait, but not those that are being installed."""
     view.check_whole()
-    return {"newcomers": view.parts.newcomers.waiting()}
+    return {"newcomers": [one for one in view.parts.newcomers.waiting() if one.node not in under_way(view)]}
 
 
 @router.get("/newcomers/{address}")
@@ -82,18 +86,15 @@ def ask(view: Look, address: str) -> Response:
 def add(view: Look, address: str, given: Answers) -> Response:
     """Propose the new node, or the new server for a lost one."""
     check_role(view.parts.users, view.user, Role.CHANGE)
-    name, fields = given.get("name", "").strip(), _fields(view)
-    replaced = name in view.parts.newcomers.lost()
+    name, fields, newcomers = given.get("name", "").strip(), _fields(view), view.parts.newcomers
 
     def make() -> list[Edit]:
-        view.parts.newcomers.offer(address)
         if not name:
             raise Refused(Problem(text="The node needs a name.", field="name"))
-        typed = {variable: value for variable, value in read(fields, given).items() if value is not None}
-        # An empty field means no disks, not those of the group.
-        settings = {"ansible_host": address} | {variable: [] for variable in FIRST} | typed
-        return [
-            Edit(host=name, settings=settings, group=given.get("group", "nodes"), new=not replaced, replaced=replaced)
-        ]
+        # An empty field for disks means none. What was left as it was follows the name.
+        shown, typed = newcomers.offer(address).edit.settings, read(fields, given)
+        own = {key: value or [] for key, value in typed.items() if (value or []) != shown.get(key, [])}
+        return [newcomers.offer(address, name, own).edit.model_copy(update={"group": given.get("group", "nodes")})]
 
-    return propose(view, make, ["name", *fields], word=f"{'Replace' if replaced else 'Add'} {name}")
+    word = "Replace" if name in view.parts.inventory.declared().nodes else "Add"
+    return propose(view, make, ["name", *fields], word=f"{word} {name}")
