@@ -256,7 +256,8 @@ class Cairn:
         return TypeAdapter(kind).validate_json(self._call("GET", path, params=query).content)
 
     def _send(self, kind: type[T], path: str, body: BaseModel | None = None) -> T:
-        content = body.model_dump(mode="json") if body else None
+        # An older manager refuses fields that it doesn't know.
+        content = body.model_dump(mode="json", exclude_defaults=True) if body else None
         return TypeAdapter(kind).validate_json(self._call("POST", path, json=content).content)
 
     def _call(self, method: str, path: str, **more: Any) -> httpx.Response:

@@ -115,7 +115,8 @@ def system_files(name: str, uuids: dict[str, str], ports: list[str], command_lin
     """Return the files that make the image this node's system. `uuids` are those of the file systems, by partition."""
     names = " ".join(dict.fromkeys([name, name.partition(".")[0]]))
     options = " ".join(command_line.partition(" --- ")[2].split())
-    stanzas = "".join(f"\nallow-hotplug {port}\niface {port} inet dhcp\n" for port in ports)
+    # Either may miss a port: auto one that comes late, and allow-hotplug one for which udev has run out of time.
+    stanzas = "".join(f"\nauto {port}\nallow-hotplug {port}\niface {port} inet dhcp\n" for port in ports)
     return {
         "etc/hostname": f"{name}\n",
         "etc/hosts": f"127.0.0.1\tlocalhost\n127.0.1.1\t{names}\n::1\tlocalhost ip6-localhost ip6-loopback\n",
