@@ -13,7 +13,6 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
-import qmp
 from _path import ROOT
 from cairn.errors import Refused
 from cluster import Failure, wait
@@ -21,6 +20,7 @@ from host import run, ssh_command
 from login import find_manager
 from plan import LabError
 from qemu import KERNEL_OPTIONS
+from qmp import execute
 from stock import empty
 from turnkey import expect
 
@@ -91,7 +91,7 @@ def replaced(room: Path) -> str:
     screen.write_text("")
     lab.qemu.start(new)
     wait(lambda: [] if b"Press i" in screen.read_bytes() else ["the manager doesn't know the node"], 600)
-    qmp.execute(screen.with_name("monitor"), "send-key", keys=[{"type": "qcode", "data": "i"}])
+    execute(screen.with_name("monitor"), "send-key", keys=[{"type": "qcode", "data": "i"}])
     lab.start([new])
     return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
 
