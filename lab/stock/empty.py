@@ -17,6 +17,8 @@ UEFI = {"uefi": ("OVMF_CODE_4M.fd", "OVMF_VARS_4M.fd"), "secure_boot": ("OVMF_CO
 OVMF = Path("/usr/share/OVMF")
 # The medium comes after the disks in the boot order.
 LAST = "bootindex=9"
+# Emulated machines that share a core need many minutes for their devices.
+PATIENT = "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
 NETWORK = ("pxe", "manager")
 
 
@@ -25,7 +27,7 @@ def build_image(options: str) -> None:
     host.require("ovmf")
     host.say("building the installer")
     program = [sys.executable, str(host.REPOSITORY / "installer/build.py")]
-    host.run(*program, f"--output={IMAGE}", f"--options={options}", host.ssh_key().with_suffix(".pub"))
+    host.run(*program, f"--output={IMAGE}", f"--options={options} {PATIENT}", host.ssh_key().with_suffix(".pub"))
 
 
 def create(empty: Empty, directory: Path, size: int) -> None:

@@ -57,9 +57,9 @@ def installed(room: Room) -> str:
     shutil.copytree(room.lab.inventory.with_name("emulated"), laptop.inventory, dirs_exist_ok=True)
     session = laptop.bootstrap(room.servers, room.image)
     if session.until("Prepare the nodes"):
-        for node in room.addresses:
-            for name, text in EMULATED.items():
-                room.on(node, f"printf %s {shlex.quote(text)} | install -D -m 644 /dev/stdin /{name}")
+        for name in room.addresses:
+            for path, text in EMULATED.items():
+                room.on(name, f"printf %s {shlex.quote(text)} | install -D -m 644 /dev/stdin /{path}")
     session.succeed()
     minutes = (time.monotonic() - start) / 60
     with room.console(laptop) as cairn:

@@ -54,9 +54,9 @@ def report(manager: Manager, address: str, key: str = KEY) -> str:
 
 def offered(found: dict[str, Any], node1: dict[str, Any], *, replaced: bool = False) -> dict[str, Any]:
     """Return the settings for a server, in a cluster with one node."""
-    old = {"installer_disks": [], "ceph_osd_db_devices": [], "ceph_osd_filter": {}, "ha_bmc": None, "ansible_host": NEW}
+    old = {"ansible_host": NEW, **dict.fromkeys(("installer_disks", "ceph_osd_db_devices", "ceph_osd_filter"), ())}
     server = NewServer("127.0.0.1", "node1" if replaced else "node2", {"in_memory": True}, found)
-    return offer(server, {"node1": old | node1}, {}, replaced=replaced).edit.settings
+    return offer(server, {"node1": {"ha_bmc": None, **old, **node1}}, {}, replaced=replaced).edit.settings
 
 
 def lose(manager: Manager, name: str) -> None:

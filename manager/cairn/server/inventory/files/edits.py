@@ -182,7 +182,7 @@ def objection(edit: Edit, declared: Declared) -> str:
 def check(edit: Edit, declared: Declared) -> list[Problem]:
     """Return what is wrong with an edit before anything is read or written."""
     host = edit.host
-    problems = [Problem(text=text, about=host)] if (text := objection(edit, declared)) else []
+    problems = [Problem(text=why, about=host)] if (why := objection(edit, declared)) else []
     node = host in declared.nodes or (edit.new and is_of_nodes(edit.group, declared))
     for name, value in edit.settings.items():
         pattern = REACHED.get(name)
