@@ -1,7 +1,6 @@
 ---
 - {name: Compare the inventory with the manager's, ansible.builtin.import_playbook: steps/inventory.yml}
-- {name: Check the inventory and the nodes, ansible.builtin.import_playbook: steps/preflight.yml, vars: {_preflight_installing: true}}
-- {name: Install Debian on empty servers, ansible.builtin.import_playbook: steps/installer.yml}
+- {name: Check the inventory and the nodes; install Debian on empty ones, ansible.builtin.import_playbook: steps/installer.yml}
 - name: Prepare the nodes
   hosts: nodes
   gather_facts: false

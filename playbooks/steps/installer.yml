@@ -1,4 +1,9 @@
 ---
+- name: Check the inventory and the nodes
+  ansible.builtin.import_playbook: preflight.yml
+  vars:
+    _preflight_installing: true
+
 - name: Install Debian on nodes that run from memory
   hosts: nodes
   gather_facts: false

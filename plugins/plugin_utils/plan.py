@@ -271,7 +271,7 @@ def build(
     among: dict[str, frozenset[str]],
 ) -> Object:
     """The plan."""
-    nodes = node_plans(inventory, devices)
+    nodes, mons = node_plans(inventory, devices), monitors(inventory)
     vm_plan = VmPlan(inventory, where.placed, among)
     everyone = {name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()}
     return {
@@ -282,12 +282,9 @@ def build(
         "absent": inventory.absent,
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
-        "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in monitors(inventory)],
-        # It runs the commands for the whole cluster. In check mode, a new monitor would know nothing.
-        "speaker": min(monitors(inventory), key=lambda name: name in ceph["new_monitors"]),
-        "monitor_addresses": [
-            one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in monitors(inventory))
-        ],
+        "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
+        "speaker": min(mons, key=lambda name: name in ceph["new_monitors"]),  # In check mode, new ones know nothing.
+        "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
         "certificates": [
             {"name": name, "dns": [name], "addresses": list(dict.fromkeys([node["address"], node["storage_ip"]]))}

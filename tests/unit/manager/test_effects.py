@@ -33,6 +33,19 @@ CASES = [
     ),
     (Edit(host="db1", remove=True), ["db1: removed"], ["db1 is shut down and removed. Its disks are kept.", ELSE]),
     (Edit(host="web1"), ["web3: memory 1GiB → 2GiB"], ["web1 stays as it is.", "web3: memory 1 → 2 GiB"]),
+    (
+        Edit(host="node4", new=True, settings={"installer_disks": ["/dev/disk/by-id/ata-A"]}),
+        [
+            *("/etc/ceph/ceph.conf: mode 0644", "/etc/ceph/ceph.conf: owner root", "/etc/hosts (content): changed"),
+            "failed to look up user ceph. Create user up to this point in real play",
+            "/dev/disk/by-id/nvme-B: device added",
+        ],
+        [
+            "node4 gets Debian on ata-A, and joins the cluster.",
+            "/dev/disk/by-id/nvme-B: device added",
+            "Files change: /etc/ceph/ceph.conf, /etc/hosts.",
+        ],
+    ),
 ]
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import PurePath
 
 from cairn.models import Edit, Effect, Run
+from cairn.server.inventory.findings import some
 from cairn.words import size
 
 POWER = {"running": "starts", "stopped": "shuts down", "paused": "is paused"}
@@ -15,17 +16,22 @@ LATER = " will change at the next start"
 # The modules write bytes, or sizes like the inventory.
 BYTES = re.compile(r"\b\d{7,}\b")
 UNIT = re.compile(r"(\d)([KMGTP]iB)\b")
+FILE = re.compile(r"(/(?!dev/)[^\s:]+)")
+# What Ansible says in check mode about a node without packages, and about an inventory without VMs.
+NOISE = re.compile(r"up to this point in real play|Could not match supplied host pattern")
 SAME_UNIT = re.compile(r"(\S+) (\w+) → (\S+) \2\b")
 
 
 def effects(edits: Sequence[Edit], run: Run) -> Iterator[Effect]:
     """Yield what happens to the hosts of a change, and to others."""
-    notes = list(dict.fromkeys(note for step in run.steps for note in step.notes))
+    notes = list(dict.fromkeys(note for step in run.steps for note in step.notes if not NOISE.search(note)))
     for edit in edits:
         own = [note for note in notes if owner(note) == edit.host]
         notes = [note for note in notes if note not in own]
         yield from _describe(edit, own)
-    yield from (Effect(text=tidy(note), about=owner(note)) for note in notes)
+    yield from (Effect(text=tidy(note), about=owner(note)) for note in notes if not FILE.match(note))
+    if files := list(dict.fromkeys(found[1] for note in notes if (found := FILE.match(note)))):
+        yield Effect(text=f"Files change: {some(files)}.")
     if not notes:
         yield Effect(text="Nothing else changes.")
 
@@ -69,7 +75,9 @@ def _describe(edit: Edit, notes: Sequence[str]) -> Iterator[Effect]:
 
 def tidy(note: str) -> str:
     """Return a note with sizes as people write them, and a disk without its pool and VM."""
-    name, _other, rest = note.partition(": ")
+    name, colon, rest = note.partition(": ")
+    if not colon or name.startswith("/"):
+        return note
     rest = UNIT.sub(r"\1 \2", BYTES.sub(lambda found: size(int(found[0])), rest))
     rest = SAME_UNIT.sub(r"\1 → \3 \2", rest)
     return f"{owner(note)}: {name.rpartition('.')[2]} {rest}" if "/" in name else f"{name}: {rest}"
