@@ -139,5 +139,5 @@ def test_from_a_new_vm_to_a_lost_node(console: Console, lose: Callable[[str], No
 def test_a_waiting_server_is_offered_as_a_node(console: Console) -> None:
     console.confirm("Make it a node", "SHA256:g/ZdNCXjDue80Hj9urnVOu9lX+U3AaNRyy8jnI+e1aI")
     console.see("#outcome .effects", "node4 gets Debian on ata-A and ata-B")
-    console.fill("#name", "node1")
-    console.see("#outcome", "The inventory has node1 already")
+    console.fill("#name", "web1")
+    console.see("#outcome", "The inventory has web1 already")
