@@ -168,7 +168,7 @@ class Newcomers:
         with self._lock:
             known.parent.mkdir(mode=0o700, exist_ok=True)
             known.touch()
-            for name in {address, node.get("ansible_host", newcomer.node) if node else address}:
+            for name in dict.fromkeys([address, node.get("ansible_host", newcomer.node) if node else address]):
                 subprocess.run(["ssh-keygen", "-R", name, "-f", known], capture_output=True, check=True)
                 with known.open("a", encoding="utf-8") as file:
                     file.write(f"{name} ssh-ed25519 {key}\n")
