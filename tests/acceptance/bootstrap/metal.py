@@ -13,13 +13,12 @@ import sys
 import time
 from pathlib import Path
 
-from cluster import Failure, wait
+from cluster import wait
 from guest_image import ensure
 from host import ssh_key
 from person import Laptop
-from plan import LabError
 from qemu import EMULATED
-from turnkey import PLACE, Room, expect
+from turnkey import PLACE, Room, expect, main
 
 HOME = PLACE / "metal"
 # Where nodes are emulated, the manager is a VM in a VM.
@@ -72,15 +71,5 @@ def installed(room: Room) -> str:
     return f"{minutes:.0f} min, {len(session.asked)} question; two mirrors, by UEFI and BIOS, and a single disk"
 
 
-def main(inventory: Path, step: str) -> int:
-    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
-    try:
-        print({"booted": booted, "installed": installed}[step](Room(inventory)), flush=True)
-    except (Failure, LabError) as failure:
-        print(failure, flush=True)
-        return 1
-    return 0
-
-
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
+    sys.exit(main(Path(sys.argv[1]).resolve(), {"booted": booted, "installed": installed}[sys.argv[2]]))

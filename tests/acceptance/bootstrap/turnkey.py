@@ -291,10 +291,10 @@ STEPS: dict[str, Callable[[Room], str]] = {
 }
 
 
-def main(inventory: Path, step: str) -> int:
+def main(inventory: Path, step: Callable[[Room], str]) -> int:
     """Run one of the steps; the last line of the output is its figure, or what went wrong."""
     try:
-        print(STEPS[step](Room(inventory)), flush=True)
+        print(step(Room(inventory)), flush=True)
     except (Failure, LabError) as failure:
         print(failure, flush=True)
         return 1
@@ -302,4 +302,4 @@ def main(inventory: Path, step: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
+    sys.exit(main(Path(sys.argv[1]).resolve(), STEPS[sys.argv[2]]))
