@@ -45,7 +45,7 @@ clean: venv ## remove the lab
 ##### Servers without an operating system
 
 installer: ## build build/installer/cairn-installer.iso, a Debian that runs from memory and lets your SSH keys in
-	$(SUDO) python3 installer/build.py --mirror='$(INSTALLER_MIRROR)' --options='$(INSTALLER_OPTIONS)' $(INSTALLER_KEYS)
+	$(SUDO) python3 installer/build.py --mirror='$(INSTALLER_MIRROR)' --packages='$(INSTALLER_PACKAGES)' --options='$(INSTALLER_OPTIONS)' $(INSTALLER_KEYS)
 
 installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that network
 	[ -x /usr/sbin/dnsmasq ] || { $(APT) update && $(APT) install --no-install-recommends dnsmasq-base; }
@@ -206,6 +206,7 @@ test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interrup
 test-installer: FAULTS = tests/acceptance/bootstrap/empty/hosts
 test-installer: export LAB_DRIVER = qemu
 test-installer: export LAB_MEMORY = 6500M
+test-installer: export LAB_PACKAGES ?= roles
 test-installer: export ANSIBLE_TIMEOUT = 120
 test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; takes hours without KVM

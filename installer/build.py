@@ -49,7 +49,7 @@ PRIVATE = ("etc/ssh/ssh_host_*", "etc/hostname", "var/lib/dbus/machine-id", "etc
 EMPTIED = ("etc/machine-id", "etc/resolv.conf")
 # In memory, nothing may assemble, mount, trim or swap on a disk, or hold apt's lock.
 MASKED = [
-    "etc/udev/rules.d/64-md-raid-assembly.rules",
+    *(f"etc/udev/rules.d/{name}.rules" for name in ("64-md-raid-assembly", "69-lvm")),
     *(f"etc/systemd/system-generators/systemd-{name}-generator" for name in ("gpt-auto", "hibernate-resume")),
     *(f"etc/systemd/system/{name}.timer" for name in ("apt-daily", "apt-daily-upgrade", "e2scrub_all", "fstrim")),
 ]
@@ -114,12 +114,12 @@ def copy_tree(source: Path, target: Path) -> None:
             copy.chmod(0o755 if path.stat().st_mode & 0o100 else 0o644)
 
 
-def bootstrap(root: Path, mirror: str) -> None:
+def bootstrap(root: Path, mirror: str, packages: list[str]) -> None:
     """Install Debian in a directory. This machine's settings for downloads are used, but not kept."""
     settings = re.findall(r'^Acquire::(?:https?|Check-|Retries).*[^"]";$', run("apt-config", "dump"), re.MULTILINE)
     copy_tree(HERE / "system/etc/initramfs-tools", root / "etc/initramfs-tools")
     command = ["mmdebstrap", "--variant=important", "--mode=root", "--architectures=amd64", "--skip=check/empty"]
-    command += [f"--include={','.join(PACKAGES)}", *(f"--aptopt={line}" for line in settings)]
+    command += [f"--include={','.join(packages)}", *(f"--aptopt={line}" for line in settings)]
     command += [f"--essential-hook=echo '{DEBCONF}' | chroot \"$1\" debconf-set-selections"]
     run(*command, RELEASE, root, "-", stdin=sources(mirror))
     copy_tree(HERE / "system", root)
@@ -156,15 +156,16 @@ def take_parts(root: Path, parts: Path) -> None:
         shutil.copy(next(root.glob(pattern)), parts / name)
 
 
-def ensure_parts(output: Path, mirror: str) -> Path:
+def ensure_parts(output: Path, mirror: str, packages: list[str]) -> Path:
     """Return the folder with all that comes from Debian; build it unless there is one of the same recipe."""
     files = [Path(__file__), *sorted(path for path in (HERE / "system").rglob("*") if path.is_file())]
-    digest = hashlib.sha256(b"".join([mirror.encode(), *(path.read_bytes() for path in files)]))
+    recipe = [" ".join([mirror, *packages]).encode(), *(path.read_bytes() for path in files)]
+    digest = hashlib.sha256(b"".join(recipe))
     parts = output / f".parts-{digest.hexdigest()[:12]}"
     if not parts.exists():
         print("Installing Debian's packages; this takes some minutes.", flush=True)
         with tempfile.TemporaryDirectory(dir=output, prefix=".work-") as work:
-            bootstrap(Path(work, "root"), mirror)
+            bootstrap(Path(work, "root"), mirror, packages)
             take_parts(Path(work, "root"), Path(work, "parts"))
             for old in output.glob(".parts-*"):
                 shutil.rmtree(old)
@@ -227,7 +228,7 @@ def write_iso(parts: Path, work: Path, options: str, output: Path) -> None:
     (work / ISO).rename(output / ISO)
 
 
-def build(output: Path, keys: str, mirror: str, options: str) -> None:
+def build(output: Path, keys: str, mirror: str, packages: list[str], options: str) -> None:
     """Build everything in the folder ``output``."""
     if os.geteuid():
         raise BuildError("only root can install Debian's packages; run 'make installer', which uses sudo.")
@@ -236,7 +237,7 @@ def build(output: Path, keys: str, mirror: str, options: str) -> None:
         run("apt-get", "install", "--yes", "--no-install-recommends", *missing)
     os.umask(0o022)
     output.mkdir(parents=True, exist_ok=True)
-    parts = ensure_parts(output, mirror)
+    parts = ensure_parts(output, mirror, packages)
     for name in ("vmlinuz", "undionly.kpxe", "snponly.efi"):
         shutil.copyfile(parts / name, output / name)
     (output / "options").write_text(f"{options}\n")
@@ -254,11 +255,13 @@ def main() -> int:
         "--output", type=Path, default=HERE.parent / "build/installer", help="the folder for the result"
     )
     parser.add_argument("--mirror", default="", help="Debian's mirror, also for the installed system")
+    parser.add_argument("--packages", default="", help="further packages, separated by spaces or commas")
     parser.add_argument("--options", default="", help="further kernel options, also for the installed system")
     given = parser.parse_args()
     try:
         options = f"{KERNEL_OPTIONS} {given.options}".strip()
-        build(given.output.resolve(), public_keys(given.keys), given.mirror.rstrip("/") or MIRROR, options)
+        packages = sorted({*PACKAGES, *given.packages.replace(",", " ").split()})
+        build(given.output.resolve(), public_keys(given.keys), given.mirror.rstrip("/") or MIRROR, packages, options)
     except BuildError as error:
         print(f"installer: {error}", file=sys.stderr)
         return 1

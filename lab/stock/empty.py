@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import host
+import rootfs
 from plan import Empty, LabError
 
 IMAGE = host.BUILD / "installer"
@@ -19,14 +20,17 @@ OVMF = Path("/usr/share/OVMF")
 LAST = "bootindex=9"
 # Emulated machines that share a core need many minutes for their devices.
 PATIENT = "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
+# These of LAB_PACKAGES are left to site.yml: chrony conflicts with the installer's own client, and the others would run.
+LATER = {"chrony", "corosync", "pacemaker"}
 NETWORK = ("pxe", "manager")
 
 
 def build_image(options: str) -> None:
-    """Build the installer with the lab's key and kernel options."""
+    """Build the installer with the lab's key, kernel options and LAB_PACKAGES."""
     host.require("ovmf")
     host.say("building the installer")
     program = [sys.executable, str(host.REPOSITORY / "installer/build.py")]
+    program += [f"--packages={','.join(set(rootfs.further('LAB_PACKAGES', 'trixie')) - LATER)}"]
     host.run(*program, f"--output={IMAGE}", f"--options={options} {PATIENT}", host.ssh_key().with_suffix(".pub"))
 
 
