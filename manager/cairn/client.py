@@ -57,6 +57,7 @@ from cairn.models import (
 T = TypeVar("T")
 # Seconds that the manager may take to answer.
 TIMEOUT = 60
+EXAMINATION = 300  # seconds that it may spend on looking at a new server
 ERRORS = {each.status: each for each in Refused.__subclasses__()}
 UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
 PATIENCE = 300  # seconds for which the manager may be away during a run, for example because its own VM moves
@@ -97,7 +98,8 @@ class Cairn:
 
     def accept(self, address: str, host_key: str, name: str = "") -> Offer:
         """Trust the host key on such a server's screen. Return the edit that makes it a node, to be proposed."""
-        return self._send(Offer, f"newcomers/{address}/accept", Acceptance(host_key=host_key, name=name))
+        acceptance = Acceptance(host_key=host_key, name=name)
+        return self._send(Offer, f"newcomers/{address}/accept", acceptance, timeout=TIMEOUT + EXAMINATION)
 
     def loss(self, node: str) -> Loss:
         """Return what would happen if a node were lost now."""
@@ -255,10 +257,10 @@ class Cairn:
     def _get(self, kind: type[T], path: str, **query: Any) -> T:
         return TypeAdapter(kind).validate_json(self._call("GET", path, params=query).content)
 
-    def _send(self, kind: type[T], path: str, body: BaseModel | None = None) -> T:
+    def _send(self, kind: type[T], path: str, body: BaseModel | None = None, **more: Any) -> T:
         # An older manager refuses fields that it doesn't know.
         content = body.model_dump(mode="json", exclude_defaults=True) if body else None
-        return TypeAdapter(kind).validate_json(self._call("POST", path, json=content).content)
+        return TypeAdapter(kind).validate_json(self._call("POST", path, json=content, **more).content)
 
     def _call(self, method: str, path: str, **more: Any) -> httpx.Response:
         with self._open(method, path, **more) as response:
