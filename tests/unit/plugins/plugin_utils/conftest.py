@@ -147,6 +147,7 @@ class World:
         self.leaving: list[str] = []
         # What the nodes answered that --limit leaves out.
         self.left_out: list[dict[str, Any]] = []
+        self.installing = False
 
     def add_node(self, name: str) -> None:
         """Add a node like the others, with the next addresses."""
@@ -187,7 +188,7 @@ class World:
     def judge(self) -> tuple[list[str], dict[str, Any] | None]:
         """The sentences and the plan."""
         plugin = ActionModule.__new__(ActionModule)
-        args = {"leaving": self.leaving, "others": self.left_out}
+        args = {"leaving": self.leaving, "others": self.left_out, "installing": self.installing}
         plugin._loader, plugin._task = DataLoader(), SimpleNamespace(args=args)
         # Stands for node_info on the node, which can reach every URL except those in .invalid.
         plugin._execute_module = lambda module_args, **_: {

@@ -12,7 +12,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.filter.seeds import with_user_data
 from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
 
-from .conftest import GIB, REPORT
+from .conftest import GIB, REPORT, device
 
 Plan = Callable[[], dict[str, Any]]
 FSID = "22222222-2222-4222-8222-222222222222"
@@ -263,3 +263,10 @@ def test_a_disk_moves_to_its_pool(world: Any, plan: Plan) -> None:
     assert {"name": "web1.disk0", "pool": "fast", "size": "20GiB"} in made["disks"]
     world.facts["node1"]["images"] = {"fast/web1.disk0": 20 * GIB}
     assert plan()["moves"] == []
+
+
+def test_a_filter_for_osds_skips_the_disk_that_gets_the_system(world: Any, plan: Plan) -> None:
+    world.installing = True
+    world.facts["node2"] |= {"in_memory": True, "osd_devices": [device("a"), device("b")]}
+    world.hosts["node2"] |= {"ceph_osd_filter": {"type": "nvme"}, "installer_disks": ["/dev/disk/by-id/nvme-a"]}
+    assert [osd["path"] for osd in plan()["nodes"]["node2"]["osds"]] == ["/dev/disk/by-id/nvme-b"]

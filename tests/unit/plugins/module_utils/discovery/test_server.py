@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.discovery import ports
 from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import lasting_name, time_servers
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
 
@@ -56,3 +58,17 @@ def test_time_servers_are_those_of_the_last_lease_and_of_timesyncd(tmp_path: Pat
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).write_text(text)
     assert time_servers("nothing0", tmp_path) == ["ntp.example.com", "192.0.2.1", "192.0.2.2"]
+
+
+@pytest.mark.parametrize(("in_memory", "unused"), [(True, ["eno2"]), (False, [])])
+def test_a_second_lease_of_the_installer_leaves_its_port_free(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, in_memory: bool, unused: list[str]
+) -> None:
+    card = {"link_type": "ether", "flags": ["UP"], "mtu": 1500}
+    lease = {"scope": "global", "prefixlen": 24, "dynamic": True}
+    links = [card | {"ifname": f"eno{n}", "addr_info": [lease | {"local": f"192.0.2.1{n}"}]} for n in (1, 2)]
+    monkeypatch.setattr(ports, "output", lambda *_command: json.dumps(links))
+    monkeypatch.setattr(ports, "ROOT", tmp_path)
+    if in_memory:
+        (tmp_path / ports.INSTALLER).mkdir(parents=True)
+    assert [link["name"] for link in ports.read("192.0.2.11") if link["unused"]] == unused
