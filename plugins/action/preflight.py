@@ -119,7 +119,8 @@ class ActionModule(ActionBase):
             return None
         nodes.check(inventory, problems, bad)
         nodes.check_installed(inventory, problems, installing=bool(self._task.args.get("installing")))
-        self.examine(inventory, problems, variables)
+        if any(node.facts for node in inventory.nodes.values()):  # Otherwise, nobody knows which images are imported.
+            self.examine(inventory, problems, variables)
         if bad & inventory.nodes.keys():
             return None
         networks.check(inventory, problems)

@@ -87,6 +87,12 @@ def test_an_imported_image_needs_no_file(world: Any, image: Path, plan: Plan) ->
     assert made["disks"][1]["clone_of"] == "vms/base.debian-13.0badcafe@base"
 
 
+def test_silent_nodes_are_no_reason_to_ask_for_an_image(world: Any, image: Path) -> None:
+    world.answers = {name: {"failed": True, "msg": "no answer within 60 s"} for name in world.facts}
+    image.unlink()
+    assert [sentence.split()[0] for sentence in world.judge()[0]] == ["node1", "node2", "node3"]
+
+
 def test_nobody_guesses_which_version_of_an_image_is_meant(world: Any, image: Path, plan: Plan) -> None:
     versions = {f"vms/base.debian-13.{version}": 2 * GIB for version in ("0badcafe", "deadbeef")}
     world.facts["node1"]["images"] = versions
