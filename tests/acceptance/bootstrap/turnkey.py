@@ -43,6 +43,11 @@ find /etc /home /root /usr/local /var/lib/dpkg /tmp -xdev -mindepth 1 \
   -type d -print -o -printf '%p %T@\n' | grep -v -e ^/etc/resolv.conf -e /.sudo_as_admin -e ^/tmp/systemd
 ip -o link | sed 's/qdisc [a-z_]*//'; ip -brief -4 address; grep . /proc/sys/net/ipv6/conf/*/disable_ipv6
 """
+# An emulated manager can spend the minute that it gives the nodes on packing the module for them.
+PATIENT = """
+set -e; sudo systemctl set-environment ANSIBLE_TIMEOUT=60; sudo systemctl restart cairn-manager
+timeout 600 sh -c 'until ss -Hltn sport = 443 | grep .; do sleep 2; done'
+"""
 # Where the run is interrupted: after this text, and up to so many seconds.
 MOMENTS = (
     *(("Look at the servers", 12), ("everything as it is:", 0.5), ("Authorize the SSH keys", 4)),
@@ -216,6 +221,7 @@ def taken(room: Room) -> str:
 def restored(room: Room) -> str:
     """Create a VM in the console, destroy the manager with its disk, and restore it with another laptop."""
     settings = {"vm_memory": "384MiB", "vm_disks": [{"size": "4GiB"}], "ansible_host": "10.92.0.101"}
+    room.laptop.run("ssh", f"debian@{room.manager(room.laptop)}", PATIENT)
     with room.console(room.laptop) as cairn:
         change = cairn.propose(Edit(host="web1", settings=settings, new=True))
         # Asking more often would take half of the emulated manager's time.
