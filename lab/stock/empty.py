@@ -21,7 +21,7 @@ LAST = "bootindex=9"
 # Emulated machines that share a core need many minutes for their devices.
 PATIENT = "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
 # These of LAB_PACKAGES are left to site.yml: chrony conflicts with the installer's own client, and the others would run.
-LATER = {"chrony", "corosync", "pacemaker"}
+LATER = {"chrony", "corosync", "pacemaker", "pacemaker-cli-utils"}
 NETWORK = ("pxe", "manager")
 
 
