@@ -199,7 +199,7 @@ test-networks: venv ## test isolated networks, security groups and names, and wh
 	$(MAKE) clean INVENTORY=$(FAULTS)
 
 test-bootstrap: FAULTS = tests/acceptance/bootstrap/hosts
-test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager; takes an hour
+test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager; takes up to two hours
 	python tests/acceptance/field.py --bootstrap $(FAULTS)
 	$(MAKE) clean INVENTORY=$(FAULTS)
 

@@ -20,8 +20,8 @@ OVMF = Path("/usr/share/OVMF")
 LAST = "bootindex=9"
 # Emulated machines that share a core need many minutes for their devices.
 PATIENT = "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
-# These of LAB_PACKAGES are left to site.yml: chrony conflicts with the installer's own client, and the others would run.
-LATER = {"chrony", "corosync", "pacemaker", "pacemaker-cli-utils"}
+# Of LAB_PACKAGES, these conflict with the installer's own, or would start a cluster in memory.
+LEFT_OUT = {"busybox", "chrony", "corosync", "pacemaker", "pacemaker-cli-utils"}
 NETWORK = ("pxe", "manager")
 
 
@@ -30,7 +30,7 @@ def build_image(options: str) -> None:
     host.require("ovmf")
     host.say("building the installer")
     program = [sys.executable, str(host.REPOSITORY / "installer/build.py")]
-    program += [f"--packages={','.join(set(rootfs.further('LAB_PACKAGES', 'trixie')) - LATER)}"]
+    program += [f"--packages={','.join(set(rootfs.further('LAB_PACKAGES', 'trixie')) - LEFT_OUT)}"]
     host.run(*program, f"--output={IMAGE}", f"--options={options} {PATIENT}", host.ssh_key().with_suffix(".pub"))
 
 
