@@ -2,7 +2,8 @@
 
     metal.py INVENTORY STEP
 
-INVENTORY only describes the lab. The step `booted` recreates that; `installed` continues.
+INVENTORY only describes the lab. The step `booted` recreates that; `installed` continues, also after
+the machines were switched off halfway.
 """
 
 from __future__ import annotations
@@ -52,6 +53,7 @@ def booted(room: Room) -> str:
 
 def installed(room: Room) -> str:
     """From the command to the console."""
+    room.lab.up()
     laptop, start = Laptop(HOME, patience=PATIENCE), time.monotonic()
     shutil.copytree(room.lab.inventory.with_name("emulated"), laptop.inventory, dirs_exist_ok=True)
     session = laptop.bootstrap(room.servers, room.image)
