@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.discovery import ports
 from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import lasting_name, time_servers
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import INSTALLER
 
 GIB = 1 << 30
 
@@ -70,5 +71,5 @@ def test_a_second_lease_of_the_installer_leaves_its_port_free(
     monkeypatch.setattr(ports, "output", lambda *_command: json.dumps(links))
     monkeypatch.setattr(ports, "ROOT", tmp_path)
     if in_memory:
-        (tmp_path / ports.INSTALLER).mkdir(parents=True)
+        (tmp_path / INSTALLER).mkdir(parents=True)
     assert [link["name"] for link in ports.read("192.0.2.11") if link["unused"]] == unused
