@@ -164,7 +164,7 @@ def ssh_key() -> Path:
 def ssh_command(address: str, user: str = "root") -> list[str]:
     """Return the ssh command for a node; it neither reads nor writes known_hosts."""
     quiet = ["StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR"]
-    # A client that gives up on a slow sshd again and again is locked out (PerSourcePenalties).
+    # A client that gives up on a slow sshd again and again may be locked out (PerSourcePenalties).
     patience = f"ConnectTimeout={os.environ.get('LAB_SSH_TIMEOUT', '5')}"
     options = [word for option in (*quiet, patience) for word in ("-o", option)]
     return ["ssh", "-i", str(ssh_key()), *options, f"{user}@{address}"]

@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import unit_stat
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # All facts of a node together must take less than a minute, even if its systemd hangs.
-# But if it answers too late, no service counts as ready, and the roles restart some without need.
+# If systemd takes longer than this, no service counts as ready, and the roles restart some without need.
 REPORT_SECONDS = 45
 # Where the roles copy images to, for an import.
 UPLOADS = Path("/var/tmp/cairn.hci")
