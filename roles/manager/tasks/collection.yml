@@ -21,3 +21,9 @@
     # Python recognizes by its time that a file is new.
     extra_opts: [--touch]
   notify: Restart the manager
+
+# The service can't write there, so it would compile the code at each start and for each playbook.
+- name: Compile the collection
+  ansible.builtin.command:
+    argv: [python3, -m, compileall, -q, "{{ manager_collection }}/manager", "{{ manager_collection }}/plugins"]
+  changed_when: true
