@@ -135,7 +135,8 @@
         use_proxy: false
       register: first_console
       until: first_console.status == 200
-      retries: 10
+      retries: "{{ console_wait | default(300) | int // 5 }}"
+      delay: 5
 
     - name: Say how to go on
       ansible.builtin.debug:

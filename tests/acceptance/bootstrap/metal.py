@@ -56,7 +56,7 @@ def installed(room: Room) -> str:
     room.lab.up()
     laptop, start = Laptop(HOME, patience=PATIENCE), time.monotonic()
     shutil.copytree(room.lab.inventory.with_name("emulated"), laptop.inventory, dirs_exist_ok=True)
-    session = laptop.bootstrap(room.servers, room.image)
+    session = laptop.bootstrap(room.servers, room.image, "console_wait=3600")
     if session.until("Prepare the nodes"):
         for name in room.addresses:
             for path, text in EMULATED.items():

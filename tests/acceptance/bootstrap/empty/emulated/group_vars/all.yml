@@ -8,5 +8,11 @@ vm_wait: 3600
 ha_token: 60000
 ha_watchdog_timeout: 120
 ceph_config:
-  mon: {mon_clock_drift_allowed: "5", mon_lease: "30", mon_election_timeout: "20", mon_tick_interval: "10", paxos_propose_interval: "1"}
+  mon:
+    mon_clock_drift_allowed: "5"
+    mon_lease: "30"
+    mon_election_timeout: "20"
+    mon_tick_interval: "10"
+    paxos_propose_interval: "1"
+    mon_mgr_beacon_grace: "600"
   global: {mon_warn_on_slow_ping_time: "60000", osd_heartbeat_grace: "120"}
