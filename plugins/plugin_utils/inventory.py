@@ -41,6 +41,7 @@ CLUSTER_WIDE = (
     "ha_storage_fencing",
     "ha_watchdog_timeout",
     "ha_token",
+    "ha_storage_timeout",
     "ha_members_max",
     "ha_spare",
     "ha_migration_network",

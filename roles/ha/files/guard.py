@@ -47,11 +47,11 @@ QUORUM = STATE / "quorum"
 # A transient attribute in Pacemaker: whether a node has storage, and how often it is sent again.
 ATTRIBUTE, SAY = "cairn-storage", 30.0
 LOOK = 0.5
-# Seconds of silence after which the storage counts as lost, and then for the other nodes to notice it, too.
+# The next three are multiplied by ha_storage_timeout. Seconds of silence after which the storage counts as lost, and
+# then for the other nodes to notice it, too.
 LOST, TOGETHER = 5.0, 10.0
 # Seconds that this node may need longer than the others to get the storage back, after all had lost it.
 RETURN = 20.0
-LIMITS = {"client_mount_timeout": "1", "rados_mon_op_timeout": "1", "mon_client_hunt_interval_max_multiple": "1"}
 MISTAKES = (errno.EACCES, errno.EPERM, errno.ENOENT)
 # Keeps guests off the network, whatever their taps are called and even if this node routes for them, and keeps Corosync
 # from reaching the other nodes (port 5405, plus one for each further link).
@@ -129,9 +129,9 @@ class Quorum:
 class Storage:
     """Ask Ceph's monitors whether this node is fenced."""
 
-    def __init__(self, address: str) -> None:
-        """Start to connect. `address` is blocklisted when the node is fenced."""
-        self.entry = entry(address)
+    def __init__(self, address: str, timeout: int = 1) -> None:
+        """`address` is blocklisted when the node is fenced. The monitors have `timeout` seconds to answer."""
+        self.entry, self.timeout = entry(address), timeout
         self.monitors = 0
         # Why they can't be asked, if the fault is on this node.
         self.mistake = ""
@@ -143,8 +143,10 @@ class Storage:
     def _connect(self) -> None:
         """Connect in a separate thread, because librados tries it ten times."""
         ceph = None
+        limits = dict.fromkeys(("client_mount_timeout", "rados_mon_op_timeout"), str(self.timeout))
+        limits["mon_client_hunt_interval_max_multiple"] = "1"
         try:
-            ceph = rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=LIMITS)
+            ceph = rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=limits)
             self.monitors = len(ceph.conf_get("mon_host").split())
             ceph.connect()
             self._next = ceph
@@ -190,8 +192,8 @@ class Storage:
         return self.entry in blocklist
 
     def silent(self) -> float:
-        """Seconds since the last answer."""
-        return time.monotonic() - self._heard
+        """The time since the last answer, in timeouts."""
+        return (time.monotonic() - self._heard) / self.timeout
 
 
 class Peers:
@@ -218,17 +220,17 @@ class Peers:
             self._said = value if self._attribute("--private", "--update", value) is not None else None
             self._when = time.monotonic()
 
-    def have_storage(self, monitors: int) -> bool:
-        """Whether the other nodes have had storage for the last RETURN seconds. Must be called regularly.
+    def have_storage(self, storage: Storage) -> bool:
+        """Whether the other nodes have had storage for the last RETURN timeouts. Must be called regularly.
 
         The monitors need more than half of their nodes for a quorum. If fewer nodes report storage, they are wrong: the
         last report of a node that hangs stays.
         """
         answer = self._attribute("--query", "--all", "--output-as=xml")
         found = ElementTree.fromstring(answer).findall("attribute[@value='1']") if answer else []
-        if len(found) <= monitors // 2:
+        if len(found) <= storage.monitors // 2:
             self._without = time.monotonic()
-        return time.monotonic() - self._without > RETURN
+        return time.monotonic() - self._without > RETURN * storage.timeout
 
 
 def own_taps() -> Iterator[str]:
@@ -310,21 +312,21 @@ def look(service: str, quorum: Quorum, storage: Storage, peers: Peers, network: 
     network.close(closed=alone and fenced is not False and not remote)
     if remote or quorum.held:
         peers.say(lost=lost or bool(storage.mistake))
-        others = lost and peers.have_storage(storage.monitors)
+        others = lost and peers.have_storage(storage)
         if others and storage.silent() > LOST + TOGETHER and active(service) and not in_maintenance():
             leave(service, "This node has lost its storage. The others still have it, and take over.")
 
 
-def main(service: str) -> None:
+def main(service: str, timeout: int) -> None:
     """Run forever. `service` is the systemd unit of Pacemaker, which differs on a remote node."""
     STATE.mkdir(exist_ok=True)
     own = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][socket.gethostname()]
-    quorum, storage, peers, network = Quorum(), Storage(own["storage"]), Peers(), Network()
+    quorum, storage, peers, network = Quorum(), Storage(own["storage"], timeout), Peers(), Network()
     threading.Thread(target=elections.watch, daemon=True).start()
     while True:
         look(service, quorum, storage, peers, network)
-        time.sleep(LOOK)
+        time.sleep(LOOK * timeout)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(sys.argv[1], int(sys.argv[2]))

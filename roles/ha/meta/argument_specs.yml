@@ -131,6 +131,13 @@ argument_specs:
         description:
           - Milliseconds of silence after which a node is considered lost, in a cluster of up to three nodes. Each further full member adds 200.
           - Increase it for slow or overloaded nodes. The VMs of a lost node then start later, by 2.2 times the increase.
+      ha_storage_timeout:
+        type: int
+        default: 1
+        description:
+          - Seconds in which Ceph's monitors must answer a node. A node without quorum doesn't join the others until they do.
+          - Increase it, along with O(ha_token), for very slow nodes. A node that has lost its storage then gives up its VMs that many times
+            later, and one that is cut off needs up to 1.5 times this long to take its VMs off the network.
       ha_members_max:
         type: int
         default: 16

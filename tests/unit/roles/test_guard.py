@@ -27,6 +27,8 @@ class Monitors:
 
     def __init__(self) -> None:
         self.away = False
+        # Seconds that they need to accept a client.
+        self.slowness = 0
         self.key = "old"
         self.file = "old"
         self.blocklist: dict[str, str] = {}
@@ -35,12 +37,12 @@ class Monitors:
         # Those that nobody has shut down. Each has a dozen threads.
         self.clients: list[Any] = []
 
-    def client(self, **_options: Any) -> Any:
+    def client(self, conf: dict[str, str], **_options: Any) -> Any:
         """Replace `rados.Rados`."""
         key = self.file
 
         def connect() -> None:
-            if self.away:
+            if self.away or self.slowness > int(conf["client_mount_timeout"]):
                 raise sys.modules["rados"].Error(errno.ETIMEDOUT, "error connecting to the cluster")
             if key != self.key:
                 raise sys.modules["rados"].Error(errno.EACCES, "error connecting to the cluster")
@@ -122,6 +124,23 @@ def test_a_node_that_alone_has_lost_its_storage_leaves(node: Node) -> None:
     node.watch(5)
     node.monitors.away = True
     node.watch(14)
+    assert not node.ended
+    node.watch(5)
+    assert node.ended
+
+
+@pytest.mark.parametrize(("timeout", "joins"), [(1, False), (10, True)])
+def test_a_slow_node_joins_if_it_has_time_for_the_monitors(node: Node, timeout: int, *, joins: bool) -> None:
+    node.storage, node.monitors.slowness, node.quorum.held = node.guard.Storage(OWN, timeout), 3, False
+    node.watch(3)
+    assert ("5405" not in node.rules()) == joins
+
+
+def test_a_slow_node_has_more_time_to_get_its_storage_back(node: Node) -> None:
+    node.storage = node.guard.Storage(OWN, 3)
+    node.watch(5)
+    node.monitors.away = True
+    node.watch(44)
     assert not node.ended
     node.watch(5)
     assert node.ended
