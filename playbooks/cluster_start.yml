@@ -12,7 +12,7 @@
       failed_when: false
 
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: false
 

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/cluster_stop.yml [-e poweroff=true] [-e emergency=true]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: "{{ not emergency | default(false) | bool }}"
     # An emergency can't wait for another run.

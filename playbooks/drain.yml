@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/drain.yml -e node=node2 [-e leave_domains=true]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
 
 - name: Drain the node
   hosts: speakers[0]

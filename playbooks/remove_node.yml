@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/remove_node.yml -e node=node4 [-e powered_off=true]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: false
 

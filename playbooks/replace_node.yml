@@ -2,7 +2,7 @@
 # ansible-playbook playbooks/replace_node.yml -e node=node2
 # The node is a new server with the name of the old one, or a member whose storage address changes.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: false
 

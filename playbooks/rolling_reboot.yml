@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/rolling_reboot.yml [-e leave_domains=true]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
 
 - name: Mark the nodes to reboot
   hosts: nodes

@@ -1,6 +1,6 @@
 ---
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: false
     cluster_lock: false

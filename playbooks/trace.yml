@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/trace.yml -e 'from=web1 to=db1 port=5432'
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
   vars:
     need_speaker: false
     cluster_lock: false

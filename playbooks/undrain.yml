@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/undrain.yml -e node=node2
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ask.yml
+  ansible.builtin.import_playbook: steps/ask.yml
 
 - name: Start the storage VM
   hosts: "{{ groups['with_storage_vm'] | default([]) }}"

@@ -2,7 +2,7 @@
 # Imported by the playbooks for OSDs. Creates the groups `storage_speakers` (nodes that can run Ceph commands) and `osd_hosts`
 # (hosts that run OSDs: nodes, or the storage VMs that have their disks).
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_speaker: false
 

@@ -3,7 +3,7 @@
 #
 # If the inventory has the new VM, its variables count. Otherwise, it gets those of the other VM, and addresses by DHCP.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
     need_images: true

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/vm/export.yml -e vm=web1 -e to=/home/me/exports [-e format=qcow2]   (or node1:/srv/exports)
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

@@ -2,7 +2,7 @@
 # ansible-playbook playbooks/vm/import.yml -e vm=web9 -e source=/srv/web9.ova
 # The source can also be node1:/srv/web9.ova, a URL, libvirt://root@old1/web9 or proxmox://root@pve1/100.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/vm/promote.yml -e vms=web1,web2 [-e lost=east]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
 
 # If a cluster is lost in the middle of a copy, rbd-mirror waits for it for ever, keeps its lock on the disk, and can't be stopped.
 - name: Let go of the lost cluster

@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/vm/remove_snapshot.yml -e vm=web1 -e snapshot=before-upgrade
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

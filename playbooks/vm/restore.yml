@@ -4,7 +4,7 @@
 #
 # The first form makes a new VM, web1-restored by default, and touches no other. The second one replaces the disks of web1.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
     need_images: true

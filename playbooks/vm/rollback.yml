@@ -3,7 +3,7 @@
 #
 # If this is interrupted, the VM stays off. Run it again to finish.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

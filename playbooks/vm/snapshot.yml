@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/vm/snapshot.yml -e vms=web1,db1 [-e snapshot=before-upgrade] [-e 'reason="Debian 14"']
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

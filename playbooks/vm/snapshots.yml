@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/vm/snapshots.yml [-e vms=web1,db1]
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../ask.yml
+  ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     need_pacemaker: false
     cluster_lock: false

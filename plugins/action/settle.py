@@ -91,6 +91,8 @@ class ActionModule(ActionBase):
         restarted = [text for key, text in self.failures.items() if progress.is_migration(key)]
         if restarted and self._task.args.get("live"):
             problems += [*restarted, "No other node was touched, so that no more VMs restart; run this again to go on."]
+        # One look is not enough to tell.
+        settled = settled and settled | {"idle": idle}
         done = {"changed": False, "moved": self.shown, "settled": settled, "warnings": list(self.failures.values())}
         return done | ({"failed": True, "msg": "\n".join(problems)} if problems else {})
 

@@ -5,7 +5,7 @@ DOCUMENTATION:
   version_added: 0.2.0
   author: The cairn.hci authors (@cairn-hci)
   description:
-    - Returns why nodes did not answer playbooks/ask.yml, with the remedy.
+    - Returns why nodes did not answer playbooks/steps/ask.yml, with the remedy.
   positional: names
   options:
     _input:

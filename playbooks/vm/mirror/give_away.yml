@@ -1,7 +1,7 @@
 ---
 # Imported by demote.yml and resync.yml, which sets mirror_discard.
 - name: Get the state of the nodes
-  ansible.builtin.import_playbook: ../../ask.yml
+  ansible.builtin.import_playbook: ../../steps/ask.yml
 
 - name: Give VMs to the second cluster
   hosts: speakers[0]

@@ -15,7 +15,7 @@ from cairn.server.settings import Settings
 ROOT = Path(__file__).resolve().parents[3]
 CATALOGUE = Catalogue(Settings(collections=ROOT / "collections"))
 # Not for operators: the first is part of the others, the second sets up AWX.
-OTHERS = {"ask.yml", "awx.yml", "bootstrap.yml"}
+OTHERS = {"awx.yml", "bootstrap.yml"}
 
 
 def files_of(file: Path, known: set[Path]) -> set[Path]:

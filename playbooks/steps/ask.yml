@@ -2,7 +2,7 @@
 # Imported by the other playbooks. Takes the cluster's lock, gets the state of each node and creates the groups `answering` (the nodes
 # that answer) and `speakers` (those that can run commands for the whole cluster).
 - name: Fail if the run would leave out nodes
-  ansible.builtin.import_playbook: steps/whole.yml
+  ansible.builtin.import_playbook: whole.yml
 
 - name: Get the state of the nodes
   hosts: nodes

@@ -1,0 +1,25 @@
+---
+# Carries out `migrate_wanted`, a list for the module migration.
+- name: Record where the VMs run
+  cairn.hci.settle:
+    timeout: 0
+  register: migrate_look
+
+- name: Migrate the VMs
+  block:
+    - name: Start the live migrations
+      cairn.hci.migration:
+        migrations: "{{ migrate_wanted }}"
+
+    - name: Wait for the live migrations
+      cairn.hci.settle:
+        before: "{{ migrate_look.settled }}"
+        timeout: "{{ migrate_timeout | default(3600) | int(3600) or 1 }}"
+        live: "{{ migrate_live | default(false) }}"
+      register: migrate_waited
+  always:
+    # Without its constraint, a VM that is still on its way would be stopped and started again.
+    - name: Clear the migration constraints
+      cairn.hci.migration:
+        migrations: "{{ migrate_wanted | map(attribute='name') | cairn.hci.named({'state': 'absent'}) }}"
+      when: migrate_waited.settled.idle | default(false)
