@@ -13,7 +13,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := failover manager storage
+APART := balance failover manager storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installer/files tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -232,6 +232,11 @@ test-manager: venv console ## test the console in a browser, its API, and a mana
 bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=benchmarks/%.py),$(wildcard benchmarks/*.py))) ## run all benchmarks but the following; bench-NAME runs one
 
 bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph; takes hours
+
+bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal; needs no lab
+
+/usr/bin/hbal:
+	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
 
 bench-manager: ## measure the manager, which stops and starts a VM
 

@@ -4,6 +4,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   all:
     - appliance_info
+    - balance_info
     - bmc_user
     - bridge
     - bridge_info

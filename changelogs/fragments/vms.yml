@@ -3,6 +3,9 @@ breaking_changes:
   - The playbooks that concern VMs, such as ``migrate.yml`` and ``snapshot.yml``, are now in ``playbooks/vm/``. For AWX, run ``awx.yml`` again.
 minor_changes:
   - >-
+    ``playbooks/balance.yml`` proposes few live migrations that even out memory, vcpus, load and failure domains, and carries them out with
+    ``-e apply=true``. The module ``balance_info`` returns the plan.
+  - >-
     Servers of different processor generations: if the nodes differ, VMs start with the best CPU that all nodes of the same vendor have in
     common, and can move between them in both directions. Running VMs keep their CPU until their next start.
   - vm - ``closed_nodes`` returns the nodes to which a running VM can't move before its next start, and a warning lists these VMs.
@@ -25,6 +28,7 @@ minor_changes:
     are.
   - role vm - New VMs have a screen by default. ``vm_vnc`` no longer has a default value, so existing VMs keep what they have.
 bugfixes:
+  - vm/migrate.yml - A VM that was still migrating when ``migrate_timeout`` ran out was stopped and started again.
   - >-
     Draining a node, or moving a VM, restarted a VM if the processor of the other node lacked features that the VM used. Such a node is now
     avoided, and ``drain.yml`` and ``migrate.yml`` refuse if there is no other.

@@ -223,6 +223,20 @@ verbs:
       - {name: undrain_timeout, title: Seconds that moving the VMs may take, type: integer, default: 3600, advanced: true}
       - *lock
 
+  - name: balance
+    title: Balance the nodes
+    playbook: balance.yml
+    help: Proposes few live migrations that even out memory, vcpus and load, and carries them out if you say so.
+    page: maintenance/balance
+    done: "All nodes: balance"
+    questions:
+      - {name: apply, title: Migrate the VMs, type: bool, default: false, help: "Otherwise, the plan is only shown."}
+      - {name: most, title: Most migrations, type: integer, help: There is no limit by default.}
+      - {name: tolerance, title: Imbalance to leave alone, type: integer, default: 5, help: In percentage points., advanced: true}
+      - {name: measure_seconds, title: Seconds to measure the load, type: integer, default: 10, advanced: true}
+      - {name: migrate_timeout, title: Seconds that it may take, type: integer, default: 3600, advanced: true}
+      - *lock
+
   - name: rolling_update
     title: Update all nodes, one at a time
     playbook: rolling_update.yml

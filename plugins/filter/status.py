@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import explain_silence
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import (
     ceph_problems,
     expiring,
@@ -128,7 +129,7 @@ def waiting_updates(plan: Object, hostvars: Mapping[str, Object]) -> list[str]:
 
 
 def unanswered(hostvars: Mapping[str, Object], names: Iterable[str]) -> list[str]:
-    """Return why nodes didn't answer playbooks/ask.yml, each reason once."""
+    """Return why nodes didn't answer playbooks/steps/ask.yml, each reason once."""
     found: dict[str, str] = {}
     for name in names:
         own = hostvars[name]
@@ -151,6 +152,32 @@ def snapshot_table(vms: list[Object]) -> list[str]:
     return [*table(("VM", "SNAPSHOT", "TAKEN (UTC)", "HOLDS", "REASON"), rows), total] if rows else ["No snapshots."]
 
 
+def balance_table(balance: Object) -> list[str]:
+    """Return the migrations that balance_info plans, and the usage of the nodes before and after them."""
+    before, after = balance["before"], balance["after"]
+    migrations = [one for batch in balance["batches"] for one in batch]
+
+    def cell(node: str, what: str, unit: str = " %") -> str:
+        now, then = before["nodes"][node][what], after["nodes"][node][what]
+        return f"{now}{unit}" if now == then else f"{now} -> {then}{unit}"
+
+    rows = [
+        (node, cell(node, "vms", ""), *(cell(node, one) for one in ("memory", "vcpus", "load")))
+        for node in after["nodes"]
+    ]
+    lines = table(("NODE", "VMS", "MEMORY", "VCPUS", "LOAD"), rows)
+    if migrations:
+        lines += table(
+            ("VM", "FROM", "TO"), [(one["name"], balance["sources"][one["name"]], one["to"]) for one in migrations]
+        )
+        count = "One migration lowers" if len(migrations) == 1 else f"{len(migrations)} migrations lower"
+        lines.append(f"{count} the imbalance from {before['imbalance']} to {after['imbalance']} points.")
+    else:
+        lines.append(f"No migration is worthwhile; the imbalance is {before['imbalance']} points.")
+    stranded = {node: one["stranded"] for node, one in after["nodes"].items() if one["stranded"]}
+    return lines + [f"If {node} fails, no other node can take {some(vms)}." for node, vms in stranded.items()]
+
+
 class FilterModule:
     """Ansible's entry point."""
 
@@ -159,6 +186,7 @@ class FilterModule:
         return {
             "status_table": status_table,
             "snapshot_table": snapshot_table,
+            "balance_table": balance_table,
             "cluster_problems": cluster_problems,
             "ending": ending,
             "waiting_updates": waiting_updates,

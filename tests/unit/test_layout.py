@@ -14,6 +14,7 @@ PACKAGE = "ansible_collections.cairn.hci.plugins."
 # from the lines above its own.
 LAYERS = (
     {"module_utils"},
+    {"module_utils/balance"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},

@@ -89,16 +89,31 @@ def is_idle(shown: ET.Element) -> bool:
     return any(one.get("state") == "S_IDLE" for one in ET.fromstring(answer).iter())
 
 
-def simulate(cib: ET.Element) -> ET.Element:
-    """Return nodes and resources as crm_mon would show them after all that Pacemaker would do with a CIB."""
+def simulate(cib: ET.Element, *events: str) -> ET.Element:
+    """Return nodes and resources as crm_mon would show them after all that Pacemaker would do with a CIB.
+
+    `events` are options of crm_simulate, such as --node-fail.
+    """
     with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
         name = os.path.join(directory, "cib")
         ET.ElementTree(cib).write(name, encoding="utf-8")
-        answer = ET.fromstring(ask_pacemaker("crm_simulate", "--simulate", "--xml-file", name, "--output-as=xml"))
+        options = ("--simulate", "--xml-file", name, "--output-as=xml", *events)
+        answer = ET.fromstring(ask_pacemaker("crm_simulate", *options))
     shown = answer.find("revised_cluster_status")
     if shown is None:
         raise ResourceError("crm_simulate does not report where VMs would run; install Pacemaker 2.1 or later.")
     return shown
+
+
+def transition(cib: ET.Element) -> tuple[dict[str, tuple[str, str]], ET.Element]:
+    """Return what Pacemaker would do with a CIB, as action and target node by resource, and the CIB afterwards."""
+    with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
+        name, after = os.path.join(directory, "cib"), os.path.join(directory, "after")
+        ET.ElementTree(cib).write(name, encoding="utf-8")
+        options = ("--simulate", "--xml-file", name, "--save-output", after, "--output-as=xml")
+        actions = ET.fromstring(ask_pacemaker("crm_simulate", *options)).iterfind("actions/rsc_action")
+        found = {one.get("resource", ""): (one.get("action", ""), one.get("dest", "")) for one in actions}
+        return found, ET.parse(after).getroot()
 
 
 def resources(shown: ET.Element) -> dict[str, Object]:

@@ -1,0 +1,128 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Nodes and running VMs as the planner sees them, and the failures that they survive. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import heapq
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class NodeSize:
+    """A node that can take VMs. `memory` and `vcpus` are what it has for them.
+
+    `load` is the number of its `cpus` that VMs outside the plan keep busy.
+    """
+
+    name: str
+    memory: int
+    vcpus: int
+    cpus: int
+    domain: str
+    load: float = 0.0
+
+
+@dataclass(frozen=True)
+class ApartLabel:
+    """A label of vm_apart."""
+
+    name: str
+    by_domain: bool = False
+    strict: bool = False
+
+    def place(self, node: NodeSize) -> tuple[str, str]:
+        """Return what a VM on this node occupies, so that no other VM with the label can."""
+        return self.name, node.domain if self.by_domain else node.name
+
+
+@dataclass(frozen=True)
+class VmGroup:
+    """Running VMs that stay together; usually a single one. `load` is the number of CPUs that they keep busy.
+
+    They can start on the nodes `among`, or on all. They are not migrated to the nodes in `avoid`.
+    """
+
+    names: tuple[str, ...]
+    node: str
+    memory: int
+    vcpus: int
+    load: float = 0.0
+    among: frozenset[str] | None = None
+    avoid: frozenset[str] = frozenset()
+    apart: tuple[ApartLabel, ...] = ()
+
+    def runs_on(self, node: str) -> bool:
+        """Whether the VMs can start on a node."""
+        return self.among is None or node in self.among
+
+
+def failures(nodes: Sequence[NodeSize], groups: Sequence[VmGroup]) -> list[frozenset[str]]:
+    """Return the losses to prepare for: each node, and each failure domain without which there is enough memory."""
+    found, needed = [frozenset([node.name]) for node in nodes], sum(group.memory for group in groups)
+    for domain, count in Counter(node.domain for node in nodes).items():
+        if count > 1 and needed <= sum(node.memory for node in nodes if node.domain != domain):
+            found.append(frozenset(node.name for node in nodes if node.domain == domain))
+    return found
+
+
+class Failover:
+    """Restarts the VMs of lost nodes: the largest first, each on the node with the most free memory.
+
+    Running VMs don't make way, so a cluster that is filled evenly may have no room for a large one. Pacemaker works
+    much like this, but may differ where room is tight.
+    """
+
+    def __init__(self, nodes: Sequence[NodeSize], groups: Sequence[VmGroup], at: Sequence[str]) -> None:
+        """`at` has the node of each group."""
+        self.nodes = {node.name: node for node in nodes}
+        self.on: dict[str, list[VmGroup]] = {name: [] for name in self.nodes}
+        self.taken: dict[tuple[str, str], str] = {}
+        for group, node in zip(groups, at, strict=True):
+            self.on[node].append(group)
+            for label in group.apart:
+                self.taken[label.place(self.nodes[node])] = node
+        # Negative, because a heap returns the smallest first.
+        self.free = sorted(
+            (sum(one.memory for one in on) - node.memory, sum(one.vcpus for one in on) - node.vcpus, node.name)
+            for node, on in zip(nodes, self.on.values(), strict=True)
+        )
+
+    def stranded(self, lost: frozenset[str]) -> int:
+        """Return the number of VMs for which the other nodes have no room."""
+        free = [entry for entry in self.free if entry[2] not in lost]
+        taken = {place for place, node in self.taken.items() if node not in lost}
+        groups = [group for node in sorted(lost) for group in self.on[node]]
+        groups.sort(key=lambda group: (-group.memory, -group.vcpus))
+        return sum(len(group.names) for group in groups if not self._restart(group, free, taken))
+
+    def is_ample(self, lost: str) -> bool:
+        """Whether the VMs of a node would find room in any order, even if each were as large as the largest."""
+        groups = self.on[lost]
+        memory, vcpus = max([1, *(one.memory for one in groups)]), max([1, *(one.vcpus for one in groups)])
+        slots = {name: max(min(-left // memory, -cpus // vcpus), 0) for left, cpus, name in self.free if name != lost}
+
+        def admits(name: str, group: VmGroup) -> bool:
+            places = (label.place(self.nodes[name]) for label in group.apart)
+            return group.runs_on(name) and all(self.taken.get(place, lost) == lost for place in places)
+
+        return all(sum(slots[name] for name in slots if admits(name, group)) >= len(groups) for group in groups)
+
+    def _restart(self, group: VmGroup, free: list[tuple[int, int, str]], taken: set[tuple[str, str]]) -> bool:
+        """Take room for VMs out of the heap `free`; false if there is none."""
+        aside, found = [], False
+        while not found and free and group.memory <= -free[0][0]:
+            memory, vcpus, name = heapq.heappop(free)
+            places = [label.place(self.nodes[name]) for label in group.apart if label.strict]
+            found = group.vcpus <= -vcpus and group.runs_on(name) and taken.isdisjoint(places)
+            aside.append((memory + group.memory, vcpus + group.vcpus, name) if found else (memory, vcpus, name))
+            taken.update(places if found else ())
+        for entry in aside:
+            heapq.heappush(free, entry)
+        return found

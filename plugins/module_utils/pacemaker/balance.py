@@ -1,0 +1,248 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plans the balance of a running cluster. Sizes and rules come from the CIB, and Pacemaker has the last word.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
+    ApartLabel,
+    Failover,
+    NodeSize,
+    VmGroup,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, ident, merge, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import ALWAYS
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+ATTEMPTS = 20
+ADVICE = "wait until it is idle ('crm_mon -1'), and look for constraints that were added by hand"
+
+
+def colocations(cib: Element, kind: str) -> Iterator[tuple[Element, list[str]]]:
+    """Yield our colocations of one kind, each with its VMs."""
+    for one in cib.iterfind("configuration/constraints/rsc_colocation"):
+        if one.get("id", "").startswith(ident(kind, "")):
+            members = [ref.get("id", "") for ref in one.iter("resource_ref")]
+            yield one, [name.removeprefix(VM) for name in members or (one.get("rsc", ""), one.get("with-rsc", ""))]
+
+
+def apart_labels(cib: Element) -> dict[str, list[ApartLabel]]:
+    """Return what keeps each VM apart from others."""
+    found = defaultdict(list)
+    for kind in ("apart", "domain"):
+        for one, names in colocations(cib, kind):
+            for name in names:
+                found[name].append(ApartLabel(one.get("id", ""), kind == "domain", one.get("score") == f"-{ALWAYS}"))
+    return found
+
+
+def companions(cib: Element, at: Mapping[str, str]) -> list[tuple[str, ...]]:
+    """Return all running VMs, in groups that vm_together joins."""
+    groups = {name: {name} for name in at}
+    for _one, names in colocations(cib, "together"):
+        joined = set[str]().union(*(groups[name] for name in names if name in at))
+        groups |= dict.fromkeys(joined, joined)
+    return sorted({tuple(sorted(group)) for group in groups.values()})
+
+
+def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str, set[str]]:
+    """Return the nodes to which each VM should not move: it would restart there, or vm_prefer ranks them lower."""
+    found, scores = defaultdict(set, moves.closed_nodes(cib)), defaultdict[str, dict[str, int]](dict)
+    for one in cib.iterfind("configuration/constraints/rsc_location"):
+        if one.get("id", "").startswith(ident("prefer", "")):
+            scores[one.get("rsc", "").removeprefix(VM)][one.get("node", "")] = int(one.get("score", "0"))
+    for name in scores.keys() & at.keys():
+        own = scores[name]
+        found[name] = found[name] | {node for node in nodes if own.get(node, 0) < own.get(at[name], 0)}
+    # It is on its way, or an interrupted run has left it there.
+    for _id, name, node in moves.pulls(cib, moves.MOVED) + moves.pulls(cib, moves.DRAINED):
+        found[name] = nodes if node in nodes else found[name]
+    return found
+
+
+def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]) -> Iterator[VmGroup]:
+    """Yield the VMs that run on the nodes `at`, with their sizes and rules."""
+    sizes = {one.get("id", "").removeprefix(VM): moves.size(one) for one in cib.iter("primitive")}
+    labels, avoid = apart_labels(cib), unwelcome(cib, at, set(loads))
+    for names in companions(cib, at):
+        # VMs that could not be joined stay where they are.
+        split = len({at[name] for name in names}) > 1
+        for own in [(name,) for name in names] if split else [names]:
+            allowed = [nodes for name in own if (nodes := moves.allowed_nodes(cib, name))]
+            yield VmGroup(
+                own,
+                at[own[0]],
+                memory=sum(sizes[name].get("memory", 0) for name in own),
+                vcpus=sum(sizes[name].get("vcpus", 0) for name in own),
+                load=sum(loads[at[name]].domains.get(name, 0) for name in own),
+                among=frozenset(loads).intersection(*allowed) if allowed else None,
+                avoid=frozenset(loads) if split else frozenset().union(*(avoid[name] for name in own)),
+                apart=tuple(dict.fromkeys(label for name in own for label in labels[name])),
+            )
+
+
+def node_sizes(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]) -> Iterator[NodeSize]:
+    """Yield the nodes whose load was measured."""
+    for name, load in loads.items():
+        room = moves.room(cib, name, {})
+        others = sum(busy for domain, busy in load.domains.items() if domain not in at)
+        domain = moves.attributes(cib, name).get(DOMAIN, name)
+        yield NodeSize(name, room.get("memory", 0), room.get("vcpus", 0), load.cpus, domain, others)
+
+
+def where_running(shown: Element) -> dict[str, str]:
+    """Return the node of each running VM."""
+    return {name: node for name, vm in moves.vms(cli.resources(shown)).items() if (node := moves.running_on(vm))}
+
+
+def moved_groups(groups: list[VmGroup], planned: Mapping[VmGroup, str]) -> list[VmGroup]:
+    """Return the VMs after migrations."""
+    targets = {group.names: node for group, node in planned.items()}
+    return [replace(group, node=targets.get(group.names, group.node)) for group in groups]
+
+
+def survivors(cib: Element, lost: str) -> set[str]:
+    """Return the VMs that would run after the loss of a node."""
+    # A remote node is no member of Corosync, so a ban stands in for its failure.
+    ban = Element("rsc_location", {"id": "lost", "rsc-pattern": f"^{VM}", "node": lost, "score": f"-{ALWAYS}"})
+    remote = cib.find(f"configuration/nodes/node[@uname='{lost}'][@type='remote']") is not None
+    cib = merge(cib, [("constraints", ban)] if remote else [], ())
+    for state in cib.iterfind(f"status/node_state[@uname='{lost}']"):
+        # They vanish with the node, which decides the order of the VMs; see cib_cluster.there.
+        state[:] = [one for one in state if one.tag != "transient_attributes"]
+    return set(where_running(cli.simulate(cib, *(() if remote else (f"--node-fail={lost}",)))))
+
+
+def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
+    """Return for each node the VMs that Pacemaker would not run without it; it is only asked in case of doubt."""
+    failover = Failover(nodes, groups, [group.node for group in groups])
+    running = {name for group in groups for name in group.names}
+    ours = ("cairn-", moves.MOVED, moves.DRAINED)
+    known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
+    tight = [node.name for node in nodes if not (known and failover.is_ample(node.name))]
+    return {node.name: set[str]() for node in nodes} | {node: running - survivors(cib, node) for node in tight}
+
+
+def usage_summary(nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
+    """Return how full the nodes are."""
+    imbalance, counts = Imbalance(nodes, groups), Counter(group.node for group in groups for _name in group.names)
+    parts = {"memory": imbalance.memory, "vcpus": imbalance.vcpus, "load": imbalance.load}
+    return {
+        "imbalance": round(imbalance.value, 1),
+        "nodes": {
+            node.name: {
+                "vms": counts[node.name],
+                **{what: round(part.used[node.name]) for what, part in parts.items()},
+                "stranded": sorted(stranded[node.name]),
+            }
+            for node in nodes
+        },
+    }
+
+
+class Negotiation:
+    """Shows plans to Pacemaker until it would carry one out exactly, and could still fail over afterwards.
+
+    It may know more than the planner, such as earlier failures on a node, or an administrator's own constraints.
+    """
+
+    def __init__(self, cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> None:
+        """Find out which failovers work now."""
+        self.cib, self.nodes, self.groups = cib, nodes, groups
+        self.stranded = stranded_vms(cib, nodes, groups)
+
+    def agree(self, tolerance: float, most: int | None) -> tuple[dict[VmGroup, str], dict[str, set[str]]]:
+        """Return the VMs to migrate with their targets, and the result of `stranded_vms` for the state after that."""
+        groups = self.groups
+        for attempt in range(ATTEMPTS):
+            planned = balancing_moves(self.nodes, groups, tolerance, most)
+            if not planned:
+                return {}, self.stranded
+            bans, after = self.propose(planned)
+            if not bans:
+                stranded = stranded_vms(after, self.nodes, moved_groups(groups, planned))
+                if all(len(stranded[node]) <= len(self.stranded[node]) for node in stranded):
+                    return planned, stranded
+                # The largest migration is the likeliest cause. If other plans don't help, a shorter one must.
+                largest = max(planned, key=lambda group: group.memory)
+                bans = {largest: {planned[largest]}}
+                most = most if attempt < ATTEMPTS // 2 else len(planned) // 2
+            groups = [replace(group, avoid=group.avoid | bans.get(group, set())) for group in groups]
+        raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")
+
+    def propose(self, planned: Mapping[VmGroup, str]) -> tuple[dict[VmGroup, set[str]], Element]:
+        """Return the nodes to which Pacemaker would not migrate these VMs, and the CIB afterwards.
+
+        Raise ResourceError if it would, but not leave all other VMs alone.
+        """
+        targets = {name: node for group, node in planned.items() for name in group.names}
+        pulls = [moves.pull(moves.MOVED + name, name, node) for name, node in targets.items()]
+        by_resource, after = cli.transition(merge(self.cib, [("constraints", one) for one in pulls], ()))
+        actions = {name: action for resource, action in by_resource.items() if (name := vm_of(resource))}
+        bans = {}
+        for group, node in planned.items():
+            own = {actions.get(name) for name in group.names}
+            if own != {("migrate", node)}:
+                # To "move" is to stop and start, as with allow-migrate=false.
+                bans[group] = {one.name for one in self.nodes} if ("move", node) in own else {node}
+        if not bans and (others := sorted(actions.keys() - targets.keys())):
+            raise ResourceError(f"Pacemaker would also start, stop or move {', '.join(others)}; {ADVICE}.")
+        return bans, merge(after, [], [one.get("id", "") for one in pulls])
+
+
+def batches(planned: Mapping[VmGroup, str]) -> list[list[Object]]:
+    """Return first the smallest migration to each node, then the others.
+
+    A migration that fails restarts its VM, and a node that has been empty may never have taken one.
+    """
+    first = {node: group for group, node in sorted(planned.items(), key=lambda move: -move[0].memory)}
+    found: dict[bool, list[Object]] = {True: [], False: []}
+    for group, node in planned.items():
+        found[first[node] == group] += [{"name": name, "to": node} for name in group.names]
+    return [batch for batch in found.values() if batch]
+
+
+def usable_nodes(shown: Element) -> list[str]:
+    """Return the nodes that can take VMs. Raise ResourceError if there are none."""
+    if shown.find("summary/cluster_options[@maintenance-mode='true']") is not None:
+        raise ResourceError("Pacemaker is in maintenance mode, so no VM can move; see 'crm_mon -1'.")
+    found = sorted(name for name, node in cli.nodes(shown).items() if moves.takes_vms(node))
+    if not found:
+        raise ResourceError("No node can take VMs, because all are drained or in maintenance; see 'crm_mon -1'.")
+    return found
+
+
+def plan_balance(params: Object) -> Object:
+    """Return the migrations that even out the nodes that can take VMs, and the usage before and after."""
+    cli.wait_ready(params["timeout"])
+    loads = measure_load(usable_nodes(cli.monitor()), params["seconds"])
+    cib, shown = cli.query(), cli.monitor()
+    at = {name: node for name, node in where_running(shown).items() if node in loads}
+    unmanaged = {vm_of(one.get("id", "")) for one in shown.iterfind("resources//resource[@managed='false']")}
+    nodes = list(node_sizes(cib, at, loads))
+    groups = [
+        group if unmanaged.isdisjoint(group.names) else replace(group, avoid=frozenset(loads))
+        for group in vm_groups(cib, at, loads)
+    ]
+    negotiation = Negotiation(cib, nodes, groups)
+    planned, stranded = negotiation.agree(params["tolerance"], params["most"])
+    return {
+        "batches": batches(planned),
+        "sources": {name: group.node for group in planned for name in group.names},
+        "before": usage_summary(nodes, groups, negotiation.stranded),
+        "after": usage_summary(nodes, moved_groups(groups, planned), stranded),
+    }

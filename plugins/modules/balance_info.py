@@ -1,0 +1,98 @@
+#!/usr/bin/python
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Module balance_info."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: balance_info
+short_description: Return the migrations that would even out the nodes
+version_added: 0.2.0
+author: The cairn.hci authors (@cairn-hci)
+description:
+  - Measures the load of the running VMs, and plans few live migrations that even out memory, vcpus and load among the
+    nodes, and memory among the failure domains. It changes nothing.
+  - The plan keeps all rules for where VMs run, and leaves room for each failover that has room now.
+  - Pacemaker is asked whether it would carry out exactly these migrations.
+extends_documentation_fragment: cairn.hci._attributes.info
+options:
+  tolerance:
+    description:
+      - Imbalance that is left alone, in percentage points.
+      - The imbalance is the sum of the standard deviations of what is evened out.
+    type: float
+    default: 5
+  most:
+    description: Maximum number of migrations. By default, there is no limit.
+    type: int
+  seconds:
+    description: For how long to measure the load, up to an hour. With V(0), only the sizes of the VMs count.
+    type: int
+    default: 10
+  timeout:
+    description: Seconds to wait for Pacemaker to have a quorum.
+    type: int
+    default: 30
+seealso:
+  - module: cairn.hci.migration
+"""
+
+EXAMPLES = r"""
+- name: Plan up to three migrations
+  cairn.hci.balance_info:
+    most: 3
+  register: planned
+
+- name: Start them all at once
+  cairn.hci.migration:
+    migrations: "{{ planned.balance.batches | flatten }}"
+"""
+
+RETURN = r"""
+balance:
+  description:
+    - C(batches) are lists for M(cairn.hci.migration). The first has the smallest migration to each node, to try that
+      node out. C(sources) has the present node of each of these VMs.
+    - C(before) and C(after) have the imbalance, and the usage of each node in percent. C(stranded) are the VMs for
+      which the others have no room if that node fails.
+  returned: success
+  type: dict
+  sample:
+    batches: [[{name: web1, to: node3}]]
+    sources: {web1: node1}
+    before: {imbalance: 31.5, nodes: {node1: {vms: 2, memory: 50, vcpus: 25, load: 12, stranded: []}}}
+    after: {imbalance: 2.5, nodes: {node1: {vms: 1, memory: 25, vcpus: 12, load: 7, stranded: []}}}
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.balance import plan_balance
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+OPTIONS = {
+    "tolerance": {"type": "float", "default": 5},
+    "most": {"type": "int"},
+    "seconds": {"type": "int", "default": 10},
+    "timeout": {"type": "int", "default": 30},
+}
+# The playbook holds the cluster's lock meanwhile.
+LONGEST = 3600
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
+    for name in OPTIONS:
+        if (module.params[name] or 0) < 0:
+            module.fail_json(msg=f"{name} is {module.params[name]:g}, but can't be negative.")
+    if module.params["seconds"] > LONGEST:
+        module.fail_json(msg=f"The load can be measured for {LONGEST} seconds at most.")
+    try:
+        module.exit_json(changed=False, balance=plan_balance(module.params))
+    except ResourceError as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()
