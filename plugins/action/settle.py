@@ -90,7 +90,7 @@ class ActionModule(ActionBase):
             problems += [text for name, text in settled["missing"].items() if self.expected(name, wanted)]
         restarted = [text for key, text in self.failures.items() if progress.is_migration(key)]
         if restarted and self._task.args.get("live"):
-            problems += [*restarted, "No other node was touched, so that no more VMs restart; run this again to go on."]
+            problems += [*restarted, "The run stops here, so that no more VMs restart; run this again to go on."]
         # One look is not enough to tell.
         settled = settled and settled | {"idle": idle}
         done = {"changed": False, "moved": self.shown, "settled": settled, "warnings": list(self.failures.values())}
