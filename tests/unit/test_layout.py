@@ -36,7 +36,7 @@ CONTROLLER = (
 )
 MOST_FILES = 19
 # They have one file for each thing that a user calls by its name.
-CALLED = {"docs/filters", "docs/modules", "plugins/filter", "plugins/modules"}
+CALLED = {"docs/filters", "docs/modules", "playbooks", "plugins/filter", "plugins/modules"}
 # Function and class names are unique, except for these, which mean the same everywhere.
 WORDS = {
     "read": "read the current state",
