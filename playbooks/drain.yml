@@ -41,7 +41,6 @@
   gather_facts: false
   # One at a time, because the storage may tolerate the loss of one, but not of two.
   serial: 1
-  any_errors_fatal: true
   tasks:
     - name: Stop the storage VM
       ansible.builtin.import_tasks: rolling/stop_storage_vm.yml

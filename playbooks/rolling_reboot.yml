@@ -16,8 +16,7 @@
 - name: Reboot one node at a time
   hosts: nodes
   gather_facts: false
-  serial: 1
-  any_errors_fatal: true
+  serial: 1 # A node that fails or becomes unreachable ends the run, unless any_errors_fatal is set.
   vars:
     campaign: cairn-reboot
     speaker: "{{ groups['speakers'] | difference([inventory_hostname]) | first }}"

@@ -4,8 +4,7 @@
   hosts: "{{ groups['network_waiting'] | default([]) }}"
   order: sorted
   gather_facts: false
-  serial: 1
-  any_errors_fatal: true
+  serial: 1 # A node that fails or becomes unreachable ends the run, unless any_errors_fatal is set.
   vars:
     campaign: cairn-network
     speaker: "{{ cairn_plan.monitors | map(attribute='name') | difference([inventory_hostname]) | first | default(inventory_hostname) }}"
