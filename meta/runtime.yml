@@ -24,12 +24,14 @@ action_groups:
     - ceph_osd_map_info
     - ceph_pool
     - ceph_purge
+    - ceph_release
     - ceph_settle
     - cib
     - cloud_init_seed
     - cluster_node
     - cluster_node_info
     - config_file
+    - debian_release
     - domain
     - domain_info
     - first_login

@@ -6,6 +6,9 @@ major_changes:
   - >-
     Unattended upgrades leave out Corosync, Pacemaker, Ceph, libvirt and QEMU and never reboot a node, and ``needrestart`` doesn't restart
     their services. ``rolling_update.yml`` updates them, one node at a time, and ``site.yml`` warns when it has something to do.
+  - >-
+    ``playbooks/upgrade.yml`` upgrades a running cluster from Debian 12 to 13, with Ceph, Pacemaker, libvirt and QEMU, one node at a time and
+    without stopping a VM.
 minor_changes:
   - >-
     The new callback plugin ``brief`` shows only what changes, fails or needs attention, and the state of the cluster at the end of a run

@@ -21,7 +21,9 @@
       Fix that and run this again; it continues here.
     quiet: true
   vars:
-    rolling_away: "{{ rolling_nodes.nodes | rejectattr('online') | map(attribute='name') | map('regex_replace', '$', ' is offline') }}"
+    rolling_away: >-
+      {{ rolling_nodes.nodes | rejectattr('online') | map(attribute='name') | difference(rolling_may_be_offline | default([]))
+         | map('regex_replace', '$', ' is offline') }}
 
 - name: Wait until every VM runs
   cairn.hci.settle:

@@ -256,6 +256,18 @@ verbs:
     done: "All nodes: reboot, one node at a time"
     questions: [*leave, *rolling, *lock]
 
+  - name: upgrade
+    title: Upgrade the nodes from Debian 12 to 13
+    playbook: upgrade.yml
+    help: VMs keep running. The first run upgrades only one node, which can still go back.
+    page: maintenance/upgrade
+    done: "Nodes: upgrade to Debian 13"
+    questions:
+      - {name: no_return, title: Upgrade all nodes, type: bool, default: false, help: There is no way back to Debian 12 afterwards.}
+      - *leave
+      - *rolling
+      - *lock
+
   - name: replace_disk
     title: Replace a disk
     playbook: replace_disk.yml

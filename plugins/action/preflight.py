@@ -49,7 +49,7 @@ class ActionModule(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = False
     _supports_check_mode = True
-    _VALID_ARGS = frozenset(("leaving", "moving", "installing", "others"))
+    _VALID_ARGS = frozenset(("leaving", "moving", "installing", "upgrading", "others"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the fact cairn_plan, or fail with a sentence for each error."""
@@ -119,6 +119,8 @@ class ActionModule(ActionBase):
             return None
         nodes.check(inventory, problems, bad)
         nodes.check_installed(inventory, problems, installing=bool(self._task.args.get("installing")))
+        if not self._task.args.get("upgrading"):
+            nodes.check_upgraded(inventory, problems)
         if any(node.facts for node in inventory.nodes.values()):  # Otherwise, nobody knows which images are imported.
             self.examine(inventory, problems, variables)
         if bad & inventory.nodes.keys():

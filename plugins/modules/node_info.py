@@ -177,6 +177,7 @@ node:
     architecture: x86_64
     container: false
     in_memory: false
+    upgrading: false
     user: 0
     cpus: 16
     boot: {vendor: GenuineIntel, options: [ro, quiet], next_options: [ro, quiet, intel_iommu=on], grub: true}

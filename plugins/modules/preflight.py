@@ -32,6 +32,10 @@ options:
     type: list
     elements: str
     default: []
+  upgrading:
+    description: Whether this run finishes the upgrade of Debian on nodes. Otherwise, an unfinished one is refused.
+    type: bool
+    default: false
   installing:
     description: Whether this run will install the nodes that run from memory. Otherwise, they are refused.
     type: bool

@@ -94,6 +94,13 @@ def check_installed(inventory: Inventory, problems: Problems, *, installing: boo
             problems.add(node.name, "it runs the installer from memory; run all of site.yml, which installs it.")
 
 
+def check_upgraded(inventory: Inventory, problems: Problems) -> None:
+    """Check that no node is between two releases of Debian."""
+    for node in inventory.nodes.values():
+        if (node.facts or {}).get("upgrading"):
+            problems.add(node.name, "its upgrade to Debian 13 is unfinished; run playbooks/upgrade.yml again.")
+
+
 def check_links(node: Machine, facts: Object) -> Iterator[str]:
     """Check that the node supports the links, MTUs and VLANs of the inventory."""
     links = {link["name"]: link for link in facts["interfaces"]}

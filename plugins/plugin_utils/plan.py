@@ -263,6 +263,14 @@ def plan_ha(inventory: Inventory, nodes: dict[str, Object], where: Placement) ->
     return ha_plan.plan(inventory, addresses, where.left, len(where.free))
 
 
+def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str:
+    """The node that acts for the cluster.
+
+    In check mode, a new monitor knows nothing. VMs get the machine type of its QEMU, which all nodes must have.
+    """
+    return min(mons, key=lambda name: (name in new, (inventory.nodes[name].facts or {}).get("version", "13")))
+
+
 def build(
     inventory: Inventory,
     ceph: Object,
@@ -283,7 +291,7 @@ def build(
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
-        "speaker": min(mons, key=lambda name: name in ceph["new_monitors"]),  # In check mode, new ones know nothing.
+        "speaker": choose_speaker(inventory, mons, ceph["new_monitors"]),
         "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
         "certificates": [

@@ -22,6 +22,8 @@ PAST = frozenset(
         *("DB_DEVICE_STALLED_READ_ALERT", "WAL_DEVICE_STALLED_READ_ALERT", "PG_NOT_SCRUBBED", "PG_NOT_DEEP_SCRUBBED"),
     }
 )
+# Checks that an unfinished upgrade raises. They endanger no data, and must not keep it from being finished.
+MIXED = frozenset({"DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"})
 
 
 def checks(health: Object) -> list[str]:
@@ -101,6 +103,6 @@ def to_dict(cluster: Cluster, ignore: Collection[str] = ()) -> Object:
 
 def is_healthy(health: Object, ignore: Collection[str] = ()) -> bool:
     """Whether nothing is wrong now, apart from ignored checks."""
-    known = PAST.union(ignore)
+    known = PAST.union(MIXED, ignore)
     raised = [name for name, check in health["checks"].items() if not check.get("muted") and name not in known]
     return health["status"] == "HEALTH_OK" or not raised

@@ -62,6 +62,18 @@ base_release_packages:
   bookworm: [fence-agents]
   trixie: [ceph-volume, fence-agents-redfish]
 
+# They must not start while their packages are being replaced, nor before the reboot that follows.
+base_upgrade_held: [ceph-mgr@, ceph-mon@, ceph-osd@, ceph-volume@, corosync, pacemaker, pacemaker_remote]
+base_upgrade_hold: |
+  # Written by cairn.hci for the time of an upgrade.
+  [Unit]
+  ConditionPathExists=!/var/lib/cairn/upgrade/unfinished
+  ConditionPathExists=!/run/cairn-upgraded
+base_upgrade_holds: "{{ base_upgrade_held | map('regex_replace', '^(.+)$', '/etc/systemd/system/\\1.service.d/cairn-upgrade.conf') }}"
+base_upgrade_files:
+  - {path: /usr/local/sbin/cairn-upgrade, content: "{{ lookup('ansible.builtin.file', 'cairn-upgrade', rstrip=false) }}", mode: "0755"}
+  - {path: /etc/systemd/system/cairn-upgrade.service, content: "{{ lookup('ansible.builtin.file', 'cairn-upgrade.service', rstrip=false) }}"}
+
 base_sysctl_defaults:
   fs.aio-max-nr: 1048576  # one OSD on NVMe uses up to 64k contexts, each guest's disk some more
   kernel.pid_max: 4194304  # Ceph's threads: https://docs.ceph.com/en/reef/start/hardware-recommendations/

@@ -52,6 +52,7 @@
     leaving: "{{ _preflight_leaving | default([]) }}"
     moving: "{{ _preflight_moving | default([]) }}"
     installing: "{{ _preflight_installing | default(false) }}"
+    upgrading: "{{ _preflight_upgrading | default(false) }}"
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
 

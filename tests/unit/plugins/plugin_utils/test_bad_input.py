@@ -491,6 +491,10 @@ CASES = {
         both(put("facts", "node2", "in_memory", True), put("hosts", "node2", "installer_disks", ["/dev/sda"])),
         "node2: it runs the installer from memory; run all of site.yml, which installs it.",
     ),
+    "between two releases": (
+        put("facts", "node2", "upgrading", True),
+        "node2: its upgrade to Debian 13 is unfinished; run playbooks/upgrade.yml again.",
+    ),
     "not root": (
         put("facts", "node2", "user", 1000),
         "node2: Ansible has no root privileges; set ansible_user: root, or ansible_become: true.",

@@ -472,6 +472,11 @@ def test_a_new_server_does_not_join_beside_the_old_one(running: Any) -> None:
     ]
 
 
+def test_the_oldest_release_speaks_for_the_cluster(running: Any) -> None:
+    running.facts["node3"]["version"] = "12"
+    assert running.judge()[1]["speaker"] == "node3"
+
+
 def test_a_new_server_does_not_speak_for_the_cluster(running: Any) -> None:
     assert running.judge()[1]["speaker"] == "node1"
     reinstall(running, "node1", old_one_runs=False)

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFla
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import CephKey
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import new_secret
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.release import CephRelease
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError, converge
 
 PARAMS = {"conf": "/none", "client": "client.admin", "keyring": None, "timeout": 1}
@@ -421,3 +422,12 @@ def test_an_unchanged_object_is_only_read(kind: type[CephResource], item: dict[s
     cluster.sent.clear()
     run(kind, cluster, item)
     assert set(cluster.sent) <= {"auth export", "config dump", "osd crush rule dump", "osd pool ls"}
+
+
+def test_a_release_is_only_required_when_all_osds_run_it() -> None:
+    plan, wanted = CephRelease(PARAMS).plan, {"name": "reef"}
+    assert plan({"required": "pacific", "osds": {"osd.0": "reef"}}, wanted)
+    assert not plan({"required": "reef", "osds": {"osd.0": "reef"}}, wanted)
+    assert not plan({"required": "squid", "osds": {"osd.0": "squid"}}, wanted)
+    with pytest.raises(ResourceError, match=r"because osd\.1 last ran an older release"):
+        plan({"required": "pacific", "osds": {"osd.0": "reef", "osd.1": "pacific"}}, wanted)

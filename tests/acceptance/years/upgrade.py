@@ -1,0 +1,192 @@
+"""Test upgrades while the guests write records: from our last release, and from Debian 12 to 13.
+
+    python tests/acceptance/years/upgrade.py INVENTORY released|refused|trial|back|finished
+
+Each test continues with the lab of the one before; the first one recreates it. SEED repeats the moments of `finished`.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from _path import ROOT
+from cluster import Cluster, Failure, wait
+
+# 0.1.0 has no tag.
+RELEASED = "bb8b4368"
+OLD = os.environ | {"LAB_RELEASE": "bookworm"}
+LONG = 1800
+# About the seconds that a node takes, so that the moments are spread over the whole upgrade.
+LATEST = 200
+
+
+def expect(condition: object, what: str) -> None:
+    """Fail unless the condition is true."""
+    if not condition:
+        raise Failure(what)
+
+
+def lab(inventory: Path, *words: str) -> None:
+    """Run a command of the lab, which installs Debian 12."""
+    subprocess.run((sys.executable, "lab/lab.py", *words, "-i", inventory), cwd=ROOT, env=OLD, check=True)
+
+
+def start(inventory: Path, playbook: str, *words: str, clone: Path = ROOT) -> subprocess.Popen[bytes]:
+    """Start a playbook."""
+    line = ("ansible-playbook", "-i", str(inventory), f"playbooks/{playbook}.yml", *words)
+    return subprocess.Popen(line, cwd=clone, stdin=subprocess.DEVNULL, start_new_session=True)
+
+
+def play(inventory: Path, playbook: str, *words: str) -> tuple[int, str]:
+    """Run a playbook; return its exit status and its output in one line."""
+    line = ("ansible-playbook", "-i", str(inventory), f"playbooks/{playbook}.yml", *words)
+    done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    print(done.stdout, done.stderr, flush=True)
+    return done.returncode, " ".join(done.stdout.split())
+
+
+def expect_no_change(inventory: Path, playbook: str, *words: str) -> None:
+    """Fail unless a playbook succeeds and changes nothing."""
+    status, text = play(inventory, playbook, *words)
+    expect(not status and not re.search("changed=[1-9]", text), f"another run of {playbook}.yml fails or changes")
+
+
+def releases(cluster: Cluster) -> list[str]:
+    """Return the number of Debian's release on each node; empty if it doesn't answer."""
+    return [cluster.on(node, "cut -d. -f1 /etc/debian_version").stdout.decode().strip() for node in cluster.nodes]
+
+
+@contextmanager
+def witnessed(inventory: Path) -> Iterator[tuple[Cluster, list[str]]]:
+    """Fail if a guest restarts, runs twice or loses a record meanwhile. Print the figures at the end."""
+    figures: list[str] = []
+    with Cluster(inventory, slow=2) as cluster:
+        cluster.install_witness()
+        since = time.monotonic()
+        runs = {guest: cluster.acks.runs(guest) for guest in cluster.guests}
+        yield cluster, figures
+        wait(cluster.ill, 300)
+        stall = max(cluster.acks.stall(guest, since, time.monotonic()) for guest in cluster.guests)
+        for guest, run in runs.items():
+            restarted = [] if cluster.acks.runs(guest) == run else ["was restarted"]
+            wrong = restarted + cluster.acks.together(guest, since) + cluster.lost(guest)
+            expect(not wrong, f"{guest}: {'; '.join(wrong)}")
+        records = sum(len(cluster.acks.since(guest, since)) for guest in cluster.guests)
+    print("; ".join([*figures, f"0 of {records} records lost, no VM stopped, longest stall {stall:.1f} s"]))
+
+
+def released(inventory: Path) -> None:
+    """The last release builds a cluster on Debian 12, and this one takes it over."""
+    for words in ("down", "up", "guest-image"):
+        lab(inventory, words)
+    tags = subprocess.run(("git", "tag", "--merged", "--sort=-v:refname"), cwd=ROOT, capture_output=True, check=True)
+    release = next(iter(tags.stdout.decode().split()), RELEASED)
+    with tempfile.TemporaryDirectory() as clone:
+        subprocess.run(f"git archive {release} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
+        # It needed these in a lab.
+        keys = {"vm_ssh_keys": [(ROOT / "build/lab/id_ed25519.pub").read_text().strip()]}
+        then = json.dumps(keys | {"ha_storage_fencing": "alone"})
+        expect(not start(inventory, "site", "-e", then, clone=Path(clone)).wait(), f"site.yml of {release} fails")
+    with witnessed(inventory) as (_cluster, figures):
+        since = time.monotonic()
+        expect(not start(inventory, "site", "-e", then).wait(), "site.yml fails")
+        figures.append(f"from {release} in {time.monotonic() - since:.0f} s")
+        expect_no_change(inventory, "site", "-e", then)
+        expect(not start(inventory, "site").wait(), "site.yml fails with today's inventory")
+
+
+def refused(inventory: Path) -> None:
+    """What would break the upgrade of the last nodes is found before the first one; check mode changes nothing."""
+    source = "/etc/apt/sources.list.d/vendor.list"
+    with Cluster(inventory) as cluster:
+        *_others, second, third = cluster.nodes
+        cluster.on(second, "apt-mark hold corosync")
+        cluster.on(third, f"echo deb file:/opt/vendor bookworm main > {source}")
+        status, text = play(inventory, "upgrade", "-e", "no_return=true")
+        cluster.on(second, "apt-mark unhold corosync")
+        cluster.on(third, f"rm {source}")
+        expect(status and "apt-mark unhold corosync" in text and "/opt/vendor" in text, "they were not both reported")
+        status, text = play(inventory, "upgrade", "--check")
+        expect(not status and "To upgrade now: node1." in text, "check mode does not predict the first node")
+        touched = [
+            node for node in cluster.nodes if not cluster.on(node, "grep -r trixie /etc/apt/sources*").returncode
+        ]
+        expect(not touched and set(releases(cluster)) == {"12"}, "something has changed")
+    print("a held package and a source without Debian 13 reported in one run; check mode changes nothing")
+
+
+def trial(inventory: Path) -> None:
+    """Without no_return, only one node is upgraded. Its power is cut while dpkg is at work."""
+    with witnessed(inventory) as (cluster, figures):
+        first = next(iter(cluster.nodes))
+        run = start(inventory, "upgrade")
+        half = "dpkg-query -Wf '${Version}' librados2 | grep -q ^18"
+        wait(
+            lambda: ["Ceph 18 is not unpacked"] if run.poll() is None and cluster.on(first, half).returncode else [],
+            LONG,
+        )
+        expect(not cluster.on(first, "test -e /var/lib/cairn/upgrade/unfinished").returncode, "dpkg is not at work")
+        cluster.kill(first)
+        run.wait()
+        cluster.start(first)
+        status, text = play(inventory, "upgrade")
+        expect(not status and "no_return=true" in text, "the point of no return is not announced")
+        expect(releases(cluster) == ["13", "12", "12"], "not only the first node was upgraded")
+        figures.append("one node, with a power cut")
+
+
+def back(inventory: Path) -> None:
+    """The upgraded node goes back to Debian 12, as the handbook says."""
+    with witnessed(inventory) as (cluster, figures):
+        first, since = next(iter(cluster.nodes)), time.monotonic()
+        expect(not start(inventory, "drain", "-e", f"node={first}").wait(), "drain.yml fails")
+        cluster.on(first, "systemctl poweroff")
+        cluster.wait_off(first)
+        lab(inventory, "reinstall", first)
+        expect(not start(inventory, "replace_node", "-e", f"node={first}").wait(), "replace_node.yml fails")
+        expect(set(releases(cluster)) == {"12"}, "not all nodes run Debian 12")
+        figures.append(f"{(time.monotonic() - since) / 60:.0f} min")
+
+
+def finished(inventory: Path) -> None:
+    """All nodes are upgraded, although the controller is killed three times."""
+    seed = int(os.environ.get("SEED", random.randrange(1000)))
+    print(f"SEED={seed}", flush=True)
+    moments = random.Random(seed).sample(range(30, 2 * LATEST), 3)
+    with witnessed(inventory) as (cluster, figures):
+        old, since = releases(cluster).count("12"), time.monotonic()
+        for seconds in moments:
+            run = start(inventory, "upgrade", "-e", "no_return=true")
+            try:
+                raise Failure(f"upgrade.yml ended by itself, with {run.wait(seconds)}")
+            except subprocess.TimeoutExpired:
+                os.killpg(run.pid, signal.SIGKILL)
+            print(f"Killed after {seconds} s.", flush=True)
+            wait(lambda: [] if all(releases(cluster)) else ["a node does not answer"], LONG)
+        expect(not start(inventory, "upgrade", "-e", "no_return=true").wait(), "upgrade.yml fails")
+        figures.append(f"{(time.monotonic() - since) / 60 / old:.1f} min per node, killed after {moments} s")
+        expect(set(releases(cluster)) == {"13"}, "not all nodes run Debian 13")
+        dump = json.loads(cluster.ask("ceph osd dump -f json"))
+        expect(dump["require_osd_release"] == "reef" and not dump["crush_node_flags"], "Ceph's upgrade is unfinished")
+        expect_no_change(inventory, "upgrade")
+
+
+TESTS: dict[str, Callable[[Path], None]] = {test.__name__: test for test in (released, refused, trial, back, finished)}
+
+if __name__ == "__main__":
+    try:
+        TESTS[sys.argv[2]](Path(sys.argv[1]).resolve())
+    except Failure as failure:
+        print(failure)
+        sys.exit(1)
