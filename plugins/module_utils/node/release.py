@@ -45,7 +45,7 @@ def with_release(sources: str, old: str, new: str) -> str:
     return "".join(line if line.lstrip().startswith("#") else word.sub(new, line) for line in lines)
 
 
-def in_use(path: Path) -> bool:
+def has_entries(path: Path) -> bool:
     """Whether a configuration file has more than comments."""
     return bool(re.search(r"^\s*[^\s#;]", read_text(path), re.MULTILINE))
 
@@ -54,7 +54,7 @@ def upgrade_obstacles(root: Path) -> Iterator[str]:
     """Find what Debian's release notes want fixed first."""
     if held := re.findall(r"^Package: (\S+)\nStatus: hold ", read_text(root / "var/lib/dpkg/status"), re.MULTILINE):
         yield f"Packages are on hold; run 'apt-mark unhold {' '.join(held)}'."
-    if in_use(root / "etc/sysctl.conf"):
+    if has_entries(root / "etc/sysctl.conf"):
         yield "Debian 13 does not read /etc/sysctl.conf; move its settings to base_sysctl or /etc/sysctl.d."
     downloaded = sum(path.stat().st_size for path in (root / ARCHIVES).glob("*.deb"))
     for name, needed in ROOM.items():
@@ -86,7 +86,7 @@ class DebianRelease(Resource):
 
     def added(self, wanted: Object) -> list[str]:
         """Return the packages to add. Without systemd-cryptsetup, which is new, encrypted file systems stay locked."""
-        return [*wanted["add"], *(["systemd-cryptsetup"] if in_use(self.root / "etc/crypttab") else [])]
+        return [*wanted["add"], *(["systemd-cryptsetup"] if has_entries(self.root / "etc/crypttab") else [])]
 
     def write(self, wanted: Object, directory: Path) -> None:
         """Write these files to a directory."""
