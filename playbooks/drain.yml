@@ -40,7 +40,7 @@
   hosts: "{{ [node | default('no_node_is_given', true)] | flatten | join(',') }}"
   gather_facts: false
   # One at a time, because the storage may tolerate the loss of one, but not of two.
-  serial: 1
+  serial: 1 # A node that fails or becomes unreachable ends the run, unless any_errors_fatal is set.
   tasks:
     - name: Stop the storage VM
       ansible.builtin.import_tasks: rolling/stop_storage_vm.yml

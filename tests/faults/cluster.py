@@ -48,7 +48,7 @@ After=systemd-remount-fs.service
 Conflicts=shutdown.target
 Before=shutdown.target
 [Service]
-ExecStart=/usr/bin/python3 -IS {program} {file} {name} {address} {port}
+ExecStart=/usr/bin/python3 -IS {program} {file} {name} {address} {port} {period}
 Restart=always
 [Install]
 WantedBy=sysinit.target
@@ -145,13 +145,13 @@ class Cluster:
 
     # -- the witness
 
-    def install_witness(self) -> None:
-        """Install and start the witness in all guests."""
+    def install_witness(self, period: float = witness.PERIOD_SECONDS) -> None:
+        """Install and start the witness in all guests, with the seconds between two records."""
         with ThreadPoolExecutor() as pool:
-            list(pool.map(self._install_witness, self.guests))
+            list(pool.map(lambda name: self._install_witness(name, period), self.guests))
 
-    def _install_witness(self, name: str) -> None:
-        unit = UNIT.format(program=PROGRAM, file=FILE, name=name, address=self.lab.gateway, port=PORT)
+    def _install_witness(self, name: str, period: float) -> None:
+        unit = UNIT.format(program=PROGRAM, file=FILE, name=name, address=self.lab.gateway, port=PORT, period=period)
         # cloud-init has done its work; without it, emulated guests boot twice as fast.
         script = (
             f"touch /etc/cloud/cloud-init.disabled && cat > {PROGRAM}"

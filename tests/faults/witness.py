@@ -1,6 +1,6 @@
 """Write numbered records to a guest's disk, and acknowledge each to the controller after its fsync.
 
-    witness.py FILE VM ADDRESS PORT
+    witness.py FILE VM ADDRESS PORT SECONDS
 
 A record has 32 bytes: its number, the run of the witness that wrote it, and a CRC-32 of both. If a record was lost, the
 guest reuses its number after a restart; the run distinguishes the two. Number 0 is not a record, but a sign of life,
@@ -65,17 +65,17 @@ class Voice:
         with contextlib.suppress(OSError):
             self._client.sendto(f"{self.name} {number} {self.run}".encode(), self.to)
 
-    def live(self) -> None:
+    def live(self, period: float) -> None:
         """Send signs of life forever."""
         while True:
             self.say(0)
-            time.sleep(PERIOD_SECONDS)
+            time.sleep(period)
 
 
-def main(path: str, name: str, address: str, port: str) -> None:
-    """Write and acknowledge records forever."""
-    voice = Voice(name, address, port)
-    threading.Thread(target=voice.live, daemon=True).start()
+def main(path: str, name: str, address: str, port: str, seconds: str) -> None:
+    """Write and acknowledge a record every `seconds`, forever."""
+    voice, period = Voice(name, address, port), float(seconds)
+    threading.Thread(target=voice.live, args=(period,), daemon=True).start()
     file = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
     number = recover(file)
     while True:
@@ -84,7 +84,7 @@ def main(path: str, name: str, address: str, port: str) -> None:
         os.pwrite(file, Record(number, voice.run).pack(), (number - 1) * SIZE)
         os.fsync(file)
         voice.say(number)
-        time.sleep(max(0.0, start + PERIOD_SECONDS - time.monotonic()))
+        time.sleep(max(0.0, start + period - time.monotonic()))
 
 
 if __name__ == "__main__":

@@ -27,6 +27,8 @@ from cluster import Cluster, Failure, wait
 RELEASED = "bb8b4368"
 OLD = os.environ | {"LAB_RELEASE": "bookworm"}
 LONG = 1800
+# Seconds between two records. At the usual rate, emulated guests leave dpkg little of two processors.
+PERIOD = 1.0
 # About the seconds that a node takes, so that the moments are spread over the whole upgrade.
 LATEST = 200
 
@@ -72,7 +74,7 @@ def witnessed(inventory: Path) -> Iterator[tuple[Cluster, list[str]]]:
     """Fail if a guest restarts, runs twice or loses a record meanwhile. Print the figures at the end."""
     figures: list[str] = []
     with Cluster(inventory, slow=2) as cluster:
-        cluster.install_witness()
+        cluster.install_witness(PERIOD)
         since = time.monotonic()
         runs = {guest: cluster.acks.runs(guest) for guest in cluster.guests}
         yield cluster, figures
