@@ -14,6 +14,7 @@ action_groups:
     - ceph_info
     - ceph_key
     - ceph_key_info
+    - ceph_location
     - ceph_mgr
     - ceph_mirror
     - ceph_mon

@@ -7,7 +7,13 @@ major_changes:
   - >-
     site.yml - A cluster can grow from one server to three and more without reinstalling anything. Writes need more copies only once the
     data has been copied, so VMs keep running.
+  - ha - With ``ha_survive=domain``, data and VMs survive the loss of all nodes of one ``ha_domain``. Without it, no data moves.
+  - ha - A node with ``ha_witness`` only has a vote and a monitor. It decides between two servers (``ceph_copies=2``) or two rooms (``ceph_copies=4``).
 minor_changes:
+  - ceph_location - New module that puts hosts into failure domains in the CRUSH map.
+  - ceph_pool - ``erasure`` keeps the data of a pool's images erasure-coded, and ``failure_domain`` spreads it over racks or rooms.
+  - ceph - A ``device_class`` that too few nodes have is refused. The managers' own pool gets the class of the first pool.
+  - preflight - New monitors and new full members are spread over the failure domains.
   - ceph_host - New module that removes the monitor, the manager and the CRUSH bucket of a server, which may be dead.
   - ceph_mon - A monitor without which the others would have no quorum is not removed.
   - ceph_osd_map - A destroyed OSD can always be removed.

@@ -57,9 +57,19 @@
         key: speakers
       changed_when: false
       # Playbooks that can do without Pacemaker pass ha_enabled.
-      when:
-        - cairn_node is defined and cairn_node.ceph.mon_state in ['leader', 'peon']
-        - cairn_node.ha.running or not need_pacemaker | default(true) | bool
+      vars: &speaks
+        ask_speaks: >-
+          {{ cairn_node is defined and cairn_node.ceph.mon_state in ['leader', 'peon']
+             and (cairn_node.ha.running or not need_pacemaker | default(true) | bool) }}
+      when: ask_speaks and not ha_witness | default(false) | bool
+
+    # The first of the group imports, exports and restores disks.
+    - name: Add a witness to them last
+      ansible.builtin.group_by:
+        key: speakers
+      changed_when: false
+      vars: *speaks
+      when: ha_witness | default(false) | bool and ask_speaks
 
     - name: Fail if no node can run cluster commands
       ansible.builtin.assert:

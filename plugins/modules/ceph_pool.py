@@ -8,14 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ceph_pool
-short_description: Manage replicated pools of a Ceph cluster
+short_description: Manage the pools of a Ceph cluster
 version_added: 0.1.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Creates, changes and removes pools.
   - A pool that contains images or other objects is removed only with O(force). The monitors' protection against
     deleting pools is lifted only while the module removes one.
-  - The managers create their pool, C(.mgr), themselves. The module only gives it more copies if it has a single one.
+  - The managers create their pool, C(.mgr), themselves. The module only gives it more copies if it has a single one,
+    unless O(failure_domain) or O(device_class) is set.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph
@@ -46,9 +47,21 @@ options:
     type: str
   device_class: &device_class
     description:
-      - Use only OSDs of this device class, such as V(ssd). This creates the CRUSH rule C(replicated_CLASS), which
-        stores one copy per host.
+      - Use only OSDs of this device class, such as V(ssd). This creates a CRUSH rule.
       - Takes precedence over O(crush_rule).
+    type: str
+  failure_domain: &failure_domain
+    description:
+      - Whether the copies are on different hosts, or in different domains of M(cairn.hci.ceph_location). This creates a
+        CRUSH rule, unless O(crush_rule) names one.
+      - With V(zone) and a O(size) of 4 or more, a domain has two copies, on different hosts.
+    type: str
+    choices: [host, zone]
+  erasure: &erasure
+    description:
+      - Numbers of data and coding chunks, such as V(4+2). They can't be changed later. Needs O(application=rbd).
+      - This adds the erasure-coded pool C(NAME.data), where all new images of the pool keep their data. O(size) and
+        O(min_size) only apply to their metadata.
     type: str
   application: &application
     description: Application that uses the pool.
@@ -78,6 +91,8 @@ options:
       target_size_ratio: *target_size_ratio
       crush_rule: *crush_rule
       device_class: *device_class
+      failure_domain: *failure_domain
+      erasure: *erasure
       application: *application
       force: *force
       state: *state
@@ -95,7 +110,7 @@ EXAMPLES = r"""
   cairn.hci.ceph_pool:
     pools:
       - {name: fast, device_class: nvme, application: rbd}
-      - {name: large, device_class: hdd, application: rbd, target_size_ratio: 0.8}
+      - {name: large, device_class: hdd, erasure: 4+2, application: rbd, target_size_ratio: 0.8}
 """
 
 RETURN = r"""

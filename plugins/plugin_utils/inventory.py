@@ -18,11 +18,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 
 # Variables that must have the same value on all nodes.
 CLUSTER_WIDE = (
     "ceph_monitors",
+    "ceph_copies",
     "ceph_pools",
     "ceph_keys",
     "ceph_config",
@@ -44,6 +46,7 @@ CLUSTER_WIDE = (
     "ha_storage_timeout",
     "ha_members_max",
     "ha_spare",
+    "ha_survive",
     "ha_migration_network",
     "ha_migrations",
     "mirror_sites",
@@ -131,6 +134,21 @@ class Inventory:
         """All nodes of the cluster, with those that the inventory leaves out."""
         return sorted([*self.nodes, *self.absent], key=natural)
 
+    @property
+    def domains(self) -> dict[str, str]:
+        """The failure domain of each node."""
+        return {name: node.get("ha_domain") or name for name, node in self.nodes.items()}
+
+    @property
+    def across_domains(self) -> bool:
+        """Whether the cluster has to survive the loss of a whole failure domain."""
+        return bool(self.cluster("ha_survive") == "domain")
+
+    @cached_property
+    def witnesses(self) -> list[str]:
+        """The nodes that only vote."""
+        return [name for name, node in self.nodes.items() if node.get("ha_witness")]
+
     def lacks(self, name: str) -> str:
         """Why a name is not that of a node, and the remedy."""
         if name in self.leaving:
@@ -209,12 +227,19 @@ def known(inventory: Inventory, kind: str) -> Object:
     return found
 
 
+def is_remote(node: Machine) -> bool:
+    """Whether the node is already a remote node; those have other packages than members."""
+    return "pacemaker_remote.service" in (((node.facts or {}).get("ha") or {}).get("services") or ())
+
+
 def monitors(inventory: Inventory) -> list[str]:
     """The nodes with a monitor: ceph_monitors, or the existing ones and the first other nodes, up to three or five.
 
     If fewer than half of the nodes had a monitor, the larger part of a split network could lack a majority of them. So
     from five nodes on there are five. Of two nodes, only the first has one. If a removed node has left an even number,
     which tolerates no more failures than one less, another one goes, too.
+
+    New ones go to the failure domains with the fewest. Existing ones only move if ha_survive requires it.
     """
     if chosen := inventory.cluster("ceph_monitors"):
         return [name for name in chosen if name not in inventory.absent]
@@ -223,10 +248,28 @@ def monitors(inventory: Inventory) -> list[str]:
     there |= {name for name, one in inventory.absent.items() if one["monitor"]}
     away = len(there & inventory.absent.keys())
     size = 5 if len(inventory.nodes) + away > 4 else 3 if len(inventory.nodes) + len(inventory.absent) > 2 else 1
-    first = sorted(inventory.nodes, key=lambda name: name not in there)
     kept = len(there & inventory.nodes.keys())
     count = max(size - away, kept - (kept + away + 1) % 2)
-    return [name for name in inventory.nodes if name in first[:count]]
+    chosen = _place_monitors(inventory, [name for name in inventory.nodes if name in there], count)
+    return [name for name in inventory.nodes if name in chosen]
+
+
+def _place_monitors(inventory: Inventory, there: list[str], count: int) -> list[str]:
+    """Choose `count` nodes, or three if only that keeps every failure domain from having a majority."""
+    domains, voters = inventory.domains, known(inventory, "nodes")
+    # Only full members of Pacemaker can fence at the storage.
+    full = len(voters.keys() & inventory.nodes.keys()) >= max(inventory.cluster("ha_members_max") or 0, count)
+    others = [name for name, node in inventory.nodes.items() if name in voters or not (full or is_remote(node))]
+    order = list(dict.fromkeys([*there, *inventory.witnesses, *others]))
+    usual = spread_votes(spread_votes(there[:count], order, count, domains), inventory.nodes, count, domains)
+    if not inventory.across_domains:
+        return usual
+    if inventory.absent:
+        # Their domains are unknown.
+        odd = (len(there) + sum(one["monitor"] for one in inventory.absent.values())) % 2
+        return there if odd else usual
+    choices = (usual, spread_votes([], order, count, domains), spread_votes([], order, 3, domains))
+    return next((one for one in choices if len(one) % 2 and not indispensable(one, domains)), usual)
 
 
 def forget_doubles(inventory: Inventory) -> None:

@@ -26,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 # Pacemaker's attribute of a node whose network playbooks/rolling/network.yml is changing.
 CHANGING = "cairn-network"
 # Ceph's health checks that fail while a node is missing.
-ABSENCE = ("MON_DOWN", "OSD_DOWN", "OSD_HOST_DOWN", "PG_DEGRADED", "PG_BACKFILL_FULL")
+ABSENCE = ("MON_DOWN", "OSD_DOWN", "OSD_HOST_DOWN", "OSD_ZONE_DOWN", "PG_DEGRADED", "PG_BACKFILL_FULL")
 
 
 def absent(inventory: Inventory) -> dict[str, Object]:

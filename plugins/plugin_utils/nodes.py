@@ -198,6 +198,8 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
 
 def room_for_vms(node: Machine, facts: Object, osds: int, declared: set[str]) -> NodeRoom:
     """The room for VMs of the inventory: a node's resources without those of the host, OSDs and other domains."""
+    if node.get("ha_witness"):
+        return NodeRoom(node.name, 0, 0)
     others = [domain for domain in facts["domains"] if domain["active"] and domain["name"] not in declared]
     memory = (
         facts["memory"]

@@ -11,7 +11,7 @@ from __future__ import annotations
 import uuid
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.osd import capacity, db, selection
+from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, kernel_options, manager, members, networks
@@ -20,9 +20,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dn
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import plan as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool, known, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds, place
@@ -47,8 +49,8 @@ def plan_osds(inventory: Inventory, fsid: str | None, problems: Problems) -> dic
     """The disks of each node that are or will be OSDs."""
     wrong = Problems()
     devices = {name: _osds(node, fsid, wrong) for name, node in inventory.nodes.items()}
-    if not wrong and (len(devices) > 2 or inventory.cluster("preflight_allow_few_nodes")):
-        _check_pools(inventory, devices, wrong)
+    if not wrong and (len(inventory.everyone()) > 2 or inventory.cluster("preflight_allow_few_nodes")):
+        PoolPlan(inventory, devices).check(wrong)
     problems.take(wrong)
     return devices
 
@@ -147,48 +149,11 @@ def _check_layout(node: Machine, chosen: list[Object], fsid: str | None, problem
     db.allocate(capacities, sum(device["osds"] for device in chosen), new, size)
 
 
-def _storing(inventory: Inventory, devices: dict[str, list[Object]]) -> int:
-    """The number of nodes with OSDs."""
-    return sum(1 for chosen in devices.values() if chosen) + len(inventory.absent)
-
-
-def replaces_nodes(inventory: Inventory, devices: dict[str, list[Object]]) -> bool:
-    """Whether Ceph copies the data of a lost node to others."""
-    pools = (inventory.cluster("ceph_pools") or {}).values()
-    sizes = [pool.get("size") or 3 for pool in pools if pool.get("state") != "absent"]
-    return capacity.can_replace_nodes(_storing(inventory, devices), sizes)
-
-
 def expected_checks(inventory: Inventory) -> list[str]:
     """Ceph's health checks that fail because of what the inventory says."""
     pools = (inventory.cluster("ceph_pools") or {}).values()
     single = any(pool.get("size") == 1 and pool.get("state") != "absent" for pool in pools)
     return [*(members.ABSENCE if inventory.absent else ()), *(["POOL_NO_REDUNDANCY"] if single else [])]
-
-
-def _check_pools(inventory: Inventory, devices: dict[str, list[Object]], problems: Problems) -> None:
-    """Check that there are enough nodes for the copies of each pool."""
-    having = _storing(inventory, devices)
-    options = (inventory.cluster("ceph_config") or {}).get("global") or {}
-    single = str(options.get("mon_allow_pool_size_one")).lower() == "true"
-    for name, pool in (inventory.cluster("ceph_pools") or {}).items():
-        size, low = pool.get("size") or 3, pool.get("min_size") or 2
-        if pool.get("state", "present") == "absent":
-            continue
-        if size == 1 and not (low == 1 and single):
-            problems.add(
-                "",
-                f"ceph_pools.{name}.size: 1 is a single copy, which Ceph refuses; set at least 2, or accept the risk "
-                "of losing data with min_size: 1 and ceph_config.global.mon_allow_pool_size_one: true.",
-            )
-        elif low > size:
-            problems.add("", f"ceph_pools.{name}.min_size: {low} is more than size {size}; correct one of them.")
-        if size > having and not pool.get("crush_rule"):
-            problems.add(
-                "",
-                f"ceph_pools.{name}: {size} replicas need OSDs on {size} nodes, but only {having} have disks for "
-                f"them; add disks to ceph_osd_devices, or set a smaller ceph_pools.{name}.size.",
-            )
 
 
 @dataclass(frozen=True)
@@ -247,6 +212,7 @@ def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[s
             "member": members.member(node, peers),
             "left_out": members.left_out(node, peers),
             "domain_type": facts["domain_type"] if kind == "auto" else kind,
+            "witness": name in inventory.witnesses,
             "vendor": facts["boot"]["vendor"],
             "osds": devices[name],
             "kernel": kernel_options.plan(node),
@@ -268,7 +234,14 @@ def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str
 
     In check mode, a new monitor knows nothing. VMs get the machine type of its QEMU, which all nodes must have.
     """
-    return min(mons, key=lambda name: (name in new, (inventory.nodes[name].facts or {}).get("version", "13")))
+    return min(
+        mons,
+        key=lambda name: (
+            name in new,
+            name in inventory.witnesses,
+            (inventory.nodes[name].facts or {}).get("version", "13"),
+        ),
+    )
 
 
 def build(
@@ -285,7 +258,8 @@ def build(
     return {
         "fsid": ceph["fsid"],
         "secret_uuid": str(uuid.uuid5(uuid.UUID(ceph["fsid"]), "client.libvirt")),
-        "ceph": ceph | {"replaces_nodes": replaces_nodes(inventory, devices)},
+        "ceph": ceph | PoolPlan(inventory, devices).parts(),
+        "domain_notes": domain_notes(inventory),
         "nodes": nodes,
         "absent": inventory.absent,
         "expected_checks": expected_checks(inventory),

@@ -58,7 +58,7 @@ def vendor_line(plan: Object) -> list[str]:
     """A line if the processors are of different vendors, because running VMs can't move between those."""
     vendors: dict[str, list[str]] = {}
     for name, node in plan["nodes"].items():
-        if node["domain_type"] == "kvm":
+        if node["domain_type"] == "kvm" and not node["witness"]:
             vendors.setdefault(VENDORS.get(node["vendor"], node["vendor"]), []).append(name)
     if plan["ha"] is None or len(vendors) < 2:
         return []
@@ -86,7 +86,7 @@ def plan_lines(plan: Object) -> list[str]:
     found += [] if ceph["exists"] else single_link(plan["ha"])
     if plan["unused_groups"]:
         found.append(f"network_groups: no VM has {some(plan['unused_groups'])}.")
-    found.append("")
+    found += [*ceph.get("notes", []), *plan["domain_notes"], ""]
     found += table(
         ("NODE", "ADDRESS", "STORAGE", "MONITOR", "GUESTS", "OSDS"),
         [
@@ -95,7 +95,7 @@ def plan_lines(plan: Object) -> list[str]:
                 node["address"],
                 node["storage_ip"],
                 monitor_column(name, monitors, ceph),
-                node["domain_type"],
+                "witness" if node["witness"] else node["domain_type"],
                 osd_column(node),
             )
             for name, node in plan["nodes"].items()

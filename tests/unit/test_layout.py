@@ -31,7 +31,14 @@ LAYERS = (
 )
 # Code that runs on the controller. It may also import the nodes' code, of which it only runs pure functions.
 CONTROLLER = (
-    {"plugin_utils", "plugin_utils/bootstrap", "plugin_utils/guest_networks", "plugin_utils/ha", "plugin_utils/vm"},
+    {
+        "plugin_utils",
+        "plugin_utils/bootstrap",
+        "plugin_utils/guest_networks",
+        "plugin_utils/ha",
+        "plugin_utils/storage",
+        "plugin_utils/vm",
+    },
     {"action", "filter", "inventory", "lookup", "vars"},
 )
 MOST_FILES = 19

@@ -51,6 +51,19 @@ def domains(crush: Object, rule: Object) -> tuple[str, dict[str, set[int]]]:
     return kind, {bucket["name"].partition("~")[0]: osds_below(buckets, bucket["id"]) for bucket in places}
 
 
+def shares(crush: Object, pool: Object) -> list[tuple[str, dict[str, set[int]], int]]:
+    """Return what `domains` does, and the copies there: of the whole pool, or of each room if all have a full set."""
+    rule = next(rule for rule in crush["rules"] if rule["rule_id"] == pool["crush_rule"])
+    kind, places = domains(crush, rule)
+    *outer, inner = (step for step in rule["steps"] if step["op"].startswith("choose"))
+    if outer:
+        steps = [step for step in rule["steps"] if step is not inner]
+        rooms = [ids for ids in domains(crush, {"steps": steps})[1].values() if ids]
+        if len(rooms) * inner["num"] == pool["size"]:
+            return [(kind, {name: ids for name, ids in places.items() if ids <= room}, inner["num"]) for room in rooms]
+    return [(kind, places, pool["size"])]
+
+
 def room_for(sizes: Iterable[float], copies: int) -> float:
     """Return how much data fits on places of these sizes, if all copies of it are on different ones."""
     ordered = sorted(sizes, reverse=True)
@@ -73,26 +86,26 @@ def obstacle(
     fraction of an OSD.
     """
     usable = {ident for ident, osd in osds.items() if osd["up"] and osd["in"]}
-    rules = {rule["rule_id"]: rule for rule in crush["rules"]}
-    for pool in pools:
-        kind, places = domains(crush, rules[pool["crush_rule"]])
+    for pool, (kind, places, copies) in ((one, share) for one in pools for share in shares(crush, one)):
         rest = {place: ids & usable - gone for place, ids in places.items() if ids & usable - gone}
         if not gone & {osd for ids in places.values() for osd in ids}:
             continue
-        if len(rest) < pool["size"]:
+        if len(rest) < copies:
             name, what = pool["pool_name"], "OSDs" if kind == OSD else f"{kind}s with OSDs"
+            each = "" if copies == pool["size"] else " of each failure domain"
+            remedy = "move its images" if pool.get("erasure_code_profile") else f"lower ceph_pools.{name}.size"
             return (
-                f"The pool {name} keeps {pool['size']} copies on different {kind}s, but without {osd_names(gone)} "
+                f"The pool {name} keeps {copies} copies on different {kind}s{each}, but without {osd_names(gone)} "
                 f"only {len(rest)} {what} would be left; replace the disk with playbooks/replace_disk.yml, add "
-                f"another one, or lower ceph_pools.{name}.size."
+                f"another one, or {remedy}."
             )
         where = set().union(*places.values())
         used = sum(osds[osd]["used"] for osd in where if osd in osds)
-        size = room_for((sum(osds[osd]["size"] for osd in ids) for ids in rest.values()), pool["size"]) * pool["size"]
+        size = room_for((sum(osds[osd]["size"] for osd in ids) for ids in rest.values()), copies) * copies
         if used > full * size:
             return (
                 f"The data of {osd_names(gone)} does not fit on the others: {osd_names(set().union(*rest.values()))} "
-                f"would have to hold {human(used)}, but may hold only {human(int(full * size))} with {pool['size']} "
+                f"would have to hold {human(used)}, but may hold only {human(int(full * size))} with {copies} "
                 f"copies on different {kind}s; add a disk, or delete data."
             )
     return None

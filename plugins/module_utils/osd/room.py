@@ -9,8 +9,10 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import erasure_chunks
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, erasure_of
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
-from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import domains, room_for
+from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import room_for, shares
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
@@ -20,12 +22,18 @@ def bytes_left(osds: dict[int, Object], pool: Object, crush: Object, full: float
 
     `osds` has `up`, `in`, `size` and `used` by ID, `pool` its size and rule. `full` is the usable fraction.
     """
-    rule = next(rule for rule in crush["rules"] if rule["rule_id"] == pool["crush_rule"])
+    # Each chunk of erasure coding has only a part of the data.
+    parts = erasure_chunks(erasure)[0] if (erasure := erasure_of(pool)) else 1
+    return parts * min(_left(osds, places, copies, full) for _kind, places, copies in shares(crush, pool))
+
+
+def _left(osds: dict[int, Object], domains: dict[str, set[int]], size: int, full: float) -> int:
+    """Return the bytes that still fit if `size` of these failure domains each get a copy."""
     usable = {ident for ident, osd in osds.items() if osd["up"] and osd["in"]}
-    places = [ids & usable for ids in domains(crush, rule)[1].values() if ids & usable]
+    places = [ids & usable for ids in domains.values() if ids & usable]
     sizes = [sum(osds[osd]["size"] for osd in ids) for ids in places]
     used = sum(osds[osd]["used"] for ids in places for osd in ids)
-    copies = min(pool["size"], len(places))
+    copies = min(size, len(places))
     # Ceph copies what was on a lost place to the others, if there are enough.
     lasting = [sizes[:at] + sizes[at + 1 :] for at in range(len(sizes))] if len(places) > copies else [sizes]
     return int(min(full * room_for(left, copies) for left in lasting) - used / copies) if copies else 0
@@ -37,7 +45,8 @@ def refuse_overfill(cluster: Cluster, pool: str, need: int, what: str) -> None:
     if pool not in pools:
         raise ResourceError(f"{what}: Ceph has no pool {pool!r}; add it to ceph_pools and run the role ceph.")
     ratio = cluster.command({"prefix": "osd dump"}).get("nearfull_ratio", 0.85)
-    left = bytes_left(osd_map.read(cluster), pools[pool], cluster.command({"prefix": "osd crush dump"}), ratio)
+    data = pools[pool + DATA if erasure_of(pools.get(pool + DATA, {})) else pool]
+    left = bytes_left(osd_map.read(cluster), data, cluster.command({"prefix": "osd crush dump"}), ratio)
     if need > left:
         raise ResourceError(
             f"{what} takes {human(need)}, but the pool {pool} can take only {human(max(left, 0))} more until Ceph is "

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     PROPERTIES,
     TEMPLATE,
     VM,
+    WITNESS,
     Wanted,
     ident,
     nvpairs,
@@ -103,7 +104,8 @@ def node(member: Object, ha: Object) -> Element:
     name = member["name"]
     kind = {"id": name, "type": "remote"} if member["remote"] else {"id": str(member["id"]), "type": "member"}
     found = Element("node", {**kind, "uname": name})
-    found.append(nvpairs("instance_attributes", "attributes", name, {DOMAIN: ha["domains"][name]}))
+    attributes = {DOMAIN: ha["domains"][name]} | ({WITNESS: "true"} if name in ha["witnesses"] else {})
+    found.append(nvpairs("instance_attributes", "attributes", name, attributes))
     found.append(nvpairs("utilization", "room", name, ha["capacity"][name]))
     return found
 

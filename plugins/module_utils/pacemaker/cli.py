@@ -15,6 +15,7 @@ import tempfile
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import WITNESS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
 SECONDS = 60
@@ -135,11 +136,14 @@ def resources(shown: ET.Element) -> dict[str, Object]:
 
 
 def nodes(shown: ET.Element) -> dict[str, Object]:
-    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on."""
-    return {
+    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on, and `witness`."""
+    found = {
         node.get("name", ""): {key: value == "true" for key, value in node.items() if value in {"true", "false"}}
         for node in shown.iterfind("nodes/node")
     }
+    for node in shown.iterfind(f"node_attributes/node/attribute[@name='{WITNESS}']/.."):
+        found[node.get("name", "")]["witness"] = True
+    return found
 
 
 def latest_failures(shown: ET.Element) -> dict[str, str]:

@@ -72,13 +72,17 @@ def running_on(vm: Object) -> str | None:
 
 def takes_vms(node: Object) -> bool:
     """Whether a node can take VMs."""
-    return bool(node.get("online")) and not (node.get("standby") or node.get("maintenance") or node.get("unclean"))
+    return bool(node.get("online")) and not any(
+        node.get(key) for key in ("standby", "maintenance", "unclean", "witness")
+    )
 
 
 def why_unusable(node: Object) -> str:
     """Return why a node can't take VMs."""
     if not node.get("online"):
         return "offline"
+    if node.get("witness"):
+        return "a witness"
     return "drained" if node.get("standby") else "in maintenance" if node.get("maintenance") else "to be fenced"
 
 

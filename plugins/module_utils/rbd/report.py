@@ -15,8 +15,9 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.config import CephConfig
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLocation
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr, bcrypt_fails
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool, erasure_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import number_in, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
@@ -60,7 +61,7 @@ def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: b
 def managed_objects(cluster: Cluster) -> dict[str, Object]:
     """The objects that the Ceph modules manage, by module and name, without secrets."""
 
-    def objects(kind: type[CephConfig | CephMgr | CephPool]) -> dict[str, Object]:
+    def objects(kind: type[CephConfig | CephLocation | CephMgr | CephPool]) -> dict[str, Object]:
         resource = kind(CONNECTION)
         resource.cluster = cluster
         return resource.read(None)
@@ -69,7 +70,12 @@ def managed_objects(cluster: Cluster) -> dict[str, Object]:
     for section in sections.values():
         section["options"] = {name: value for name, value in section["options"].items() if not PRIVATE.search(name)}
     managers = {name: manager | {"bcrypt_fails": bcrypt_fails()} for name, manager in objects(CephMgr).items()}
-    return {"ceph_config": sections, "ceph_mgr": managers, "ceph_pool": objects(CephPool)}
+    return {
+        "ceph_config": sections,
+        "ceph_mgr": managers,
+        "ceph_pool": objects(CephPool),
+        "ceph_location": objects(CephLocation),
+    }
 
 
 def image_sizes(cluster: Cluster) -> dict[str, int]:
@@ -78,7 +84,7 @@ def image_sizes(cluster: Cluster) -> dict[str, int]:
     They are read from the images' header objects, because opening a thousand images takes seconds.
     """
     pools = cluster.command({"prefix": "osd pool ls", "detail": "detail"})
-    names = [pool["pool_name"] for pool in pools if "rbd" in pool["application_metadata"]]
+    names = [pool["pool_name"] for pool in pools if "rbd" in pool["application_metadata"] and not erasure_of(pool)]
     return {f"{pool}/{name}": size for pool in names for name, size in pool_images(cluster, pool)}
 
 

@@ -135,7 +135,7 @@ def _router(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
     """One router. Each node has the same chance of being preferred, and keeps its place when others come and go."""
     options = routers(inventory)[name]
     addresses = list(router_addresses(name, inventory, networks))
-    nodes = [node.name for node in inventory.having(options["uplink"])]
+    nodes = [node.name for node in inventory.having(options["uplink"]) if not node.get("ha_witness")]
     nodes.sort(key=lambda node: hashlib.sha256(f"{name}/{node}".encode()).digest())
     return {
         "uplink": options["uplink"],

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import spare_capacity, ups
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, spare_capacity, ups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PORTS, levels, node_ids, protected, watchdog
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, check_once
@@ -62,6 +62,9 @@ def _check_own(vm: Machine, inventory: Inventory) -> Iterator[str]:
             who = name if protected(vm, inventory) else "this VM"
             yield f"vm_start_after: the cluster does not start {who} (vm_node, or vm_ha: false); remove {name}."
     chosen, node = vm.get("vm_nodes"), vm.get("vm_node")
+    for variable, names in (("vm_node", [node]), ("vm_nodes", chosen), ("vm_prefer", vm.get("vm_prefer"))):
+        if witnesses := [name for name in names if name in inventory.witnesses]:
+            yield f"{variable}: {witnesses[0]} is a witness, which runs no VMs; name another node."
     if chosen and node and node not in chosen:
         yield f"vm_node {node} is not in vm_nodes ({some(chosen)}); remove one of the two."
     outside = [name for name in vm.get("vm_prefer") if chosen and name in inventory.nodes and name not in chosen]
@@ -160,12 +163,15 @@ def affinities(inventory: Inventory) -> list[Affinity]:
 
 
 def check_room(inventory: Inventory, vms: list[VmNeeds], nodes: list[NodeRoom], problems: Problems) -> None:
-    """Check that the VMs fit and satisfy strict labels, also after the loss of any one node."""
+    """Check that the VMs fit and satisfy strict labels, also after the loss of any one node or domain."""
     if inventory.cluster("ha_enabled"):
-        domains = {name: node.get("ha_domain") or name for name, node in inventory.nodes.items()}
         # Without a member that is lost, its spare room is in use.
         spare = inventory.cluster("ha_spare") and not inventory.absent
-        for host, text in spare_capacity.check(nodes, vms, affinities(inventory), domains, spare):
+        bonds = affinities(inventory)
+        wrong = spare_capacity.check(nodes, vms, bonds, inventory.domains, spare)
+        if spare and inventory.across_domains and not wrong:
+            wrong = [("", text) for text in spare_capacity.without_domains(nodes, vms, bonds, inventory.domains)]
+        for host, text in wrong:
             problems.add(host, text)
 
 
@@ -209,6 +215,7 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     check_order(inventory, problems)
     if not bad & inventory.nodes.keys():
         ups.check(inventory, problems)
+        domains.check(inventory, problems)
     if not inventory.cluster("ha_enabled"):
         check_given_up(inventory, problems)
     if inventory.cluster("ha_enabled"):

@@ -15,11 +15,11 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable, spread_votes
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, is_remote, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
 
 STORAGE = "fence-storage"
-REMOTE_SERVICE = "pacemaker_remote.service"
 # The only name that pacemaker-fenced accepts for a watchdog (its daemons/fenced/fenced_commands.c).
 WATCHDOG = "watchdog"
 PORTS = {"ipmi": 623, "redfish": 443}
@@ -81,26 +81,31 @@ def known_ids(inventory: Inventory) -> dict[str, int]:
     return {name: number for name, (number, _teller) in known.items()}
 
 
-def is_remote(node: Machine) -> bool:
-    """Whether the node is already a remote node; those have other packages than members."""
-    return REMOTE_SERVICE in (((node.facts or {}).get("ha") or {}).get("services") or ())
+def full_members(inventory: Inventory, known: dict[str, int]) -> list[str]:
+    """The nodes that vote. Members stay members, remote nodes stay remote, and a witness always votes.
+
+    New members come from the failure domains with the fewest, up to ha_members_max. If some nodes have to be remote
+    anyway, ha_survive may take fewer: two rooms and a witness get 7 + 7 + 1 votes, not 8 + 7 + 1.
+    """
+    most, domains = inventory.cluster("ha_members_max"), inventory.domains
+    able = [name for name, node in inventory.nodes.items() if name in known or not is_remote(node)]
+    kept = [name for name in able if name in known or name in inventory.witnesses]
+    chosen = spread_votes(kept, able, most, domains)
+    if not inventory.across_domains or len(inventory.nodes) <= most:
+        return chosen
+    fewer = (chosen[:count] for count in range(len(chosen), max(len(kept), 3) - 1, -1))
+    return next((one for one in fewer if not indispensable(one, domains)), chosen)
 
 
 def node_ids(inventory: Inventory) -> dict[str, int]:
-    """The Corosync ID of each full member. An ID is never reused while any corosync.conf contains it.
-
-    Members stay members, and remote nodes stay remote. New members are the first nodes of the inventory, up to
-    ha_members_max.
-    """
+    """The Corosync ID of each full member. An ID is never reused while any corosync.conf contains it."""
     known = known_ids(inventory)
     chosen = {name: own_id(node, known) for name, node in inventory.nodes.items()}
     owners: dict[int, str] = {}
     for name, number in chosen.items():
         if number is not None and owners.setdefault(number, name) != name:
             raise ResourceError(f"{owners[number]} and {name} have the same ha_node_id {number}; change one of them.")
-    members = [name for name in chosen if name in known]
-    free = max(inventory.cluster("ha_members_max") - len(members), 0)
-    members += [name for name in chosen if name not in known and not is_remote(inventory.nodes[name])][:free]
+    members = full_members(inventory, known)
     taken = {*known.values(), *owners}
     ids: dict[str, int] = {}
     for name in (name for name in chosen if name in members):
@@ -201,7 +206,8 @@ def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]]) -> l
         return []
     nodes, absent = inventory.nodes, inventory.absent
     everyone = {"pcmk_host_check": "static-list", "pcmk_host_list": " ".join(inventory.everyone()), **limited(30)}
-    away = [name for name in nodes if name not in monitors(inventory)]
+    near = monitors(inventory)
+    away = [name for name in nodes if name not in near]
     found: list[Object] = [{"id": STORAGE, "agent": "fence_cairn_storage", "away": away, "parameters": everyone}]
     found += [
         bmc_device(node, inventory, last=len(chains[name]) == 1) for name, node in nodes.items() if node.get("ha_bmc")
@@ -308,7 +314,8 @@ def plan(
         "capacity": {
             one.name: {"memory": max(int(one.memory // MIB), 0), "vcpus": max(int(one.vcpus), 0)} for one in room
         },
-        "domains": {name: node.get("ha_domain") or name for name, node in nodes.items()},
+        "domains": inventory.domains,
+        "witnesses": inventory.witnesses,
         "migration_network": inventory.cluster("ha_migration_network"),
         "migrations": migrations,
         "ipc_limit": ipc_limit(protected_vms, everyone),

@@ -169,6 +169,27 @@ def crowded_out(nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity]
     return homeless(inseparable(running, bonds, list(left)), nodes, bonds, domains)
 
 
+def without_domains(
+    nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str]
+) -> Iterator[str]:
+    """The failure domains whose VMs the others have no room for.
+
+    VMs that are limited to one domain are meant to go down with it, and so are those of a strict vm_apart that has more
+    VMs than places are left.
+    """
+    found = inseparable(vms, bonds, [node.name for node in nodes])
+    for lost in dict.fromkeys(domains.values()):
+        left = [node for node in nodes if domains[node.name] != lost]
+        names = {node.name for node in left}
+        movable = [Inseparable(unit.vms, unit.able & names) for unit in found if unit.able & names]
+        possible = [bond for bond in bonds if not any(too_many(movable, [bond], domains))]
+        if without := homeless(movable, left, possible, domains):
+            yield (
+                f"If all of {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
+                "add nodes, or accept the risk with ha_spare: false."
+            )
+
+
 def check(
     nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str], spare: bool
 ) -> list[tuple[str, str]]:

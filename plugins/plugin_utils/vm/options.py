@@ -120,7 +120,8 @@ def _address(text: str, seen: VmNetwork, where: str, network: str) -> ip.Interfa
 def nodes_with_networks(vm: Machine, inventory: Inventory, problems: Problems) -> frozenset[str]:
     """The nodes that have all networks of a VM; none if there is an error."""
     chosen = set(vm.get("vm_nodes")) if protected(vm, inventory) else set()
-    nodes = set(inventory.nodes) & chosen or set(inventory.nodes)
+    servers = inventory.nodes.keys() - inventory.witnesses
+    nodes = servers & chosen or servers
     wrong = False
     for number, nic in enumerate(vm.get("vm_nics")):
         try:

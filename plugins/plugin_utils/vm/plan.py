@@ -292,7 +292,9 @@ class VmPlan:
         chosen = vm.get("vm_nodes")
         among = self.among[vm.name] | (self.inventory.absent.keys() & chosen)
         everyone = self.inventory.everyone() if chosen else list(self.inventory.nodes)
-        return [name for name in everyone if name in among] if len(among) < len(everyone) else None
+        # A witness has no capacity, which keeps all VMs away without a constraint for each.
+        limited = len(among) < len(everyone) - len(self.inventory.witnesses)
+        return [name for name in everyone if name in among] if limited else None
 
     def lost_domain(self, vm: Machine) -> Object:
         """A domain that should not exist."""

@@ -2,13 +2,13 @@
 # Units that each node needs: timers and sockets are started, services are started by them. Their files are in files/.
 backup_timers: >-
   {{ backup_scheduled | ternary(['cairn-snapshots.timer'], [])
-     + backup_wanted | ternary(backup_restores + ['cairn-backup.timer', 'cairn-restore-proof.timer'], []) }}
+     + backup_wanted | ternary(['cairn-restore.socket'] + backup_jobs, []) }}
 backup_services: >-
   {{ backup_scheduled | ternary(['cairn-snapshots.service'], [])
      + backup_wanted | ternary(['cairn-backup.service', 'cairn-restore.service', 'cairn-restore-fetch.service',
                                                    'cairn-restore-proof.service'], []) }}
-# VMs can start from backups with these.
-backup_restores: [cairn-restore.socket, cairn-restore-fetch.timer]
+# A witness is too small to copy disks or to boot backups.
+backup_jobs: "{{ [] if ha_witness | default(false) | bool else ['cairn-restore-fetch.timer', 'cairn-backup.timer', 'cairn-restore-proof.timer'] }}"
 # Whether there is a repository. Somebody may have emptied the variable.
 backup_wanted: "{{ backup_repository | default('', true) | length > 0 }}"
 # Whether a VM has vm_snapshots.

@@ -12,7 +12,8 @@ argument_specs:
         elements: str
         description:
           - The nodes that run a monitor and a manager, an odd number of them. By default, these are the nodes that already have one, and
-            then the first others by name, up to three, or up to five in a cluster of at least five nodes.
+            then the first others by name, up to three, or up to five in a cluster of at least five nodes. They are spread over the
+            failure domains (C(ha_domain)), but existing ones only move for C(ha_survive=domain).
           - A node that you add gets a monitor. A node that you remove keeps its monitor until you remove that with M(cairn.hci.ceph_mon).
       ceph_osd_devices:
         type: list
@@ -94,13 +95,19 @@ argument_specs:
         description:
           - Whether the traffic of the OSDs, with each other and with the VMs, is encrypted. Traffic of the monitors always is.
           - You can change this while VMs run. An OSD applies it when it restarts, so run C(playbooks/rolling_reboot.yml) afterwards.
+      ceph_copies:
+        type: int
+        choices: [2, 3, 4]
+        description:
+          - The number of copies in all pools without a C(size) of their own, including Ceph's own. Without it, pools have 3.
+          - V(4) is for two rooms (C(ha_survive)). V(2) is for two servers and a witness (C(ha_witness)), and accepts writes to a single copy.
       ceph_pools:
         type: dict
         default:
           vms: {}
         description:
           - The pools by name, each with options of M(cairn.hci.ceph_pool). The first one stores the images of the VMs.
-          - By default, a pool keeps 3 copies, accepts writes while 2 are available, and is for images (V(rbd)).
+          - By default, a pool keeps 3 copies (O(ceph_copies)), accepts writes while 2 are available, and is for images (V(rbd)).
       ceph_keys:
         type: dict
         default: {}

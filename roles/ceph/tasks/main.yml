@@ -40,5 +40,14 @@
     apply: {throttle: 1}
   when: inventory_hostname in cairn_plan.ceph.old_monitors and cairn_plan.ceph.new_monitors | difference(ansible_play_hosts) | length == 0
 
+# Before the OSDs, so that new ones begin in the right place. An OSD that starts never moves its host.
+- name: Put the nodes into their failure domains
+  cairn.hci.ceph_location:
+    locations: "{{ cairn_plan.ceph.locations }}"
+    timeout: "{{ ceph_timeout }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  when: cairn_plan.ceph.locations | length > 0 and inventory_hostname in cairn_plan.nodes
+
 - name: Set up the OSDs
   ansible.builtin.import_tasks: osd.yml

@@ -2,7 +2,7 @@
 # Runs after all OSDs exist, including those in storage VMs.
 - name: Create the pools
   cairn.hci.ceph_pool:
-    pools: "{{ ceph_pool_list + ceph_manager_pools }}"
+    pools: "{{ cairn_plan.ceph.pools }}"
     timeout: "{{ ceph_timeout }}"
   # Not the seed, which may have lost its monitor by now.
   delegate_to: "{{ cairn_plan.speaker }}"

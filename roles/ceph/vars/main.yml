@@ -7,15 +7,7 @@ ceph_osds_unchanged: >-
   {{ _ceph_osd_device is not defined and cairn_plan is defined and not ceph_osd_class | default('') and cairn_node.ceph.osds_run
      and cairn_plan.nodes[inventory_hostname].osds | default([{'plan': 'unknown'}]) | rejectattr('plan', 'equalto', 'keep') | length == 0 }}
 
-ceph_pool_list: "{{ ceph_pools | cairn.hci.named({'size': 3, 'min_size': 2, 'pg_num': 32, 'application': 'rbd', 'state': 'present'}) }}"
-# The managers' own pool has a single copy if the cluster began with one server. The module leaves it alone otherwise.
-ceph_manager_size: "{{ (ceph_config.global | default({}, true)).osd_pool_default_size | default(3, true) | int }}"
-ceph_manager_pools: >-
-  {{ ['.mgr', 'device_health_metrics'] | difference(ceph_pools)
-     | cairn.hci.named({'size': ceph_manager_size | int, 'min_size': ceph_manager_size | int - ceph_manager_size | int // 2}) }}
-ceph_rbd_caps: >-
-  {{ ceph_pool_list | selectattr('application', 'equalto', 'rbd') | rejectattr('state', 'equalto', 'absent')
-     | map(attribute='name') | map('regex_replace', '^', 'profile rbd pool=') | join(', ') }}
+ceph_rbd_caps: "{{ cairn_plan.ceph.rbd_pools | map('regex_replace', '^', 'profile rbd pool=') | join(', ') }}"
 
 # A manager loads every module that it finds, enabled or not, which takes half a minute on a slow node. So skip those for CephFS,
 # external services and tests, and restful, which does not load on Debian 13 and would be reported as crashed.
@@ -30,7 +22,7 @@ ceph_failover:
   mon: {mon_lease: 2, mon_election_timeout: 1, mon_tick_interval: 1, paxos_propose_interval: 0.25}
   osd: {osd_pool_default_read_lease_ratio: 0.2}
   global: {mon_client_ping_interval: 1, mon_client_ping_timeout: 2, mon_client_hunt_interval: 0.5}
-# When Ceph copies the data of lost OSDs again. It leaves alone whatever is as large as the subtree limit; our CRUSH map has no racks.
+# When Ceph copies the data of lost OSDs again. It leaves alone whatever is as large as the subtree limit, so also a whole failure domain.
 # There is no check for room, because the OSDs have one that also works between runs: they only take data that leaves them less than 90 %
 # full (backfillfull_ratio), so that VMs can still write. Ceph replaces only a quarter of all OSDs by default, but a large node may have more.
 ceph_recovery:
@@ -47,7 +39,8 @@ ceph_section_list: >-
       'mon': {'auth_allow_insecure_global_id_reclaim': false} | combine(ceph_recovery),
       'mgr': {'mgr_disabled_modules': ceph_mgr_disabled_modules} | combine(cairn_monitored | ternary(ceph_exporter, {})),
       'osd': {'osd_memory_target': ceph_osd_memory}}
-     | combine(ceph_failover if cairn_plan.ha is not none else {}, ceph_config, recursive=true) | dict2items(key_name='name', value_name='options') }}
+     | combine(ceph_failover if cairn_plan.ha is not none else {}, cairn_plan.ceph.config, ceph_config, recursive=true)
+     | dict2items(key_name='name', value_name='options') }}
 
 # The keys on every node with a monitor. Other nodes get the last two.
 ceph_node_keys:

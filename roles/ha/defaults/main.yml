@@ -8,6 +8,8 @@ ha_token: 1000
 ha_storage_timeout: 1
 ha_members_max: 16
 ha_spare: true
+ha_survive: node
+ha_witness: false
 ha_migration_network: storage
 ha_migrations: 2
 ha_ups_seconds: 300

@@ -4,8 +4,8 @@ argument_specs:
     short_description: Restart virtual machines on other nodes when theirs fails
     description:
       - Sets up a Pacemaker cluster, which fences a lost node and then restarts its VMs on the others.
-      - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_domain), C(ha_node_id))
-        can also be set on a host.
+      - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_domain), C(ha_witness),
+        C(ha_node_id)) can also be set on a host.
     options:
       ha_enabled:
         type: bool
@@ -143,15 +143,29 @@ argument_specs:
         default: 16
         description:
           - The maximum number of full members, which vote. Further nodes (the last ones by name, or those added later) run VMs, too, but have
-            no vote, as Pacemaker remote nodes. A full member stays one.
+            no vote, as Pacemaker remote nodes. A full member stays one. New ones are spread over the failure domains.
           - A remote node needs O(ha_bmc) or O(ha_watchdog). Its loss is noticed after 5 to 15 s, whatever O(ha_token) is.
       ha_spare:
         type: bool
         default: true
-        description: Refuse VMs that couldn't all run after the loss of any one node.
+        description: Refuse VMs that couldn't all run after the loss of any one node, or of what O(ha_survive) says.
       ha_domain:
         type: str
-        description: The node's failure domain, such as its rack, for C(vm_apart_by=domain). By default, each node is its own domain.
+        description: The node's failure domain, such as its rack or room, for O(ha_survive) and C(vm_apart_by=domain). By default, each node is its own.
+      ha_survive:
+        type: str
+        choices: [node, domain]
+        default: node
+        description:
+          - Whether data and VMs survive the loss of one node, or of all nodes with the same O(ha_domain).
+          - With V(domain), Ceph keeps its copies in different domains, and no domain may have half of the monitors or votes.
+          - Changing this makes Ceph move most of the data, while the VMs run. See C(docs/handbook/setup/rooms.md).
+      ha_witness:
+        type: bool
+        default: false
+        description:
+          - Whether the node only has a vote and a monitor, and neither VMs nor OSDs. Such a small machine decides between two servers or two rooms.
+          - See C(docs/handbook/setup/witness.md).
       ha_migration_network:
         type: str
         choices: [storage, management]

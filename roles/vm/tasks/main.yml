@@ -71,7 +71,8 @@
 - name: Define, change, start and stop the VMs of the cluster
   cairn.hci.vm:
     vms: "{{ cairn_plan.ha_vms + (cairn_plan.ha_released | cairn.hci.named({'state': 'absent'})) }}"
-    members: "{{ cairn_plan.ha.members | map(attribute='name') }}"
+    # The processor of a witness must not limit the VMs'.
+    members: "{{ cairn_plan.ha.members | map(attribute='name') | reject('in', cairn_plan.ha.witnesses) }}"
     pool: "{{ cairn_plan.vm_pool }}"
     domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].domain_type }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"

@@ -33,7 +33,7 @@ def test_options(
             {"ansible.builtin.copy": {"content": "{{ ceph_section_list | to_json }}", "dest": str(tmp_path / "out")}}
         ],
     }
-    plan = {"cairn_plan": {"ha": None, "ceph": {"replaces_nodes": replaces}}, "cairn_monitored": False}
+    plan = {"cairn_plan": {"ha": None, "ceph": {"replaces_nodes": replaces, "config": {}}}, "cairn_monitored": False}
     run_plays([play], "-e", json.dumps(plan | variables))
     found = {section["name"]: section["options"] for section in json.loads((tmp_path / "out").read_text())}
     monitors, everyone = found["mon"], found["global"]

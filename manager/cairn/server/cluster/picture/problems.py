@@ -15,7 +15,7 @@ from cairn.words import count, names
 AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED)
 # Checks of Ceph that are said in other words here, or follow from them.
 OTHERS = {"storage": "the storage", "watchdog": "its watchdog"}
-SAID = ("OSD_DOWN", "OSD_HOST_DOWN", "OSD_ROOT_DOWN", "MON_DOWN")
+SAID = ("OSD_DOWN", "OSD_HOST_DOWN", "OSD_ZONE_DOWN", "OSD_ROOT_DOWN", "MON_DOWN")
 
 
 def problems(known: Known, state: State, losses: Sequence[Loss]) -> list[Problem]:

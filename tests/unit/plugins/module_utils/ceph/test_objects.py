@@ -92,7 +92,11 @@ class Cluster:
         return {"flags_set": ["sortbitwise"], "crush_node_flags": self.flags}
 
     def osd_tree(self, _command: dict[str, Any]) -> Any:
-        return {"nodes": [{"name": "default", "type": "root"}, {"name": "node1", "type": "host"}]}
+        hosts = [{"id": -1 - n, "name": f"node{n}", "type": "host", "children": [n]} for n in (1, 2, 3)]
+        osds = [
+            {"id": n, "name": f"osd.{n}", "type": "osd", "device_class": "nvme", "crush_weight": 1} for n in (1, 2, 3)
+        ]
+        return {"nodes": [{"id": -1, "name": "default", "type": "root", "children": [-2, -3, -4]}, *hosts, *osds]}
 
     def osd_set_group(self, command: dict[str, Any]) -> None:
         self.flags[command["who"][0]] = [command["flags"]]
@@ -399,6 +403,14 @@ def test_a_class_of_devices_gets_its_rule(cluster: Cluster) -> None:
     run(CephPool, cluster, wanted)
     assert cluster.rules[cluster.pools["vms"]["crush_rule"]] == "replicated_nvme"
     assert not run(CephPool, cluster, wanted)["changed"]
+
+
+@pytest.mark.parametrize("options", [{"device_class": "hdd"}, {"failure_domain": "zone"}])
+def test_a_pool_gets_no_rule_that_has_too_few_osds(cluster: Cluster, options: dict[str, str]) -> None:
+    run(CephPool, cluster, POOL)
+    with pytest.raises(ResourceError, match="Pool vms was left alone: 3 replicas need OSDs"):
+        run(CephPool, cluster, POOL | options)
+    assert cluster.pools["vms"]["crush_rule"] == 0
 
 
 def test_min_size_above_size_is_refused(cluster: Cluster) -> None:
