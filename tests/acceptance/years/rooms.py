@@ -19,20 +19,21 @@ from typing import Any
 import yaml
 from _path import ROOT
 from cluster import Cluster, wait
-from years import PERIOD, expect, expect_no_change, lab, main, play, start, witnessed
+from years import expect, expect_no_change, lab, main, play, start, witnessed
 
-GUEST, ARBITER = "db1", "arbiter"
+# An emulated guest takes minutes to boot, so the VM that fails over has an empty disk.
+GUEST, IDLE, ARBITER = "db1", "idle", "arbiter"
 LONG = 600
 
 
-def variant(inventory: Path, without: tuple[str, ...] = (), disks: object = None, **variables: object) -> Path:
-    """Write the inventory without some nodes, with other variables for the rest, and with other disks for the guest."""
+def variant(inventory: Path, *without: str, disks: object = None, **variables: object) -> Path:
+    """Write the inventory without some hosts, with other variables for the nodes, and other disks for the guest."""
     found = yaml.safe_load(inventory.read_text().replace("{{ inventory_dir }}", str(inventory.parent)))
     for name in without:
-        del found["nodes"]["hosts"][name]
+        del found["vms" if name == IDLE else "nodes"]["hosts"][name]
     found["nodes"]["vars"] |= variables
-    found["vms"]["vars"]["vm_disks"] = disks or []
-    path = ROOT / "build/years/rooms/hosts"
+    found["vms"]["hosts"][GUEST]["vm_disks"] = disks or []
+    path = ROOT / "build/years/rooms" / "-".join(("hosts", *without))
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(yaml.safe_dump(found, sort_keys=False))
     return path
@@ -40,7 +41,7 @@ def variant(inventory: Path, without: tuple[str, ...] = (), disks: object = None
 
 def two_servers(inventory: Path) -> Path:
     """Return the inventory of the beginning."""
-    return variant(inventory, ("east2", "west2"), ceph_copies=2, ha_survive="node")
+    return variant(inventory, "east2", "west2", ceph_copies=2, ha_survive="node")
 
 
 def ceph(cluster: Cluster, words: str) -> Any:
@@ -54,23 +55,26 @@ def unclean(cluster: Cluster) -> list[str]:
     return [f"data is {state}" for state in states if not state.startswith("active+clean") or "remapped" in state]
 
 
-def room_of_guest(cluster: Cluster) -> list[str]:
-    """Return the nodes of the room in which the guest runs."""
-    return [name for name in cluster.nodes if name[:4] == cluster.holder(GUEST)[:4]]
+def running(cluster: Cluster, vm: str) -> frozenset[str]:
+    """Return the nodes that have a process of a VM."""
+    return cluster.sampler.nodes(vm)
+
+
+def put(cluster: Cluster, inventory: Path, vm: str, node: str) -> None:
+    """Migrate a VM unless it is there already."""
+    if running(cluster, vm) != {node}:
+        expect(not start(inventory, "vm/migrate", "-e", f"vms={vm} to={node}").wait(), "migrate.yml fails")
 
 
 @contextmanager
 def lost(cluster: Cluster, *names: str) -> Iterator[float]:
-    """Cut the power of nodes and their BMCs for a while. Yield the seconds until the guest had its disk elsewhere."""
+    """Cut the power of nodes and their BMCs for a while. Yield the seconds until the idle VM ran elsewhere."""
     cluster.kill_bmc(*names)
     cluster.kill(*names)
     since = time.monotonic()
-    seconds = wait(lambda: [f"{GUEST} has not moved"] if cluster.holder(GUEST) in ("", *names) else [], LONG)
-    expect(cluster.holder(GUEST) != ARBITER, f"{GUEST} runs on the witness")
+    seconds = wait(lambda: [] if running(cluster, IDLE) - {*names, ARBITER} else [f"no server runs {IDLE}"], LONG)
     # Long enough for every timeout of the survivors to pass.
     wait(lambda: [] if cluster.acks.since(GUEST, since + 45) else [f"{GUEST} does not write"], LONG)
-    wrong = cluster.acks.together(GUEST, since) + cluster.lost(GUEST)
-    expect(not wrong, f"without {', '.join(names)}: {'; '.join(wrong)}")
     yield seconds
     cluster.start(*names)
     wait(lambda: cluster.ill() or unclean(cluster), LONG)
@@ -86,29 +90,31 @@ def pair(inventory: Path) -> None:
     expect(not start(small, "site").wait(), "site.yml fails")
     seconds = time.monotonic() - since
     expect_no_change(small, "site")
-    with Cluster(small) as cluster:
+    with Cluster(variant(small, IDLE)) as cluster:
         sizes = {(one["size"], one["min_size"]) for one in ceph(cluster, "osd pool ls detail")}
         expect(sizes == {(2, 1)}, f"the pools have {sizes} copies")
     print(f"two servers and a witness in {seconds:.0f} s; a second run changes nothing")
 
 
 def each_lost(inventory: Path) -> None:
-    """The guest survives the loss of the witness, of its server, and then of the other one."""
-    with Cluster(two_servers(inventory), slow=2) as cluster:
-        cluster.install_witness(PERIOD)
-        runs, times = cluster.acks.runs(GUEST), []
+    """Each of the three machines is lost in turn. A VM on it restarts, and the guest on another one keeps writing."""
+    small = two_servers(inventory)
+    with witnessed(variant(small, IDLE)) as (cluster, figures):
         with lost(cluster, ARBITER):
-            expect(cluster.acks.runs(GUEST) == runs, f"the loss of the witness restarted {GUEST}")
-        for _server in range(2):
-            with lost(cluster, cluster.holder(GUEST)) as seconds:
-                times.append(f"{seconds:.0f} s")
-    print(f"witness lost: VM runs on; each server lost: VM on the other after {' and '.join(times)}; no record lost")
+            servers = sorted(("east1", "west1"), key=lambda name: name in running(cluster, GUEST))
+        times = []
+        for victim, survivor in (servers, servers[::-1]):
+            put(cluster, small, GUEST, survivor)
+            put(cluster, small, IDLE, victim)
+            with lost(cluster, victim) as seconds:
+                times.append(f"{seconds:.0f}")
+        figures.append(f"3 losses, failover in {' and '.join(times)} s")
 
 
 def grown(inventory: Path) -> None:
     """Each room gets a second node, and Ceph learns the rooms, while the guest writes."""
     lab(inventory, "up")
-    with witnessed(inventory) as (cluster, figures):
+    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
         status, text = play(inventory, "site")
         expect(not status and "Ceph will move data" in text, "site.yml fails, or does not announce that data moves")
         wait(lambda: unclean(cluster), LONG)
@@ -124,14 +130,15 @@ def grown(inventory: Path) -> None:
 
 
 def room_lost(inventory: Path) -> None:
-    """The guest's room is lost with its BMCs. site.yml works without it, and moves no data."""
-    with Cluster(inventory, slow=2) as cluster:
-        cluster.install_witness(PERIOD)
-        room, before = room_of_guest(cluster), ceph(cluster, "osd crush dump")
+    """A room is lost with its BMCs, and its VM restarts. site.yml works without it, and moves no data."""
+    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
+        room = ("west1", "west2") if cluster.holder(GUEST).startswith("east") else ("east1", "east2")
+        put(cluster, inventory, IDLE, room[0])
+        before = ceph(cluster, "osd crush dump")
         with lost(cluster, *room) as seconds:
-            expect(not start(variant(inventory, tuple(room)), "site").wait(), "site.yml fails without the room")
+            expect(not start(variant(inventory, *room), "site").wait(), "site.yml fails without the room")
             expect(ceph(cluster, "osd crush dump") == before, "site.yml has changed the CRUSH map")
-    print(f"room and its BMCs lost: VM in the other after {seconds:.0f} s, no record lost; site.yml works meanwhile")
+        figures.append(f"room lost, failover in {seconds:.0f} s")
 
 
 def pools(inventory: Path) -> None:
@@ -140,7 +147,7 @@ def pools(inventory: Path) -> None:
     declared = {"vms": {}, "fast": {"device_class": "fast", "pg_num": 8}, "bulk": bulk}
     disks = [{"pool": "bulk"}, {"size": "1GiB", "pool": "fast"}, {"image": "debian-13", "pool": "bulk"}]
     more = variant(inventory, disks=disks, ceph_pools=declared)
-    with witnessed(more) as (cluster, figures):
+    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
         expect(not start(more, "site").wait(), "site.yml fails")
         for disk in ("disk0", "disk2"):
             image = json.loads(cluster.ask(f"timeout 30 rbd info --format json bulk/{GUEST}.{disk}"))
