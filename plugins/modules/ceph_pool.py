@@ -63,6 +63,10 @@ options:
       - This adds the erasure-coded pool C(NAME.data), where all new images of the pool keep their data. O(size) and
         O(min_size) only apply to their metadata.
     type: str
+  erasure_failure_domain: &erasure_failure_domain
+    description: Another O(failure_domain) for the chunks, if there are fewer domains than chunks.
+    type: str
+    choices: [host, zone]
   application: &application
     description: Application that uses the pool.
     type: str
@@ -93,6 +97,7 @@ options:
       device_class: *device_class
       failure_domain: *failure_domain
       erasure: *erasure
+      erasure_failure_domain: *erasure_failure_domain
       application: *application
       force: *force
       state: *state

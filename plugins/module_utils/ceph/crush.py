@@ -138,8 +138,8 @@ class CrushRule:
             text = source.read_text(encoding="utf-8")
             # Ceph 16 requires them, later releases have dropped them.
             limits = "min_size 1 max_size 10" if "\tmax_size " in text else ""
-            text += PAIRS.format(name=self.name, number=number, limits=limits, root=root)
-            source.write_text(text, encoding="utf-8")
+            rule = PAIRS.format(name=self.name, number=number, limits=limits, root=root)
+            source.write_text(text.replace("\n# rules\n", rule, 1), encoding="utf-8")
             run("crushtool", "--compile", str(source), "-o", str(binary))
             cluster.output({"prefix": "osd setcrushmap", "prior_version": version}, binary.read_bytes())
 
@@ -171,16 +171,14 @@ class CephLocation(CephResource):
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Rename domains, move the hosts, and remove the domains that they have left empty."""
         wanted = {item["name"]: item["domain"] for _current, item, _changes in work}
-        self.remove_empty()
-        for old, new in renamed_domains(self.read(None), wanted).items():
-            self.cluster.command({"prefix": "osd crush rename-bucket", "srcname": old, "dstname": new})
+        tree = self.cluster.command({"prefix": "osd tree"})
+        for old, new in renamed_domains(host_locations(tree), wanted).items():
+            if all(node["name"] != new for node in tree["nodes"]):
+                self.cluster.command({"prefix": "osd crush rename-bucket", "srcname": old, "dstname": new})
         for current, item, _changes in work:
             verb = {"prefix": "osd crush move"} if current else {"prefix": "osd crush add-bucket", "type": HOST}
             self.cluster.command({**verb, "name": item["name"], "args": [f"root={ROOT}", f"{ZONE}={item['domain']}"]})
-        self.remove_empty()
-
-    def remove_empty(self) -> None:
-        """Remove the domains without hosts."""
+        left = {current["domain"] for current, _item, _changes in work if current}
         for node in self.cluster.command({"prefix": "osd tree"})["nodes"]:
-            if node["type"] == ZONE and not node["children"]:
+            if node["name"] in left and not node["children"]:
                 self.cluster.command({"prefix": "osd crush rm", "name": node["name"]})

@@ -34,8 +34,8 @@ BOOKKEEPING = {"rbd_info", "rbd_directory", "rbd_children", "rbd_trash", "rbd_mi
 # The pool that the managers create for themselves; the second is its name in Ceph 16 (Debian 12).
 OF_MANAGERS = {".mgr", "device_health_metrics"}
 DELETE = {"who": "mon", "name": "mon_allow_pool_delete"}
-# The order in which pool variables are set: size before min_size.
-VARIABLES = ("crush_rule", "size", "min_size", "pg_autoscale_mode", "pg_num", "target_size_ratio")
+# The order in which pool variables are set: size before min_size, and before a rule that fills room after room.
+VARIABLES = ("size", "min_size", "crush_rule", "pg_autoscale_mode", "pg_num", "target_size_ratio")
 FIELDS = (*VARIABLES, "application", "state", "erasure", "allow_ec_overwrites", "data_pool")
 # The end of the name of an erasure-coded pool, and the key with which `rbd config pool set` points to it.
 DATA, DATA_KEY = ".data", "conf_rbd_default_data_pool"
@@ -50,6 +50,7 @@ OPTIONS: Object = {
     "device_class": {"type": "str"},
     "failure_domain": {"type": "str", "choices": [HOST, ZONE]},
     "erasure": {"type": "str"},
+    "erasure_failure_domain": {"type": "str", "choices": [HOST, ZONE]},
     "application": {"type": "str", "choices": ["rbd", "cephfs", "rgw"]},
     "force": {"type": "bool", "default": False},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -71,8 +72,9 @@ def pool_parts(pool: Object) -> list[Object]:
         raise ResourceError("erasure: it only works with application: rbd, and without crush_rule; remove one of them.")
     # Like Ceph itself, accept no writes without redundancy, unless a single failure would then stop them.
     sizes = {"size": data + coding, "min_size": data + min(1, coding - 1)}
+    across = pool.get("erasure_failure_domain") or pool.get("failure_domain")
     return [
-        pool | sizes | {"name": pool["name"] + DATA, "allow_ec_overwrites": True},
+        pool | sizes | {"name": pool["name"] + DATA, "failure_domain": across, "allow_ec_overwrites": True},
         pool | {"erasure": None, "data_pool": pool["name"] + DATA, "pg_num": 8, "target_size_ratio": None},
     ]
 
@@ -188,6 +190,9 @@ class CephPool(CephResource):
             self.provide_rule(name, wanted["rule"])
         if current is None:
             self.create(name, fields)
+        elif "crush_rule" in fields and fields.get("size", 0) < current["size"]:
+            # The old rule might keep the fewer copies in one room.
+            self.set_variable(name, "crush_rule", fields.pop("crush_rule"))
         for variable in VARIABLES:
             if variable == "min_size" and current is not None:
                 self.change_min_size(current, fields)

@@ -56,7 +56,7 @@ def shares(crush: Object, pool: Object) -> list[tuple[str, dict[str, set[int]], 
     rule = next(rule for rule in crush["rules"] if rule["rule_id"] == pool["crush_rule"])
     kind, places = domains(crush, rule)
     *outer, inner = (step for step in rule["steps"] if step["op"].startswith("choose"))
-    if outer:
+    if outer and sum(step["op"] == "take" for step in rule["steps"]) == 1:
         steps = [step for step in rule["steps"] if step is not inner]
         rooms = [ids for ids in domains(crush, {"steps": steps})[1].values() if ids]
         if len(rooms) * inner["num"] == pool["size"]:
@@ -120,6 +120,8 @@ def irreplaceable_nodes(osds: dict[int, Object], pools: list[Object], crush: Obj
     for ident, osd in osds.items():
         if osd["up"] and osd["in"] and osd["host"]:
             hosts.setdefault(osd["host"], set()).add(ident)
+    # Erasure coding over all nodes can't be rebuilt, but the other pools are.
+    pools = [pool for pool in pools if not pool.get("erasure_code_profile") or pool["size"] < len(hosts)]
     if not can_replace_nodes(len(hosts), (pool["size"] for pool in pools)):
         return []
     return [host for host, ids in sorted(hosts.items()) if obstacle(ids, osds, pools, crush, full)]

@@ -8,6 +8,8 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+from collections import Counter
+
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import erasure_chunks
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, erasure_of
@@ -36,6 +38,13 @@ def _left(osds: dict[int, Object], domains: dict[str, set[int]], size: int, full
     copies = min(size, len(places))
     # Ceph copies what was on a lost place to the others, if there are enough.
     lasting = [sizes[:at] + sizes[at + 1 :] for at in range(len(sizes))] if len(places) > copies else [sizes]
+    # In a rack or room, the data of a lost node goes to its neighbors.
+    for at, ids in enumerate(places):
+        hosts = Counter[str | None]()
+        for osd in ids:
+            hosts[osds[osd].get("host")] += osds[osd]["size"]
+        if len(hosts) > 1:
+            lasting.append([*sizes[:at], sizes[at] - max(hosts.values()), *sizes[at + 1 :]])
     return int(min(full * room_for(left, copies) for left in lasting) - used / copies) if copies else 0
 
 

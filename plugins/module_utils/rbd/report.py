@@ -75,6 +75,7 @@ def managed_objects(cluster: Cluster) -> dict[str, Object]:
         "ceph_mgr": managers,
         "ceph_pool": objects(CephPool),
         "ceph_location": objects(CephLocation),
+        "stored": {pool["name"]: pool["stats"]["stored"] for pool in cluster.command({"prefix": "df"})["pools"]},
     }
 
 

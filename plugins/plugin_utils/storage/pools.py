@@ -10,6 +10,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
@@ -18,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
     ZONE,
     CrushRule,
     check_movable,
+    erasure_chunks,
     renamed_domains,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, OF_MANAGERS, pool_parts, rule_for
@@ -33,6 +35,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
 ZONED = CrushRule(3, ZONE).name
+# Ceph's default nearfull_ratio.
+NEARLY_FULL = 0.85
 
 
 class PoolPlan:
@@ -42,7 +46,8 @@ class PoolPlan:
         """Complete the options of the pools."""
         self.inventory = inventory
         reported: Object = next(filter(None, (facts.get("objects") for facts in answers(inventory))), {})
-        # Both are empty if Ceph does not answer.
+        # These are empty if Ceph does not answer.
+        self.stored: dict[str, int] = reported.get("stored", {})
         self.existing: dict[str, Object] = reported.get("ceph_pool", {})
         self.located: dict[str, Object] = reported.get("ceph_location", {})
         self.hosts = {name: self._host(inventory.nodes[name], disks) for name, disks in devices.items() if disks}
@@ -64,7 +69,11 @@ class PoolPlan:
             else:
                 classes.add("hdd" if kinds.get(disk["path"]) == "hdd" else "ssd")
         chosen = node.get("ceph_osd_class")
+        space = {None: sum(disk["size"] for disk in disks)}
+        rotating = sum(disk["size"] for disk in disks if kinds.get(disk["path"]) == "hdd")
+        mixed = {"hdd": rotating, "ssd": space[None] - rotating} if 0 < rotating < space[None] and not chosen else {}
         return {
+            "space": space | mixed,
             "domain": node.get("ha_domain"),
             "classes": {chosen} if chosen else classes,
             "unsure": unsure or not classes,
@@ -79,9 +88,11 @@ class PoolPlan:
         return ZONE if self.inventory.across_domains else HOST if self._rule_of(name).startswith(ZONED) else None
 
     def _pool(self, name: str, options: Object) -> Object:
-        """A pool with its defaults. Writes to a single copy need ceph_copies: 2, or min_size."""
+        """A pool with its defaults. Writes to a single copy need a witness and ceph_copies: 2, or min_size."""
         size = options.get("size") or self.copies or 3
-        defaults = {"size": size, "min_size": 1 if size == self.copies == 2 else 2, "pg_num": 32, "application": "rbd"}
+        # The witness may be the node that is missing.
+        pair = size == self.copies == 2 and (self.inventory.witnesses or len(self.hosts) <= 2)
+        defaults = {"size": size, "min_size": 1 if pair else 2, "pg_num": 32, "application": "rbd"}
         return {
             "name": name,
             "state": "present",
@@ -97,7 +108,10 @@ class PoolPlan:
         for name in sorted(OF_MANAGERS - {pool["name"] for pool in self.pools}):
             across = self._across(name) or (HOST if self.copies else None)
             where = given(failure_domain=across, device_class=first.get("device_class"))
-            yield {"name": name, "size": size, "min_size": size - size // 2, **where}
+            by_hand = any(one["foreign"] for one in self.located.values()) or not (
+                self._rule_of(name) or DEFAULT_RULE
+            ).startswith("replicated_")
+            yield {"name": name, "size": size, "min_size": size - size // 2, **({} if by_hand else where)}
 
     def _shortage(self, rule: CrushRule) -> str | None:
         """What is missing for a rule. What can't be known now counts in its favor; ceph_pool checks again."""
@@ -114,7 +128,7 @@ class PoolPlan:
     def _remedy(self, name: str, rule: CrushRule) -> str:
         """What to do about a shortage."""
         if rule.erasure:
-            return "add nodes, or use fewer chunks"
+            return "add nodes, use fewer chunks, or see docs/handbook/setup/pools.md"
         if rule.device_class and not self._shortage(CrushRule(rule.size, rule.across)):
             return "add such disks, or set ceph_osd_class (Ceph itself only tells hdd from ssd)"
         if rule.across == ZONE:
@@ -141,7 +155,7 @@ class PoolPlan:
     def _check_rules(self, pool: Object) -> Iterator[str]:
         """Check that a pool's copies and chunks have places."""
         name, across = pool["name"], pool.get("failure_domain")
-        if across == ZONE and not self.inventory.across_domains:
+        if ZONE in (across, pool.get("erasure_failure_domain")) and not self.inventory.across_domains:
             yield ".failure_domain: Ceph knows no zones without ha_survive: domain; set that, or remove this."
             return
         if across == HOST and self.inventory.across_domains and name == first_pool(self.inventory):
@@ -171,7 +185,7 @@ class PoolPlan:
             )
 
     def check(self, problems: Problems) -> None:
-        """Check all pools, and that no data moves between domains while a part of the cluster is missing."""
+        """Check all pools, and the moves of their data."""
         for pool in self.pools:
             try:
                 self._check_erasure(pool)
@@ -180,7 +194,11 @@ class PoolPlan:
                 wrong = [f".{error}"]
             for text in wrong:
                 problems.add("", f"ceph_pools.{pool['name']}{text}")
-        if problems or not (self.inventory.across_domains or self.inventory.witnesses):
+        if problems:
+            return
+        for text in self._check_changes():
+            problems.add("", text)
+        if not (self.inventory.across_domains or self.inventory.witnesses):
             return
         for pool in self._of_managers():
             rule = rule_for(pool, pool["size"]) or CrushRule(pool["size"])
@@ -188,12 +206,41 @@ class PoolPlan:
                 problems.add("", f"ceph_copies also applies to Ceph's own pool: {shortage}; set it like the others.")
         for name in sorted(self._domains().keys() & self.located.keys()):
             attempt(problems, "", check_movable, self.located[name])
-        if (moved := self._moved()) and (self.inventory.absent or self.inventory.limited or self.inventory.leaving):
-            problems.add(
-                "",
-                f"ha_domain: Ceph would move the data of {some(moved)}, which needs all nodes; undo the change of "
-                "ha_survive or ha_domain until site.yml can run on all of them, without --limit.",
-            )
+
+    def _share(self, pool: Object, rule: CrushRule) -> float:
+        """The share of its disks that a pool's data will take."""
+        places = Counter[str]()
+        for name, host in self.hosts.items():
+            if rule.device_class in (None, *host["classes"]):
+                space = host["space"].get(rule.device_class, host["space"][None])
+                places[host["domain"] if rule.across == ZONE else name] += space
+        room = capacity.room_for(places.values(), rule.size // rule.together) / rule.together
+        room *= erasure_chunks(rule.erasure)[0] if rule.erasure else 1
+        return self.stored.get(pool["name"], 0) / room if room else 0
+
+    def _check_changes(self) -> Iterator[str]:
+        """Check that data only moves while the cluster is whole, and that it fits where it goes."""
+        inventory, moved = self.inventory, self._moved()
+        parts = [part for pool in self.present for part in pool_parts(pool) if part["name"] in self.existing]
+        rules = [
+            (one, rule_for(one, one["size"]) or CrushRule(one["size"])) for one in parts if not one.get("crush_rule")
+        ]
+        for pool, rule in rules:
+            name, before = pool["name"], self.existing[pool["name"]]["size"]
+            moves = moved or (rule_for(pool, rule.size) and rule.name != self._rule_of(name))
+            if inventory.absent or inventory.limited or inventory.leaving:
+                if moves or (rule.size < before and (self.copies or inventory.across_domains)):
+                    yield (
+                        f"Ceph would move or drop copies of the pool {name}, which needs all nodes; undo that change "
+                        "until site.yml can run on all of them, without --limit."
+                    )
+            elif moves or rule.size > before:
+                full = sum(self._share(one, own) for one, own in rules if own.device_class == rule.device_class)
+                if full > NEARLY_FULL:
+                    yield (
+                        f"ceph_pools.{name}: its new copies would fill disks to {100 * full:.0f} %; add disks, first "
+                        "to the smallest node or failure domain, or delete data."
+                    )
 
     def _domains(self) -> dict[str, str]:
         """The domain that each node with OSDs should have in the CRUSH map, also if its disks are not declared."""
@@ -223,8 +270,8 @@ class PoolPlan:
                 yield f"The pool {name} goes from {now['size']} to {pool['size']} copies."
             if (pool["size"], pool["min_size"]) == (2, 1) or (pool.get("erasure") or "").endswith("+1"):
                 yield f"The pool {name} has no redundancy while a node is down; a disk that fails then loses data."
-            if self.inventory.across_domains and not (rule and rule.across == ZONE) and not pool.get("data_pool"):
-                yield f"ha_survive does not cover the pool {name}, which has its own crush_rule or failure_domain."
+            if self.inventory.across_domains and not (rule and rule.across == ZONE):
+                yield f"ha_survive does not cover the pool {name}, which has its own rule or failure domain."
 
     def _config(self) -> Object:
         """Ceph's options that follow from ceph_copies."""

@@ -143,7 +143,7 @@ def room_lost(inventory: Path) -> None:
 
 def pools(inventory: Path) -> None:
     """The guest's disk moves to an erasure-coded pool, and it gets another one in a pool of a device class."""
-    bulk = {"erasure": "2+2", "failure_domain": "host", "pg_num": 8}
+    bulk = {"erasure": "2+2", "erasure_failure_domain": "host", "pg_num": 8}
     declared = {"vms": {}, "fast": {"device_class": "fast", "pg_num": 8}, "bulk": bulk}
     disks = [{"pool": "bulk"}, {"size": "1GiB", "pool": "fast"}, {"image": "debian-13", "pool": "bulk"}]
     more = variant(inventory, disks=disks, ceph_pools=declared)

@@ -148,3 +148,23 @@ def test_guests_keep_their_access_to_erasure_coded_data(world: Any, plan: Any) -
     running(world, "123", **pools)
     world.nodes |= bulk()
     assert "the pool has 2+1, which can't be changed" in world.judge()[0][0]
+
+
+@pytest.mark.parametrize(("gibibytes", "texts"), [(80, []), (93, ["would fill disks to 93 %"])])
+def test_a_fourth_copy_must_fit(world: Any, gibibytes: int, texts: list[str]) -> None:
+    arrange(world, "aabbW", **ROOMS)
+    running(world, "123")
+    world.facts["node1"]["objects"]["stored"] = {"vms": gibibytes << 30}
+    assert all(text in sentence for text, sentence in zip(texts, world.judge()[0], strict=True))
+
+
+@pytest.mark.parametrize("change", [{"ha_survive": "node"}, {"ceph_copies": 2}])
+def test_copies_stay_while_a_rack_is_lost(world: Any, plan: Any, change: Any) -> None:
+    arrange(world, "abc", **RACKS)
+    running(world, "123", "abc", "replicated_zones")
+    world.groups["nodes"].remove("node3")
+    for facts in world.facts.values():
+        facts["hosts"] = {f"node{number}": f"10.10.0.{number}" for number in (1, 2, 3)}
+    assert plan()["ceph"]["notes"] == []
+    world.nodes |= change
+    assert "would move or drop copies of the pool vms" in world.judge()[0][0]
