@@ -13,6 +13,7 @@ minor_changes:
   - ceph_location - New module that puts hosts into failure domains in the CRUSH map.
   - ceph_pool - ``erasure`` keeps the data of a pool's images erasure-coded, and ``failure_domain`` spreads it over racks or rooms.
   - ceph - A ``device_class`` that too few nodes have is refused. The managers' own pool gets the class of the first pool.
+  - preflight - A new pool is refused before the one that has the definitions of the VMs, and so are more copies than the disks can hold.
   - preflight - New monitors and new full members are spread over the failure domains.
   - ceph_host - New module that removes the monitor, the manager and the CRUSH bucket of a server, which may be dead.
   - ceph_mon - A monitor without which the others would have no quorum is not removed.

@@ -49,9 +49,9 @@ def corosync_links(text: str) -> dict[str, list[str]]:
 
 
 def settings(root: Path) -> Object:
-    """Return what the role ha has written about each node for the fence agent."""
+    """Return what the role ha has written for the agents: the pool of the VMs, and each node."""
     text = read_text(root / "usr/local/lib/cairn/ha.json")
-    return json.loads(text)["nodes"] if text else {}
+    return json.loads(text) if text else {}
 
 
 def peers(root: Path) -> Object:
@@ -102,11 +102,12 @@ def report(root: Path = ROOT) -> Object:
 
     `running` is Corosync, `remote` the daemon that a remote node has instead. `watchdog_timeout` is the one in effect.
     """
-    text = read_text(root / "etc/corosync/corosync.conf")
+    text, written = read_text(root / "etc/corosync/corosync.conf"), settings(root)
     return {
         "nodes": corosync(text),
         "links": corosync_links(text),
-        "settings": settings(root),
+        "settings": written.get("nodes", {}),
+        "pool": written.get("pool"),
         "peers": peers(root),
         "running": alive("run/corosync.pid", root),
         "remote": remote_runs(root),

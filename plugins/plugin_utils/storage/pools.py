@@ -186,6 +186,14 @@ class PoolPlan:
 
     def check(self, problems: Problems) -> None:
         """Check all pools, and the moves of their data."""
+        used = next(filter(None, (facts["ha"].get("pool") for facts in answers(self.inventory))), None)
+        if used in (pool["name"] for pool in self.present[1:]):
+            problems.add(
+                "",
+                f"ceph_pools: {used} has the definitions of the VMs, and must stay the first pool; list it first, and "
+                f"if you use AWX, which sorts them, give the others names like {used}-archive.",
+            )
+            return
         for pool in self.pools:
             try:
                 self._check_erasure(pool)

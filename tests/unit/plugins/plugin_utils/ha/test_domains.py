@@ -168,3 +168,9 @@ def test_copies_stay_while_a_rack_is_lost(world: Any, plan: Any, change: Any) ->
     assert plan()["ceph"]["notes"] == []
     world.nodes |= change
     assert "would move or drop copies of the pool vms" in world.judge()[0][0]
+
+
+def test_the_first_pool_stays_the_first(cluster: Any) -> None:
+    cluster.facts["node1"]["ha"]["pool"] = "vms"
+    cluster.nodes["ceph_pools"] = {"archive": {}, "vms": {}}
+    assert "vms has the definitions of the VMs" in cluster.judge()[0][0]
