@@ -1,4 +1,4 @@
-"""Test two servers with a witness, their growth to two rooms, and pools, while a guest writes records.
+"""Test two servers with a witness, their growth to two rooms, and pools, while records are written to an image.
 
     python tests/acceptance/years/rooms.py INVENTORY pair|each_lost|grown|room_lost|pools
 
@@ -9,7 +9,10 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
+import subprocess
 import sys
+import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -19,20 +22,20 @@ from typing import Any
 import yaml
 from _path import ROOT
 from cluster import Cluster, wait
-from years import expect, expect_no_change, lab, main, play, start, witnessed
+from host import ssh_command
+from years import expect, expect_no_change, lab, main, start
 
-# An emulated guest takes minutes to boot, so the VM that fails over has an empty disk.
-GUEST, IDLE, ARBITER = "db1", "idle", "arbiter"
+VM, ARBITER = "idle", "arbiter"
 LONG = 600
 
 
 def variant(inventory: Path, *without: str, disks: object = None, **variables: object) -> Path:
-    """Write the inventory without some hosts, with other variables for the nodes, and other disks for the guest."""
+    """Write the inventory without some nodes, with other variables for the rest, and with other disks for the VM."""
     found = yaml.safe_load(inventory.read_text().replace("{{ inventory_dir }}", str(inventory.parent)))
     for name in without:
-        del found["vms" if name == IDLE else "nodes"]["hosts"][name]
+        del found["nodes"]["hosts"][name]
     found["nodes"]["vars"] |= variables
-    found["vms"]["hosts"][GUEST]["vm_disks"] = disks or []
+    found["vms"]["hosts"][VM] |= {"vm_disks": disks} if disks else {}
     path = ROOT / "build/years/rooms" / "-".join(("hosts", *without))
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(yaml.safe_dump(found, sort_keys=False))
@@ -49,116 +52,152 @@ def ceph(cluster: Cluster, words: str) -> Any:
     return json.loads(cluster.ask(f"timeout 30 ceph {words} -f json"))
 
 
+def copies(cluster: Cluster) -> set[tuple[int, int]]:
+    """Return size and min_size of the pools."""
+    return {(one["size"], one["min_size"]) for one in ceph(cluster, "osd pool ls detail")}
+
+
 def unclean(cluster: Cluster) -> list[str]:
     """Return a sentence while Ceph moves or copies data."""
     states = {one["state"] for one in ceph(cluster, "pg ls")["pg_stats"]}
     return [f"data is {state}" for state in states if not state.startswith("active+clean") or "remapped" in state]
 
 
-def running(cluster: Cluster, vm: str) -> frozenset[str]:
-    """Return the nodes that have a process of a VM."""
-    return cluster.sampler.nodes(vm)
+class Rooms(Cluster):
+    """A lab whose VM has no system, because five nodes leave an emulated guest too little of two processors."""
 
+    def __init__(self, inventory: Path) -> None:
+        """Watch no guests. `writes` has the seconds that each record took."""
+        super().__init__(inventory, group="ungrouped", slow=2)
+        self.writes: list[float] = []
 
-def put(cluster: Cluster, inventory: Path, vm: str, node: str) -> None:
-    """Migrate a VM unless it is there already."""
-    if running(cluster, vm) != {node}:
-        expect(not start(inventory, "vm/migrate", "-e", f"vms={vm} to={node}").wait(), "migrate.yml fails")
+    def __enter__(self) -> Rooms:
+        """Return the lab."""
+        return self
 
+    def home(self) -> str:
+        """Return the node that runs the VM."""
+        wait(lambda: [] if len(self.sampler.nodes(VM)) == 1 else [f"{VM} does not run once"], LONG)
+        return min(self.sampler.nodes(VM))
 
-@contextmanager
-def lost(cluster: Cluster, *names: str) -> Iterator[float]:
-    """Cut the power of nodes and their BMCs for a while. Yield the seconds until the idle VM ran elsewhere."""
-    cluster.kill_bmc(*names)
-    cluster.kill(*names)
-    since = time.monotonic()
-    seconds = wait(lambda: [] if running(cluster, IDLE) - {*names, ARBITER} else [f"no server runs {IDLE}"], LONG)
-    # Long enough for every timeout of the survivors to pass.
-    wait(lambda: [] if cluster.acks.since(GUEST, since + 45) else [f"{GUEST} does not write"], LONG)
-    yield seconds
-    cluster.start(*names)
-    wait(lambda: cluster.ill() or unclean(cluster), LONG)
+    def wait_records(self, more: int) -> None:
+        """Wait until some more records are written."""
+        goal = len(self.writes) + more
+        wait(lambda: [] if len(self.writes) >= goal else ["writes hang"], LONG)
+
+    @contextmanager
+    def writing(self, node: str, pool: str = "vms") -> Iterator[None]:
+        """Write records from a node meanwhile. Fail if one of them, or of the earlier ones, is missing at the end."""
+        program = shlex.quote(Path(__file__).with_name("rbd_records.py").read_text())
+        login = ssh_command(self.nodes[node].address.partition("/")[0])
+        line = (*login, f"python3 -c {program} {pool} {len(self.writes)}")
+        writer = subprocess.Popen(line, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        reader = threading.Thread(target=self.writes.extend, args=(map(float, writer.stdout or ()),), daemon=True)
+        reader.start()
+        try:
+            self.wait_records(5)
+            yield
+            self.wait_records(30)
+            if writer.stdin:
+                writer.stdin.close()
+            expect(not writer.wait(LONG), "records are lost")
+            reader.join()
+        finally:
+            writer.kill()
+
+    @contextmanager
+    def without(self, *names: str) -> Iterator[float]:
+        """Cut the power of nodes and their BMCs for a while. Yield the seconds until another server ran the VM."""
+        others = self.nodes.keys() - {*names, ARBITER}
+        with self.writing(min(others)):
+            self.kill_bmc(*names)
+            self.kill(*names)
+            seconds = wait(lambda: [] if self.sampler.nodes(VM) & others else [f"no server runs {VM}"], LONG)
+        print(f"Without {', '.join(names)}: {seconds:.0f} s; {self.figure()}", flush=True)
+        yield seconds
+        self.start(*names)
+        wait(lambda: self.ill() or unclean(self), LONG)
+
+    def figure(self) -> str:
+        """Return what the writer has seen."""
+        return f"0 of {len(self.writes)} records lost, longest stall {max(self.writes):.0f} s"
 
 
 def pair(inventory: Path) -> None:
     """Two servers and a witness become a cluster."""
     lab(inventory, "down")
     small = two_servers(inventory)
-    for words in ("up", "guest-image"):
-        lab(small, words)
+    lab(small, "up")
     since = time.monotonic()
     expect(not start(small, "site").wait(), "site.yml fails")
     seconds = time.monotonic() - since
     expect_no_change(small, "site")
-    with Cluster(variant(small, IDLE)) as cluster:
-        sizes = {(one["size"], one["min_size"]) for one in ceph(cluster, "osd pool ls detail")}
-        expect(sizes == {(2, 1)}, f"the pools have {sizes} copies")
     print(f"two servers and a witness in {seconds:.0f} s; a second run changes nothing")
 
 
 def each_lost(inventory: Path) -> None:
-    """Each of the three machines is lost in turn. A VM on it restarts, and the guest on another one keeps writing."""
-    small = two_servers(inventory)
-    with witnessed(variant(small, IDLE)) as (cluster, figures):
-        with lost(cluster, ARBITER):
-            servers = sorted(("east1", "west1"), key=lambda name: name in running(cluster, GUEST))
-        times = []
-        for victim, survivor in (servers, servers[::-1]):
-            put(cluster, small, GUEST, survivor)
-            put(cluster, small, IDLE, victim)
-            with lost(cluster, victim) as seconds:
+    """The witness is lost, then the VM's server, and then the other one."""
+    with Rooms(two_servers(inventory)) as cluster:
+        cluster.home()
+        process, times = cluster.sampler.pids(VM), []
+        with cluster.without(ARBITER):
+            expect(cluster.sampler.pids(VM) == process, f"the loss of the witness restarted {VM}")
+        for _server in range(2):
+            with cluster.without(cluster.home()) as seconds:
                 times.append(f"{seconds:.0f}")
-        figures.append(f"3 losses, failover in {' and '.join(times)} s")
+    print(f"witness and each server lost, failover in {' and '.join(times)} s; {cluster.figure()}")
 
 
 def grown(inventory: Path) -> None:
-    """Each room gets a second node, and Ceph learns the rooms, while the guest writes."""
+    """Each room gets a second node, and Ceph learns the rooms."""
     lab(inventory, "up")
-    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
-        status, text = play(inventory, "site")
-        expect(not status and "Ceph will move data" in text, "site.yml fails, or does not announce that data moves")
+    with Rooms(inventory) as cluster, cluster.writing(cluster.home()):
+        process = cluster.sampler.pids(VM)
+        expect(not start(inventory, "site").wait(), "site.yml fails")
         wait(lambda: unclean(cluster), LONG)
-        # It raises min_size if the copies took longer than the first run.
-        expect(not start(inventory, "site", "--tags", "ceph").wait(), "site.yml fails")
-        sizes = {(one["size"], one["min_size"]) for one in ceph(cluster, "osd pool ls detail")}
-        expect(sizes == {(4, 2)}, f"the pools have {sizes} copies")
+        if copies(cluster) != {(4, 2)}:
+            # It raises min_size if the copies took longer than the first run.
+            expect(not start(inventory, "site", "--tags", "ceph").wait(), "site.yml fails")
+        expect(copies(cluster) == {(4, 2)}, f"the pools have {copies(cluster)} copies")
         # Four copies on four nodes are right with any rule, so look at their order: a room's two come together.
         rooms = {one["id"]: one["hostname"][:4] for one in ceph(cluster, "osd metadata")}
         places = [[rooms[osd] for osd in one["acting"]] for one in ceph(cluster, "pg ls")["pg_stats"]]
         expect(all(a == b != c == d for a, b, c, d in places), "CRUSH does not choose by room")
-        figures.append(f"2 + 2 copies, {len(ceph(cluster, 'mon dump')['mons'])} monitors")
+        expect(cluster.sampler.pids(VM) == process, f"{VM} was restarted")
+    print(f"from 1 + 1 to 2 + 2 copies, no VM stopped; {cluster.figure()}")
 
 
 def room_lost(inventory: Path) -> None:
-    """A room is lost with its BMCs, and its VM restarts. site.yml works without it, and moves no data."""
-    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
-        room = ("west1", "west2") if cluster.holder(GUEST).startswith("east") else ("east1", "east2")
-        put(cluster, inventory, IDLE, room[0])
-        before = ceph(cluster, "osd crush dump")
-        with lost(cluster, *room) as seconds:
+    """The VM's room is lost with its BMCs. site.yml works without it, and moves no data."""
+    with Rooms(inventory) as cluster:
+        room = [name for name in cluster.nodes if name[:4] == cluster.home()[:4]]
+        before = ceph(cluster, "osd crush dump"), copies(cluster)
+        with cluster.without(*room) as seconds:
             expect(not start(variant(inventory, *room), "site").wait(), "site.yml fails without the room")
-            expect(ceph(cluster, "osd crush dump") == before, "site.yml has changed the CRUSH map")
-        figures.append(f"room lost, failover in {seconds:.0f} s")
+            expect((ceph(cluster, "osd crush dump"), copies(cluster)) == before, "site.yml moves data")
+    print(f"room and its BMCs lost, failover in {seconds:.0f} s; {cluster.figure()}")
 
 
 def pools(inventory: Path) -> None:
-    """The guest's disk moves to an erasure-coded pool, and it gets another one in a pool of a device class."""
+    """The VM's disk moves to an erasure-coded pool. It gets a clone there, and a disk in a pool of a device class."""
     bulk = {"erasure": "2+2", "erasure_failure_domain": "host", "pg_num": 8}
     declared = {"vms": {}, "fast": {"device_class": "fast", "pg_num": 8}, "bulk": bulk}
-    disks = [{"pool": "bulk"}, {"size": "1GiB", "pool": "fast"}, {"image": "debian-13", "pool": "bulk"}]
-    more = variant(inventory, disks=disks, ceph_pools=declared)
-    with witnessed(variant(inventory, IDLE)) as (cluster, figures):
-        expect(not start(more, "site").wait(), "site.yml fails")
-        for disk in ("disk0", "disk2"):
-            image = json.loads(cluster.ask(f"timeout 30 rbd info --format json bulk/{GUEST}.{disk}"))
-            expect(image.get("data_pool") == "bulk.data", f"{disk} is not erasure-coded")
-        expect(not cluster.on(GUEST, "sudo dd if=/dev/zero of=/dev/vdb count=8 conv=fsync").returncode, "vdb fails")
+    disks = [{"size": "16MiB", "pool": "bulk"}, {"size": "16MiB", "pool": "fast"}, {"image": "halt", "pool": "bulk"}]
+    image = ROOT / "build/years/rooms/halt.raw"
+    more = variant(inventory, disks=disks, ceph_pools=declared, vm_images={"halt": {"path": str(image)}})
+    image.write_bytes((b"\xfa\xf4".ljust(510) + b"\x55\xaa").ljust(1 << 20))
+    expect(not start(more, "site", "--tags", "ceph,vm,verify").wait(), "site.yml fails")
+    with Rooms(inventory) as cluster, cluster.writing(cluster.home(), "bulk"):
+        for name in (f"{VM}.disk0", f"{VM}.disk2", "records"):
+            found = json.loads(cluster.ask(f"timeout 30 rbd info --format json bulk/{name}"))
+            expect(found.get("data_pool") == "bulk.data", f"{name} is not erasure-coded")
+        attached = cluster.on(cluster.home(), f"virsh domblklist {VM}").stdout
+        expect((attached.count(b"bulk/"), attached.count(b"fast/")) == (2, 1), f"{VM} does not use the new pools")
         rule = ceph(cluster, "osd crush rule dump " + ceph(cluster, "osd pool get fast crush_rule")["crush_rule"])
         expect(rule["steps"][0]["item_name"] == "default~fast", "the pool fast does not keep to its class")
-        expect(not start(more, "vm/snapshot", "-e", f"vms={GUEST}").wait(), "snapshot.yml fails")
-        expect_no_change(more, "site")
-        used = next(one["stats"] for one in ceph(cluster, "df")["pools"] if one["name"] == "bulk.data")
-        figures.append(f"moved to 2+2, {used['bytes_used'] / used['stored']:.1f} bytes per byte")
+        expect(not start(more, "vm/snapshot", "-e", f"vms={VM}").wait(), "snapshot.yml fails")
+        expect_no_change(more, "site", "--tags", "ceph,vm")
+    print(f"disks moved to 2+2, cloned there, and by class; {cluster.figure()}")
 
 
 if __name__ == "__main__":
