@@ -69,7 +69,7 @@ class PoolPlan:
             else:
                 classes.add("hdd" if kinds.get(disk["path"]) == "hdd" else "ssd")
         chosen = node.get("ceph_osd_class")
-        space = {None: sum(disk["size"] for disk in disks)}
+        space: dict[str | None, int] = {None: sum(disk["size"] for disk in disks)}
         rotating = sum(disk["size"] for disk in disks if kinds.get(disk["path"]) == "hdd")
         mixed = {"hdd": rotating, "ssd": space[None] - rotating} if 0 < rotating < space[None] and not chosen else {}
         return {
@@ -206,8 +206,11 @@ class PoolPlan:
             return
         for text in self._check_changes():
             problems.add("", text)
-        if not (self.inventory.across_domains or self.inventory.witnesses):
-            return
+        if self.inventory.across_domains or self.inventory.witnesses:
+            self._check_layout(problems)
+
+    def _check_layout(self, problems: Problems) -> None:
+        """Check that the managers' pool has places, too, and that the hosts may be moved."""
         for pool in self._of_managers():
             rule = rule_for(pool, pool["size"]) or CrushRule(pool["size"])
             if shortage := self._shortage(rule):
