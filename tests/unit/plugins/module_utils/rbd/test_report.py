@@ -24,6 +24,8 @@ class Recorded(Cluster):
             {"section": "client.rgw", "mask": "", "name": "rgw_keystone_admin_password", "value": SECRET},
         ],
         "osd crush rule dump": [],
+        "osd tree": {"nodes": []},
+        "df": {"pools": []},
         "osd pool ls": [],
     }
 
