@@ -66,7 +66,7 @@ def renamed_domains(hosts: dict[str, Object], wanted: dict[str, str]) -> dict[st
     targets: dict[str, set[str]] = {}
     for name, host in hosts.items():
         if host["domain"]:
-            targets.setdefault(host["domain"], set()).add(wanted.get(name, host["domain"]))
+            targets.setdefault(host["domain"], set()).add(wanted.get(name) or host["domain"])
     sources = {min(new): old for old, new in targets.items() if len(new) == 1 and min(new) not in targets}
     return {old: new for new, old in sources.items()}
 
