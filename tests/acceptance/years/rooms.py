@@ -91,7 +91,8 @@ class Rooms(Cluster):
         program = shlex.quote(Path(__file__).with_name("rbd_records.py").read_text())
         login = ssh_command(self.nodes[node].address.partition("/")[0])
         line = (*login, f"python3 -c {program} {pool} {len(self.writes)}")
-        writer = subprocess.Popen(line, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        # ssh would make our own stderr non-blocking, which Ansible refuses.
+        writer = subprocess.Popen(line, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         reader = threading.Thread(target=self.writes.extend, args=(map(float, writer.stdout or ()),), daemon=True)
         reader.start()
         try:
