@@ -9,6 +9,7 @@ action_groups:
     - bridge
     - bridge_info
     - ceph_config
+    - ceph_external_pool
     - ceph_flag
     - ceph_host
     - ceph_info

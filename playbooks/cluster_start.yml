@@ -71,7 +71,7 @@
       ansible.builtin.group_by:
         key: monitors
       changed_when: false
-      when: cairn_node.ceph.mon_store is not none
+      when: cairn_node.ceph.mon_store is not none or inventory_hostname in cairn_node.ceph.external.speakers | default([])
 
 - name: Wait for the storage
   hosts: monitors[0]

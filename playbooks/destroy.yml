@@ -8,7 +8,9 @@
   any_errors_fatal: true
   vars:
     # A later cluster on the same nodes has another ID. If nothing is left of Ceph, the ID lasts until a node restarts.
-    destroy_fsids: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='cairn_node.ceph.fsid') | select | unique }}"
+    # So does it with an external Ceph, whose ID other clusters share.
+    destroy_fsids: >-
+      {{ ansible_play_hosts | map('extract', hostvars, ['cairn_node', 'ceph']) | rejectattr('external') | map(attribute='fsid') | select | unique }}
     destroy_boots: "{{ ansible_play_hosts | sort | map('extract', hostvars) | map(attribute='cairn_node.boot_id') | join }}"
     destroy_id: "{{ destroy_fsids | map('split', '-') | map('first') | join('+') or (destroy_boots | hash('sha256'))[:8] }}"
     destroy_word: "{{ destroy_cluster | default(destroy_answer.user_input | default('')) | trim }}"
@@ -26,10 +28,14 @@
       cairn.hci.node_info:
         lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"
 
+    - name: Protect the servers of an external Ceph cluster
+      ansible.builtin.import_tasks: node/not_theirs.yml
+
     - name: Ask for the cluster's ID
       ansible.builtin.pause:
         prompt: >-
           This erases every VM and every disk of cluster {{ destroy_id }} (inventory {{ inventory_dir | basename }}).
+          {{- ' Its pools in the external Ceph cluster stay as they are.' if cairn_node.ceph.external else '' }}
           Type {{ destroy_id }} to continue
       run_once: true
       register: destroy_answer

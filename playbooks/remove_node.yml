@@ -49,7 +49,7 @@
       cairn.hci.ceph_host:
         hosts: "{{ node_names | cairn.hci.named }}"
       # Check mode has not removed the OSDs.
-      when: not ansible_check_mode
+      when: not ansible_check_mode and cairn_node.ceph.external is none
 
     - name: Remove its certificate
       cairn.hci.tls_certificate:
@@ -129,6 +129,7 @@
         msg: >-
           {{ node_names | join(', ') }} has left the cluster. Delete it from the inventory, because site.yml would add it again, and switch it
           off, because new nodes may get its address.
+          {{- ' If it was fenced, that address is still blocklisted; see docs/handbook/setup/external-ceph.md.' if cairn_node.ceph.external else '' }}
       run_once: true
       when: not ansible_check_mode
 

@@ -25,7 +25,9 @@
       ansible.builtin.group_by:
         key: replaced_speakers
       changed_when: false
-      when: inventory_hostname not in node_names and cairn_node is defined and cairn_node.ceph.mon_state in ['leader', 'peon']
+      when:
+        - inventory_hostname not in node_names and cairn_node is defined
+        - cairn_node.ceph.mon_state in ['leader', 'peon'] or inventory_hostname in cairn_node.ceph.external.speakers | default([])
 
     - name: Fail unless the node answers, and another one with a monitor
       ansible.builtin.assert:
@@ -66,6 +68,10 @@
     node_hidden: "{{ node_facts.domains | map(attribute='name') | intersect(groups['storage_vms'] | default([])) }}"
     node_lost: "{{ node_hidden | ternary([], node_missing) }}"
   tasks:
+    - name: Leave the OSDs of an external cluster alone
+      ansible.builtin.meta: end_play
+      when: cairn_node.ceph.external is not none
+
     - name: Get the OSDs in the cluster's map
       cairn.hci.ceph_osd_map_info:
       register: node_map
@@ -115,6 +121,7 @@
         ignore: [OSD_FLAGS, OSDMAP_FLAGS]
         wait: "{{ osd_timeout | default(86400) | int(86400) }}"
       delegate_to: "{{ speaker }}"
+      when: cairn_plan.ceph.external is not defined
 
     - name: Return the node to service
       ansible.builtin.include_tasks: rolling/rejoin.yml

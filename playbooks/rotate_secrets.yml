@@ -63,12 +63,15 @@
       delegate_to: "{{ cairn_plan.ceph.seed }}"
       run_once: true
       register: rotate_renewed
+      when: cairn_node.ceph.external is none
 
     # An old key is valid until the new one is first used. With Ceph 16 (Debian 12), it is invalid already.
     - name: Install the keys of Ceph's tools
       ansible.builtin.include_role:
         name: cairn.hci.ceph
-        tasks_from: keys.yml
+        tasks_from: "{{ cairn_node.ceph.external | ternary('external.yml', 'keys.yml') }}"
+      vars:
+        _ceph_new_keys: true
 
     - name: Install the keys for fencing and for the nodes' communication
       ansible.builtin.include_role:
@@ -131,12 +134,12 @@
         ceph_keys: "{{ rotate_clients | cairn.hci.named({'end_old_secret': true}) }}"
       delegate_to: "{{ cairn_plan.ceph.seed }}"
       run_once: true
-      when: not ansible_check_mode
+      when: not ansible_check_mode and cairn_node.ceph.external is none
 
     - name: Show what is left to do
       ansible.builtin.debug:
         msg:
-          - "{{ rotate_renewed is changed | ternary(rotate_done, rotate_young) }}"
+          - "{{ rotate_external if cairn_node.ceph.external else rotate_renewed is changed | ternary(rotate_done, rotate_young) }}"
           - The passwords of the BMCs are yours to change, on each BMC and as ha_bmc.password in the inventory; then run site.yml.
           - >-
             The old secrets may still be in the nodes' journals. 'journalctl --rotate --vacuum-time=1s' removes them
@@ -144,6 +147,7 @@
       run_once: true
       vars:
         rotate_done: The old keys are no longer valid. Storage VMs get the new ones from site.yml.
+        rotate_external: All nodes and VMs use the keys in ceph_external.keyring, which only Ceph's administrator can renew.
         rotate_young: >-
           No key was renewed, because all are younger than {{ rotate_seconds }} seconds. To renew them nevertheless, add -e older_than=0.
 

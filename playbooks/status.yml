@@ -16,7 +16,7 @@
       when: cairn_node is defined and cairn_node.ha.running
 
     - name: Get the state of Ceph
-      when: cairn_node is defined and cairn_node.ceph.mon_store is not none
+      when: cairn_node is defined and (cairn_node.ceph.mon_store is not none or inventory_hostname in cairn_node.ceph.external.speakers | default([]))
       block:
         - name: Query the monitors
           cairn.hci.ceph_info:

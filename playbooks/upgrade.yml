@@ -121,7 +121,7 @@
     - name: Require Ceph 18
       cairn.hci.ceph_release:
         name: reef
-      when: upgrade_order.later | length == 0 and not (ansible_check_mode and upgrade_order.now | length > 0)
+      when: upgrade_order.later | length == 0 and not (ansible_check_mode and upgrade_order.now | length > 0) and cairn_node.ceph.external is none
 
 - name: Configure the nodes for their release
   ansible.builtin.import_playbook: site.yml

@@ -8,6 +8,8 @@ major_changes:
     fenced and its VMs run elsewhere.
   - preflight - A new storage address for a node of a running cluster is refused before anything changes.
 minor_changes:
+  - ceph - With ``ceph_external``, the nodes use an existing Ceph cluster in place of their own, with rights only for their pools and addresses.
+  - ceph_external_pool - New module that checks and claims pools of an external Ceph cluster.
   - >-
     Your own variables may start like those of this collection, such as ``vm_name`` or ``base_url``. Only what looks like a misspelling of
     ours is refused.

@@ -42,6 +42,10 @@
         quiet: true
       run_once: true
 
+    - name: Protect the servers of an external Ceph cluster
+      ansible.builtin.import_tasks: not_theirs.yml
+      when: inventory_hostname in groups['departing'] | default([])
+
     - name: Fail if the node has VMs that aren't in the inventory
       ansible.builtin.assert:
         that: node_unknown_vms | length == 0

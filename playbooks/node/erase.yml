@@ -87,6 +87,12 @@
     state: absent
   loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory]
 
+- name: Stop cairn-guard, which would keep asking the external cluster
+  ansible.builtin.systemd_service:
+    name: cairn-guard.service
+    state: stopped
+  when: cairn_node.ceph.external is not none and cairn_node.services['cairn-guard.service'].running
+
 - name: Erase the storage with all its data
   cairn.hci.ceph_purge:
     fsid: "{{ cairn_node.ceph.fsid }}"

@@ -6,6 +6,7 @@
     state: absent
   check_mode: true
   changed_when: false
+  when: cairn_node.ceph.external is none
 
 # Without high availability, that is every VM. A storage VM would keep its address beside the old one.
 - name: Fail if a VM runs that can't leave the node
@@ -43,6 +44,7 @@
 - name: Stop the OSDs
   cairn.hci.ceph_osd_daemon:
     daemons: "{{ cairn_node.ceph.osds | map(attribute='id') | cairn.hci.named({'running': false}, 'id') }}"
+  when: cairn_node.ceph.external is none
 
 - name: Leave the clusters of OVN's databases
   ansible.builtin.include_role:

@@ -30,7 +30,9 @@
     - name: Fail if no node can run Ceph commands
       ansible.builtin.assert:
         that: groups['storage_speakers'] | default([]) | length > 0
-        fail_msg: Nothing was changed, because no node with a monitor in quorum answers; see playbooks/status.yml.
+        fail_msg: >-
+          Nothing was changed, because {{ "ceph_external leaves the OSDs to Ceph's administrator" if ceph_external | default({}, true)
+          else 'no node with a monitor in quorum answers; see playbooks/status.yml' }}.
         quiet: true
       run_once: true
 

@@ -2,7 +2,9 @@
 # Upgrades one node. It carries a mark in Pacemaker from the first step to the last, so that the next run continues with it.
 - name: Announce the point of no return
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }} has the last monitor of Ceph 16. Once it is upgraded, no node can go back to Debian 12."
+    msg: >-
+      {{ inventory_hostname }} has the last {{ cairn_node.ceph.external | ternary('Pacemaker 2', 'monitor of Ceph 16') }}. Once it is upgraded, no node
+      can go back to Debian 12.
   when: inventory_hostname == upgrade_order.last
 
 - name: Record that this node is being upgraded

@@ -59,7 +59,8 @@
       # Playbooks that can do without Pacemaker pass ha_enabled.
       vars: &speaks
         ask_speaks: >-
-          {{ cairn_node is defined and cairn_node.ceph.mon_state in ['leader', 'peon']
+          {{ cairn_node is defined
+             and (cairn_node.ceph.mon_state in ['leader', 'peon'] or inventory_hostname in cairn_node.ceph.external.speakers | default([]))
              and (cairn_node.ha.running or not need_pacemaker | default(true) | bool) }}
       when: ask_speaks and not ha_witness | default(false) | bool
 

@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import (
     pci,
     plan_text,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import check_external
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
@@ -125,6 +126,7 @@ class ActionModule(ActionBase):
             self.examine(inventory, problems, variables)
         if bad & inventory.nodes.keys():
             return None
+        check_external(inventory, problems)
         networks.check(inventory, problems)
         dns.check(inventory, problems)
         members.check(inventory, problems)

@@ -32,5 +32,6 @@ requirements:
   - python3-rados (on the node)
 notes:
   - Run the module on a node with the key of O(client), such as a monitor node for C(client.admin).
+  - With C(ceph_external), C(client.admin) and C(client.libvirt) stand for the clients of the nodes and of the guests.
   - In check mode, a node without Ceph is treated as an empty cluster.
 """

@@ -21,6 +21,10 @@ def upgrade_order(
 
     left = sorted({*old, *begun}, key=rank)
     monitors = [name for name in left if name in old and nodes[name]["ceph"]["mon_store"]]
+    # With an external Ceph cluster, only Pacemaker has a point of no return.
+    monitors = monitors or [
+        name for name in left if name in old and nodes[name]["ceph"].get("external") and not nodes[name]["ha"]["remote"]
+    ]
     if no_return or not monitors:
         now = left
     else:

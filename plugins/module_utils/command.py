@@ -131,7 +131,7 @@ def stop_unit(name: str) -> None:
     run("systemctl", "disable", "--now", name)
 
 
-def wait(condition: Callable[[], bool], seconds: float, complaint: str = "") -> bool:
+def wait(condition: Callable[[], bool], seconds: float, complaint: str = "", *, pause: float = 0) -> bool:
     """Poll until a condition holds. After `seconds`, return False, or raise ResourceError if there is a `complaint`."""
     deadline = time.monotonic() + seconds
     while not condition():
@@ -139,5 +139,5 @@ def wait(condition: Callable[[], bool], seconds: float, complaint: str = "") -> 
             if complaint:
                 raise ResourceError(f"{complaint} within {seconds:g} s.")
             return False
-        time.sleep(LOOK)
+        time.sleep(pause or LOOK)
     return True

@@ -13,6 +13,7 @@ version_added: 0.1.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Returns the health, monitors, managers, OSDs and pools of the cluster in one call.
+  - Of an external cluster, it returns no daemons, only our pools, and as C(checks) only whether they are full.
 extends_documentation_fragment:
   - cairn.hci._attributes.info
   - cairn.hci._ceph
@@ -67,7 +68,7 @@ from datetime import UTC, datetime
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, backup_records
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import is_healthy, to_dict
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
@@ -99,17 +100,26 @@ def backups(cluster: Cluster, pools: list[Object]) -> Object:
     }
 
 
+def awaited_state(cluster: Cluster, ignore: list[str], seconds: int) -> Object:
+    """Return the state of the cluster as soon as it is healthy, or else after some seconds."""
+    if cluster.external:
+        if seconds:
+            wait(lambda: external_state(cluster)["healthy"], seconds, pause=5)
+        return external_state(cluster)
+    if seconds:
+        wait(lambda: is_healthy(cluster.command({"prefix": "health"}), ignore), seconds)
+    ceph = to_dict(cluster, ignore)
+    return ceph | {"notes": notes(cluster, ceph["osds"])}
+
+
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec=CONNECTION | OPTIONS, supports_check_mode=True)
-    ignore = module.params["ignore"]
     try:
         with Cluster(module.params) as cluster:
-            if module.params["wait"]:
-                wait(lambda: is_healthy(cluster.command({"prefix": "health"}), ignore), module.params["wait"])
-            ceph = to_dict(cluster, ignore)
+            ceph = awaited_state(cluster, module.params["ignore"], module.params["wait"])
             ceph["backups"] = backups(cluster, ceph["pools"])
-            ceph["notes"] = notes(cluster, ceph["osds"]) + ceph["backups"]["problems"]
+            ceph["notes"] += ceph["backups"]["problems"]
     except ResourceError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, ceph=ceph)

@@ -224,6 +224,7 @@ node:
       fsid: null
       ours: false
       monitors: []
+      external: null
       mon_store: null
       mon_running: false
       mon_fsid: null

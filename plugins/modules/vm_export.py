@@ -87,7 +87,7 @@ def main() -> None:
     options, files = module.params, []
     try:
         with Cluster(options) as cluster:
-            pool, _nodes = cluster_settings(cluster.rados.list_pools())
+            pool, _nodes = cluster_settings(cluster.pool_names())
             with VmFinder(cluster, options["pool"] or pool, options["nodes"]) as finder:
                 vm = finder.get(options["name"])
                 if not module.check_mode:

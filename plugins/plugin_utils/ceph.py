@@ -8,13 +8,24 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterator, Mapping
 from typing import TypeAlias
 
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import parse_conf
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists, pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import monitors as chosen_monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 Reports: TypeAlias = "Mapping[str, Object | None]"
+# The variables of the role ceph that go with an external cluster.
+FOR_CLIENTS = {"ceph_external", "ceph_pools", "ceph_repository", "ceph_timeout", "ceph_traffic_encrypted"}
+OFF: tuple[object, ...] = (None, False, "", [], {}, "host", "node")
+FSID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
 def identities(node: str, report: Object) -> list[tuple[str, str]]:
@@ -110,3 +121,87 @@ def decide(reports: Reports, monitors: list[str], wipe: Mapping[str, list[str]],
         "new_monitors": [node for node in monitors if node not in stores],
         "old_monitors": [node for node in stores if node not in monitors],
     }
+
+
+def external_plan(inventory: Inventory) -> Object:
+    """How the nodes use the cluster of ceph_external, without its keys. They keep this in a file."""
+    given = inventory.cluster("ceph_external")
+    conf = parse_conf(given["conf"] or "")
+    hosts = given["mon_host"] if isinstance(given["mon_host"], list) else str(given["mon_host"] or "").split()
+    found = parse_conf(f"mon_host = {' '.join(map(str, hosts))}")["monitors"] or conf["monitors"]
+    client = f"client.{given['user'].removeprefix('client.')}"
+    return {
+        "fsid": (given["fsid"] or conf["fsid"] or "").lower(),
+        "monitors": [f"[{host}]" if host.count(":") > 1 and ip.address(host) else host for host in found],
+        "nodes": client,
+        "guests": f"{client}-guests",
+        "pools": pools(inventory),
+        # They do what the nodes with a monitor otherwise do for all, such as running OVN's databases.
+        "speakers": chosen_monitors(inventory) + [name for name, one in inventory.absent.items() if one["monitor"]],
+    }
+
+
+def decide_external(inventory: Inventory) -> Object:
+    """Like :func:`decide`. A node that can't read the pools counts as a new monitor, so another one acts for all."""
+    external, speakers = external_plan(inventory), chosen_monitors(inventory)
+    new = [name for name in speakers if (inventory.nodes[name].facts or {})["images"] is None]
+    return {
+        "fsid": external["fsid"],
+        "exists": cluster_exists(inventory),
+        "seed": min(speakers, key=lambda name: name in new),
+        "new_monitors": new,
+        "old_monitors": [],
+        "external": external,
+    }
+
+
+def check_external(inventory: Inventory, problems: Problems) -> None:
+    """Check ceph_external, and that no node would change between two clusters."""
+    external = external_plan(inventory) if inventory.cluster("ceph_external") else None
+    for sentence in _external_problems(inventory, external) if external else ():
+        problems.add("", sentence)
+    for node in inventory.nodes.values():
+        for sentence in _client_problems(node) if external else ():
+            problems.add(node.name, sentence)
+        if node.facts and (change := _storage_change(node.facts["ceph"], external)):
+            problems.add(node.name, change)
+
+
+def _external_problems(inventory: Inventory, external: Object) -> Iterator[str]:
+    """What is wrong with ceph_external and its pools."""
+    if not FSID.fullmatch(external["fsid"]) or not external["monitors"]:
+        yield "ceph_external needs an fsid and a mon_host; set conf to the text of 'ceph config generate-minimal-conf'."
+    keys = keyring_secrets(inventory.cluster("ceph_external")["keyring"] or "")
+    if not re.fullmatch(r"[\w.-]+", external["nodes"]) or external["nodes"] in ("client.admin", "client.libvirt"):
+        yield f"ceph_external.user: {external['nodes']} can't be used; ask for a client of its own, such as cairn."
+    elif missing := [external[who] for who in ("nodes", "guests") if external[who] not in keys]:
+        yield f"ceph_external.keyring has no key of {' and '.join(missing)}; set it to the text of 'ceph auth get'."
+    for name, pool in (inventory.cluster("ceph_pools") or {}).items():
+        if any(value is not None for value in pool.values()):
+            yield f"ceph_pools.{name}: with ceph_external, Ceph's administrator manages the pool; write {name}: {{}}."
+    for name in sorted(inventory.image_pools - set(external["pools"])):
+        yield f"ceph_pools: {name} still has images; keep it until they are moved or removed."
+
+
+def _client_problems(node: Machine) -> Iterator[str]:
+    """The variables of a node that don't go with an external cluster."""
+    for name in sorted(node.given - FOR_CLIENTS):
+        if name.startswith(("ceph_", "mirror_sites", "ha_witness", "ha_survive")) and node.get(name) not in OFF:
+            yield f"{name} needs a Ceph cluster of our own; remove it, or ceph_external."
+    if node.get("network_storage") and not node.get("network_storage_address"):
+        yield "with ceph_external, others use the storage network, too; set network_storage_address to a free address."
+
+
+def _storage_change(report: Object, external: Object | None) -> str | None:
+    """The error about a node whose storage is not that of the inventory."""
+    before = report.get("external")
+    if not external:
+        return before and "it uses an external Ceph cluster; restore ceph_external, or run playbooks/destroy.yml."
+    serves = report["mon_store"] or any(osd["ceph_fsid"] == external["fsid"] for osd in report["osds"])
+    if serves or (report["fsid"] and not before):
+        return "it has Ceph daemons or a ceph.conf of its own, which ceph_external would disturb; use another server."
+    if before and any(before[key] != external[key] for key in ("fsid", "nodes")):
+        return f"it uses the cluster {before['fsid']} as {before['nodes']}, which can't change; restore ceph_external."
+    if before and before["pools"][:1] != external["pools"][:1]:
+        return f"the pool {before['pools'][0]} has the definitions of the VMs; keep it the first one in ceph_pools."
+    return None

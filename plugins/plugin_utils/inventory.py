@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, 
 
 # Variables that must have the same value on all nodes.
 CLUSTER_WIDE = (
+    "ceph_external",
     "ceph_monitors",
     "ceph_copies",
     "ceph_pools",
@@ -216,7 +217,7 @@ def answers(inventory: Inventory) -> list[Object]:
 
 def cluster_exists(inventory: Inventory) -> bool:
     """Whether there is a cluster. Nodes that were only prepared for one can still change."""
-    return any(facts["ceph"]["mon_store"] for facts in answers(inventory))
+    return any(facts["ceph"]["mon_store"] or facts["ceph"].get("external") for facts in answers(inventory))
 
 
 def known(inventory: Inventory, kind: str) -> Object:
@@ -232,6 +233,11 @@ def is_remote(node: Machine) -> bool:
     return "pacemaker_remote.service" in (((node.facts or {}).get("ha") or {}).get("services") or ())
 
 
+def monitor_names(report: Object) -> list[str]:
+    """The monitors that a node knows; with an external cluster, the nodes that stand in for them."""
+    return list(report["external"]["speakers"] if report.get("external") else report.get("mon_names", []))
+
+
 def monitors(inventory: Inventory) -> list[str]:
     """The nodes with a monitor: ceph_monitors, or the existing ones and the first other nodes, up to three or five.
 
@@ -244,7 +250,7 @@ def monitors(inventory: Inventory) -> list[str]:
     if chosen := inventory.cluster("ceph_monitors"):
         return [name for name in chosen if name not in inventory.absent]
     reports = [(node.facts or {}).get("ceph") or {} for node in inventory.nodes.values()]
-    there = {name for report in reports for name in (report.get("mon_store"), *report.get("mon_names", []))}
+    there = {name for report in reports for name in (report.get("mon_store"), *monitor_names(report))}
     there |= {name for name, one in inventory.absent.items() if one["monitor"]}
     away = len(there & inventory.absent.keys())
     size = 5 if len(inventory.nodes) + away > 4 else 3 if len(inventory.nodes) + len(inventory.absent) > 2 else 1

@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     attempt,
     cluster_exists,
     known,
+    monitor_names,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
@@ -40,12 +41,15 @@ def absent(inventory: Inventory) -> dict[str, Object]:
     reports = [facts["ceph"] for facts in answers(inventory)]
     written = {one.strip("[]") for report in reports if report["ours"] for one in report["monitors"]}
     # If all monitors are stopped, none reports the others.
-    monitors = {name for report in reports for name in report["mon_names"]} or {
+    monitors = {name for report in reports for name in monitor_names(report)} or {
         name for name, own in hosts.items() if own in written
     }
     quorum = {name for report in reports for name in report.get("mon_quorum", [])}
     members = ids.keys() | settings.keys() or {
-        name for facts in answers(inventory) if facts["ceph"]["mon_store"] for name in facts.get("hosts") or {}
+        name
+        for facts in answers(inventory)
+        if facts["ceph"]["mon_store"] or facts["ceph"].get("external")
+        for name in facts.get("hosts") or {}
     }
     names = (members | monitors) - inventory.nodes.keys() - inventory.leaving
     found = {}

@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, kernel_options, manager, members, networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import decide
+from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import decide, decide_external
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, protection
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import plan as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
@@ -33,6 +33,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
 
 def cluster(inventory: Inventory, new_fsid: str) -> Object:
     """The Ceph cluster that the nodes belong to or will form. Raise ResourceError if they belong to different ones."""
+    if inventory.cluster("ceph_external"):
+        return decide_external(inventory)
     reports = {node.name: (node.facts or {}).get("ceph") for node in inventory.nodes.values()}
     wipe = {node.name: node.get("ceph_osd_wipe") or [] for node in inventory.nodes.values()}
     decided: Object = decide(reports, monitors(inventory), wipe, new_fsid)
@@ -47,6 +49,8 @@ def cluster(inventory: Inventory, new_fsid: str) -> Object:
 
 def plan_osds(inventory: Inventory, fsid: str | None, problems: Problems) -> dict[str, list[Object]]:
     """The disks of each node that are or will be OSDs."""
+    if inventory.cluster("ceph_external"):
+        return {name: [] for name in inventory.nodes}
     wrong = Problems()
     devices = {name: _osds(node, fsid, wrong) for name, node in inventory.nodes.items()}
     if not wrong and (len(inventory.everyone()) > 2 or inventory.cluster("preflight_allow_few_nodes")):

@@ -32,7 +32,7 @@ def osd_column(node: Object) -> str:
 
 def monitor_column(name: str, monitors: set[str], ceph: Object) -> str:
     """What happens to the monitor of a node."""
-    if name not in monitors:
+    if name not in monitors or "external" in ceph:
         return "removed" if name in ceph["old_monitors"] else "-"
     return "new" if name in ceph["new_monitors"] else "exists"
 
@@ -80,7 +80,7 @@ def plan_lines(plan: Object) -> list[str]:
     """A table of the nodes, and one of the VMs."""
     monitors = {monitor["name"] for monitor in plan["monitors"]}
     ceph = plan["ceph"]
-    state = "exists" if ceph["exists"] else "new"
+    state = "external" if "external" in ceph else "exists" if ceph["exists"] else "new"
     found = [f"Ceph cluster {plan['fsid']} ({state}), storage network {plan['storage_cidr']}"]
     # Later, the storage network can't change.
     found += [] if ceph["exists"] else single_link(plan["ha"])

@@ -92,6 +92,8 @@ def headline(ceph: Object | None) -> list[str]:
     """Ceph's health, its usage, its failed checks and what it copies; `ceph` is None if no monitor answers."""
     if ceph is None:
         return ["Ceph DOES NOT ANSWER", ""]
+    if ceph.get("external"):
+        return [f"Ceph (external) {ceph['health']}", *ceph["checks"], *ceph["notes"], ""]
     used, size = (sum(osd[field] for osd in ceph["osds"]) for field in ("used", "size"))
     return [f"Ceph {ceph['health']}, {human(used)} of {human(size)} used", *ceph["checks"], *ceph["notes"], ""]
 
@@ -160,7 +162,7 @@ def status(
         *ha_headline(ha),
         *libvirt_headline(nodes),
         *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MANAGER", "OSDS", "VMS"), node_rows),
-        *table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows),
+        *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
         *table(("POOL", "COPIES", "STORED", "AVAILABLE"), pool_rows),
         *(table(("FENCE DEVICE", "AGENT", "STATE", "WATCHED FROM"), fencing) if fencing else []),
         *vm_table(nodes, wanted, ha),

@@ -40,7 +40,7 @@ pacemaker/   the configuration of Pacemaker
 
 To build the cluster again on new servers: correct their addresses in the inventory, and run
     ansible-playbook playbooks/site.yml -i inventory -e vm_from=backup
-Unless this is a drill, set backup_replaces there to the fsid in ceph/osds.json, so that it continues these backups.
+Unless this is a drill, set backup_replaces there to {}, so that it continues these backups.
 To restore the disks of a VM without cairn.hci, see RESTORE.txt in its backup: restic dump latest --host VM /RESTORE.txt
 """
 
@@ -50,10 +50,11 @@ def collect(folder: Path, cluster: Cluster, pool: str) -> None:
     if INVENTORY.exists():
         (folder / "inventory").mkdir()
         run("tar", "--extract", f"--file={INVENTORY}", f"--directory={folder / 'inventory'}")
-    texts = {name: json.dumps(cluster.command({"prefix": prefix}), indent=1) for name, prefix in ANSWERS.items()}
+    answers = {} if cluster.external else ANSWERS
+    texts = {name: json.dumps(cluster.command({"prefix": prefix}), indent=1) for name, prefix in answers.items()}
     with cluster.ioctx(pool) as ioctx:
         texts |= {f"vms/{name}.xml": text for name, text in registry.read(ioctx)[0].items()}
-    texts |= {"pacemaker/cib.xml": output("cibadmin", "--query"), "RESTORE.txt": TEXT}
+    texts |= {"pacemaker/cib.xml": output("cibadmin", "--query"), "RESTORE.txt": TEXT.format(cluster.fsid())}
     for name, text in texts.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")

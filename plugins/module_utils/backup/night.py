@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import S
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import ADMIN, client_here
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import client_here, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 
@@ -84,7 +84,7 @@ class Night:
         """Return what to do next, and the request for it: first what is wanted now, then what has waited longest."""
         there, wanted = records.read_backups(self.ioctx), records.read_requests(self.ioctx)
         often = {name: vm["backup"] for name, vm in self.settings.vms.items()}
-        if ADMIN.exists():
+        if is_admin():
             often[records.CLUSTER] = DAILY
         # They wait until their disks are complete.
         often |= {name: NEVER for name in records.being_restored(self.ioctx) if name in often}

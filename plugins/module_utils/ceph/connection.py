@@ -14,6 +14,8 @@ import errno
 import importlib
 import json
 import os
+import uuid
+from pathlib import Path
 from types import ModuleType
 from typing import Any
 
@@ -33,6 +35,19 @@ CONNECTION: Object = {
 }
 # Number of keys of an object to read at once.
 PAGE = 1000
+# Beside ceph.conf on the nodes of a cluster with ceph_external: its `pools`, and the clients of `nodes` and `guests`.
+EXTERNAL = "ceph.external.json"
+STANDS_FOR = {"client.admin": "nodes", "client.libvirt": "guests"}
+# All that modules ask of an external cluster, even if their key allows more.
+QUESTIONS = frozenset({"df", "health", "mon dump", "osd dump", "osd pool ls", "status"})
+# The namespace in its pools that the guests' client can't read.
+PRIVATE = "cairn"
+
+
+def external_settings(conf: str | Path = "/etc/ceph/ceph.conf") -> Object | None:
+    """Return how this node uses an external cluster; None if the cluster is its own."""
+    file = Path(conf).parent / EXTERNAL
+    return json.loads(file.read_bytes()) if file.exists() else None
 
 
 def librados() -> ModuleType:
@@ -78,6 +93,9 @@ class Cluster:
         self.client: str = params["client"]
         self.keyring: str | None = params.get("keyring")
         self.timeout: int = params["timeout"]
+        self.external = external_settings(self.conf)
+        if self.external and self.client in STANDS_FOR and not self.keyring:
+            self.client = self.external[STANDS_FOR[self.client]]
         # Options that are not in the configuration file.
         self.settings: dict[str, str] = {}
         self.rados: Any = None
@@ -135,8 +153,18 @@ class Cluster:
             self.rados = None
 
     def fsid(self) -> str:
-        """Return the cluster's ID."""
-        return str(self.rados.get_fsid())
+        """Return the cluster's ID. Several clusters may share an external Ceph, so there it depends on the pool."""
+        fsid = str(self.rados.get_fsid())
+        return str(uuid.uuid5(uuid.UUID(fsid), self.external["pools"][0])) if self.external else fsid
+
+    def pool_names(self) -> list[str]:
+        """Return the names of the pools; of an external cluster, only ours."""
+        return list(self.external["pools"] if self.external else self.rados.list_pools())
+
+    def pool_details(self) -> list[Object]:
+        """Return the settings of the pools; of an external cluster, only ours."""
+        pools = self.command({"prefix": "osd pool ls", "detail": "detail"})
+        return [pool for pool in pools if not self.external or pool["pool_name"] in self.external["pools"]]
 
     def command(self, command: Object, data: bytes = b"", *, manager: bool = False) -> Any:
         """Run `command`, such as {"prefix": "osd dump"}, on the monitors or the active manager.
@@ -149,6 +177,10 @@ class Cluster:
 
     def output(self, command: Object, data: bytes = b"", *, manager: bool = False) -> bytes:
         """Like :meth:`command`, for the few commands that return bytes."""
+        if self.external and command["prefix"] not in QUESTIONS:
+            raise CommandError(
+                errno.EACCES, f"This needs '{command['prefix']}', which ceph_external leaves to Ceph's administrator."
+            )
         rados = librados()
         send = self.rados.mgr_command if manager else self.rados.mon_command
         try:
@@ -167,6 +199,8 @@ class Cluster:
 
     def ioctx(self, pool: str) -> Any:
         """Return the I/O context of `pool`; close it after use (it is a context manager)."""
+        if self.external and pool not in self.external["pools"]:
+            raise ResourceError(f"The pool {pool!r} is not in ceph_pools, so it is left to others; use another one.")
         rados = librados()
         try:
             return self.rados.open_ioctx(pool)

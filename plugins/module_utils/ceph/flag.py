@@ -39,7 +39,9 @@ class CephFlags(CephResource):
         return f"{item['name']}@{item['node']}" if item.get("node") else str(item["name"])
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
-        """Return the flags that are set."""
+        """Return the flags that are set. Those of an external cluster are not ours to set or clear."""
+        if self.cluster.external:
+            return {}
         found = flags(self.cluster.command({"prefix": "osd dump"}))
         if wanted is None:
             return found
@@ -53,6 +55,8 @@ class CephFlags(CephResource):
         """Raise ResourceError for a flag that can't be set for a single node."""
         if wanted["node"] and wanted["name"] not in OF_NODES:
             raise ResourceError(f"{wanted['name']} can't be set for one node; leave out node to set it for all OSDs.")
+        if self.cluster.external:
+            return wanted | {"state": "absent"}
         # Ceph doesn't know a node without OSDs, which needs no flag.
         return wanted if not wanted["node"] or wanted["node"] in self.hosts else wanted | {"state": "absent"}
 

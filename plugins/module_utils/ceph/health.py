@@ -101,6 +101,35 @@ def to_dict(cluster: Cluster, ignore: Collection[str] = ()) -> Object:
     }
 
 
+def shared_pools(cluster: Cluster) -> list[Object]:
+    """Return our pools in an external cluster. No more is available than their quotas allow."""
+    details = cluster.pool_details()
+    pools = pool_usage(details, cluster.command({"prefix": "df"})["pools"])
+    for pool, detail in zip(pools, details, strict=True):
+        if quota := detail["quota_max_bytes"]:
+            pool["available"] = max(0, min(pool["available"], quota - pool["stored"]))
+    return pools
+
+
+def external_state(cluster: Cluster) -> Object:
+    """Collect what concerns us of an external cluster. It has no daemons on our nodes, whatever its hosts are named."""
+    status = cluster.command({"prefix": "status"})
+    # Its own checks may be about other people's pools, and must not hold up our work.
+    full = [pool["pool_name"] for pool in cluster.pool_details() if "full" in pool["flags_names"].split(",")]
+    ours = [f"POOL_FULL: {name} is full" for name in full]
+    return {
+        "external": True,
+        "fsid": status["fsid"],
+        "health": status["health"]["status"],
+        "healthy": not ours,
+        "checks": ours,
+        "notes": [f"For Ceph's administrator: {check}" for check in checks(status["health"])],
+        **{daemons: [] for daemons in ("monitors", "quorum", "managers", "osds")},
+        "fenced": fenced(cluster.command({"prefix": "osd dump"})),
+        "pools": shared_pools(cluster),
+    }
+
+
 def is_healthy(health: Object, ignore: Collection[str] = ()) -> bool:
     """Whether nothing is wrong now, apart from ignored checks."""
     known = PAST.union(MIXED, ignore)

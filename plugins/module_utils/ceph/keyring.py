@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import base64
 import os
+import re
 import struct
 import time
 from pathlib import Path
@@ -32,6 +33,11 @@ def keyring(entity: str, secret: str, caps: dict[str, str] | None = None) -> str
     quoted = {daemon: cap.replace('"', '\\"') for daemon, cap in (caps or {}).items()}
     lines += [f'\tcaps {daemon} = "{cap}"' for daemon, cap in quoted.items()]
     return "\n".join([*lines, ""])
+
+
+def keyring_secrets(text: str) -> dict[str, str]:
+    """Return the keys in the text of a keyring, by client."""
+    return dict(re.findall(r"\[(client\.[^]\s]+)]\s+key\s*=\s*\"?([A-Za-z0-9+/]{38,}=*)", text))
 
 
 def secret_in(path: Path) -> str | None:

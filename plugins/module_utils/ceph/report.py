@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -37,13 +38,13 @@ def parse_conf(text: str) -> Object:
     section = "global"
     for line in text.splitlines():
         head = re.fullmatch(r"\s*\[(.+)]\s*", line)
-        pair = re.fullmatch(r"\s*([^#;=]+?)\s*=\s*(.*?)\s*", line)
+        pair = re.fullmatch(r"\s*([^#;=]+?)\s*=\s*\"?(.*?)\"?\s*(?:#.*|\s;.*)?", line)
         if head:
             section = head[1].strip()
         elif pair and section == "global":
             options[re.sub(r"[\s-]+", "_", pair[1])] = pair[2]
     # Each monitor is an address, or a list of addresses by protocol in brackets.
-    hosts = re.findall(r"\[v\d:[^]]*(?:\[[^]]*][^]]*)*]|[^\s,;]+", options.get("mon_host", ""))
+    hosts = re.findall(r"\[v\d:(?:[^][]|\[[^]]*])*]|[^\s,;]+", options.get("mon_host", ""))
     return {"fsid": options.get("fsid") or None, "monitors": hosts, "ours": text.startswith(HEADER)}
 
 
@@ -159,7 +160,10 @@ def report(root: Path = ROOT) -> Object:
     name = mon_store(root)
     status = mon_status_voted(name, root) if name else None
     monmap, quorum = (status["monmap"], status.get("quorum", [])) if status else ({}, [])
+    external = external_settings(root / "etc/ceph/ceph.conf")
     return conf | {
+        "fsid": conf["fsid"] or (external or {}).get("fsid"),
+        "external": external,
         "mon_store": name,
         "mon_running": status is not None,
         "mon_fsid": monmap.get("fsid"),

@@ -21,10 +21,10 @@ from __future__ import annotations
 import datetime
 import importlib
 import ipaddress
-import json
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.store import ENCRYPTED, load_secrets, save_secret
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, MissingLibrary, Object
 
 LIFETIME = datetime.timedelta(days=3650)
@@ -191,14 +191,13 @@ class TlsCertificate(CephResource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
+        self.cluster.settings |= ENCRYPTED
         self.stored: dict[str, Object] = {}
         self.old: Object = {}
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the stored certificates; one command for all."""
-        prefix = self.params["prefix"]
-        dump = self.cluster.command({"prefix": "config-key dump", "key": f"{prefix}/"}) or {}
-        self.stored = {key.removeprefix(f"{prefix}/"): json.loads(text) for key, text in dump.items()}
+        self.stored = load_secrets(self.cluster, f"{self.params['prefix']}/")
         names = set(self.stored) - {"ca"} if wanted is None else {item["name"] for item in wanted}
         if "ca" not in self.stored:
             return {}
@@ -233,7 +232,7 @@ class TlsCertificate(CephResource):
         """Issue a certificate for the host's key, or remove both."""
         name = wanted["name"]
         if wanted["state"] == "absent":
-            self.cluster.command({"prefix": "config-key rm", "key": f"{self.params['prefix']}/{name}"})
+            save_secret(self.cluster, f"{self.params['prefix']}/{name}", None)
             return
         # With another authority, the old keys are no longer trusted.
         key = load_key(self.stored[name]["key"]) if current and current["trusted"] else new_key()
@@ -255,7 +254,5 @@ class TlsCertificate(CephResource):
 
     def store(self, name: str, pair: Object) -> None:
         """Store a certificate and its key."""
-        self.cluster.command(
-            {"prefix": "config-key set", "key": f"{self.params['prefix']}/{name}", "val": json.dumps(pair)}
-        )
+        save_secret(self.cluster, f"{self.params['prefix']}/{name}", pair)
         self.stored[name] = pair

@@ -75,11 +75,19 @@ class CephPurge(Resource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Stop the daemons, erase the OSDs, then remove the configuration: an interrupted run can be repeated."""
+        if not ceph_report.report()["external"]:
+            self.erase(current or {})
+        # In this order, the node knows to the last that a cluster is external.
+        for file in sorted(CONFIGURATION.glob("ceph*")):
+            file.unlink()
+
+    def erase(self, current: Object) -> None:
+        """Stop the daemons, and erase their data."""
         for unit in ceph_units():
             stop_unit(unit)
-        for osd in (current or {})["osds"]:
+        for osd in current["osds"]:
             osd_create.clear(osd["id"])
-        fsid = (current or {})["fsid"]
+        fsid = current["fsid"]
         for path in self.devices(fsid):
             self.empty(block_device.describe(path), fsid)
         run("systemctl", "stop", "ceph.target", "ceph-crash.service")
@@ -89,5 +97,3 @@ class CephPurge(Resource):
             if str(directory) in mounted:
                 run("umount", str(directory))
             shutil.rmtree(directory) if directory.is_dir() else directory.unlink()
-        for file in CONFIGURATION.glob("ceph*"):
-            file.unlink()

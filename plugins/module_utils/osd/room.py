@@ -12,6 +12,7 @@ from collections import Counter
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import erasure_chunks
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import shared_pools
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, erasure_of
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import room_for, shares
@@ -50,6 +51,14 @@ def _left(osds: dict[int, Object], domains: dict[str, set[int]], size: int, full
 
 def refuse_overfill(cluster: Cluster, pool: str, need: int, what: str) -> None:
     """Raise ResourceError if `need` more bytes don't fit into a pool. `what` needs them, such as "Restoring web1"."""
+    if cluster.external:
+        left = next((one["available"] for one in shared_pools(cluster) if one["name"] == pool), 0)
+        if need > left:
+            raise ResourceError(
+                f"{what} takes {human(need)}, but the pool {pool} can take only {human(left)} more; delete data or "
+                "snapshots, or ask Ceph's administrator for more room."
+            )
+        return
     pools = {one["pool_name"]: one for one in cluster.command({"prefix": "osd pool ls", "detail": "detail"})}
     if pool not in pools:
         raise ResourceError(f"{what}: Ceph has no pool {pool!r}; add it to ceph_pools and run the role ceph.")

@@ -120,6 +120,8 @@ class ClusterNodes(Resource):
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if Ceph can't do without these nodes' monitors (quorum) or OSDs (min_size)."""
         with Cluster(self.params) as cluster:
+            if cluster.external:
+                return
             tree = cluster.command({"prefix": "osd tree"})["nodes"]
             osds = [
                 str(osd) for host in tree if host["type"] == "host" and host["name"] in down for osd in host["children"]

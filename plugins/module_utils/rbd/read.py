@@ -44,7 +44,7 @@ class Pools:
         """Use the connected `cluster`."""
         self.cluster = cluster
         self.rbd = librbd()
-        self.names = set(cluster.rados.list_pools())
+        self.names = set(cluster.pool_names())
         self._open: dict[str, Any] = {}
         self._stack = ExitStack()
 

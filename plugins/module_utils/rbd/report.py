@@ -14,7 +14,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.config import CephConfig
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    Cluster,
+    external_settings,
+    librados,
+    read_omap,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLocation
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr, bcrypt_fails
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool, erasure_of
@@ -30,9 +35,14 @@ CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": "client.admin", "keyring"
 PRIVATE = re.compile(r"^(?!mgr/prometheus/).*/|password|passwd|secret|token|key", re.IGNORECASE)
 
 
+def is_admin() -> bool:
+    """Whether this node has a key for more than the disks. With an external cluster, all nodes have one."""
+    return ADMIN.exists() or external_settings() is not None
+
+
 def client_here() -> str:
     """Return the client for programs that work on VMs' disks: nodes without a monitor only have the guests' key."""
-    return "client.admin" if ADMIN.exists() else "client.libvirt"
+    return "client.admin" if is_admin() else "client.libvirt"
 
 
 def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: bool) -> Object:
@@ -40,7 +50,7 @@ def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: b
 
     Also what `isolated_vms` finds in their pools. All are None if no cluster answers.
     """
-    if not ADMIN.exists():
+    if not is_admin():
         return NOTHING
     try:
         rados = librados()
@@ -51,7 +61,7 @@ def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: b
             images = image_sizes(cluster)
             return {
                 "images": images,
-                "objects": managed_objects(cluster) if objects else None,
+                "objects": managed_objects(cluster) if objects and not cluster.external else None,
                 "isolated_vms": isolated_vms(cluster, {image.partition("/")[0] for image in images}),
             }
     except (ResourceError, rados.Error):
@@ -84,7 +94,7 @@ def image_sizes(cluster: Cluster) -> dict[str, int]:
 
     They are read from the images' header objects, because opening a thousand images takes seconds.
     """
-    pools = cluster.command({"prefix": "osd pool ls", "detail": "detail"})
+    pools = cluster.pool_details()
     names = [pool["pool_name"] for pool in pools if "rbd" in pool["application_metadata"] and not erasure_of(pool)]
     return {f"{pool}/{name}": size for pool in names for name, size in pool_images(cluster, pool)}
 

@@ -45,7 +45,7 @@ class FinderResource(CephResource):
     def open(self) -> None:
         """Connect to Ceph."""
         super().open()
-        pool, nodes = cluster_settings(self.cluster.rados.list_pools())
+        pool, nodes = cluster_settings(self.cluster.pool_names())
         self.params |= {"pool": self.params["pool"] or pool, "nodes": self.params["nodes"] or nodes}
         self.finder = VmFinder(self.cluster, self.params["pool"], self.params["nodes"])
 

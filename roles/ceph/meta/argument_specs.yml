@@ -120,6 +120,18 @@ argument_specs:
         description:
           - Ceph options by section, such as C(osd), and name. A null value removes an option.
           - They extend and override the options that the role sets.
+      ceph_external:
+        type: dict
+        description:
+          - An existing Ceph cluster to use in place of our own. C(ceph_pools) then only names the pools that its administrator has created.
+          - See C(docs/handbook/setup/external-ceph.md).
+        options:
+          conf: {type: str, description: Text of its C(ceph.conf). Only C(fsid) and C(mon_host) are used.}
+          fsid: {type: str, description: "Its ID, instead of the one in C(conf)."}
+          mon_host: {type: raw, description: "Its monitors, instead of those in C(conf); as in C(ceph.conf), or as a list."}
+          user: {type: str, default: cairn, description: "The nodes are C(client.USER), and QEMU is C(client.USER-guests)."}
+          keyring: {type: str, required: true, no_log: true, description: Text of a keyring with both clients.}
+          replaces: {type: str, description: Storage address of a node of a lost cluster whose pools this one takes over.}
       ceph_repository:
         type: dict
         description:

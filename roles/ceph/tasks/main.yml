@@ -1,4 +1,12 @@
 ---
+- name: Use an external cluster
+  ansible.builtin.include_tasks: external.yml
+  when: cairn_external
+
+- name: Leave the rest to the administrator of an external cluster
+  ansible.builtin.meta: end_role
+  when: cairn_external
+
 - name: Write ceph.conf
   cairn.hci.config_file:
     files:

@@ -7,3 +7,4 @@
   # Not the seed, which may have lost its monitor by now.
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
+  when: not cairn_external

@@ -28,7 +28,9 @@ from xml.etree import ElementTree
 
 import rados
 
-CLIENT = "client.fence"
+# In an external Ceph cluster, the clients have other names.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+CLIENT = json.loads(EXTERNAL.read_bytes())["nodes"] if EXTERNAL.exists() else "client.fence"
 SETTINGS = Path("/usr/local/lib/cairn/ha.json")
 # Seconds that the monitors may take, because they may have lost their leader together with the node.
 PATIENCE = {"client_mount_timeout": "15", "rados_mon_op_timeout": "15"}
@@ -101,7 +103,8 @@ def cut(ceph: rados.Rados, address: str, osds: Collection[str]) -> None:
     The monitors execute commands in order, so the map with the OSDs down is never older than that with the blocklist.
     """
     block = {"prefix": "osd blocklist", "blocklistop": "add", "addr": entry(address), "expire": FOR_EVER}
-    down = {"prefix": "osd down", "ids": osds_at(ask(ceph, prefix="osd dump"), osds), "definitely_dead": True}
+    ids = osds_at(ask(ceph, prefix="osd dump"), osds) if osds else []
+    down = {"prefix": "osd down", "ids": ids, "definitely_dead": True}
     with ThreadPoolExecutor() as pool:
         first = pool.submit(ask, ceph, **block)
         if down["ids"]:
@@ -145,7 +148,7 @@ def act(action: str, node: str) -> int:
         own = nodes[node]
         address = own["storage"]
         if action in {"off", "reboot"}:
-            cut(ceph, address, own["osds"])
+            cut(ceph, address, [] if EXTERNAL.exists() else own["osds"])
         if action == "status":
             return 2 if blocked(ask(ceph, prefix="osd dump"), address) else 0
     return 0

@@ -37,7 +37,7 @@ from xml.etree import ElementTree
 
 import elections
 import rados
-from unfence import CLIENT, SETTINGS, ask, end_guests, entry, guests
+from unfence import CLIENT, EXTERNAL, SETTINGS, blocklist, end_guests, entry, guests
 
 STATE = Path("/run/cairn")
 CGROUPS = Path("/sys/fs/cgroup/system.slice")
@@ -184,12 +184,12 @@ class Storage:
         if self._ceph is None:
             return None
         try:
-            blocklist = ask(self._ceph, prefix="osd dump")["blocklist"]
+            entries = blocklist(self._ceph)
         except (rados.Error, OSError) as error:
             self._failed(error)
             return None
         self._heard, self.mistake = time.monotonic(), ""
-        return self.entry in blocklist
+        return self.entry in entries
 
     def silent(self) -> float:
         """The time since the last answer, in timeouts."""
@@ -224,11 +224,11 @@ class Peers:
         """Whether the other nodes have had storage for the last RETURN timeouts. Must be called regularly.
 
         The monitors need more than half of their nodes for a quorum. If fewer nodes report storage, they are wrong: the
-        last report of a node that hangs stays.
+        last report of a node that hangs stays. With an external cluster, two nodes must agree.
         """
         answer = self._attribute("--query", "--all", "--output-as=xml")
         found = ElementTree.fromstring(answer).findall("attribute[@value='1']") if answer else []
-        if len(found) <= storage.monitors // 2:
+        if len(found) <= (1 if EXTERNAL.exists() else storage.monitors // 2):
             self._without = time.monotonic()
         return time.monotonic() - self._without > RETURN * storage.timeout
 

@@ -24,7 +24,9 @@ import rados
 import rbd
 
 SETTINGS = Path("/usr/local/lib/cairn/ha.json")
-CLIENT = "client.libvirt"
+# In an external Ceph cluster, the clients have other names.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+CLIENT = json.loads(EXTERNAL.read_bytes())["guests"] if EXTERNAL.exists() else "client.libvirt"
 FOLDERS = Path("/var/lib/libvirt/swtpm")
 STATE, SAVED = "tpm2/tpm2-00.permall", "saved"
 # Seconds for each operation of Ceph. The agent's monitor waits for a save, and tries again.

@@ -21,8 +21,10 @@ from typing import Any
 
 import rados
 
-CLIENT = "client.fence"
-GUESTS = "client.libvirt"
+# In an external Ceph cluster, the clients have other names.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+CLIENT = json.loads(EXTERNAL.read_bytes())["nodes"] if EXTERNAL.exists() else "client.fence"
+GUESTS = json.loads(EXTERNAL.read_bytes())["guests"] if EXTERNAL.exists() else "client.libvirt"
 SETTINGS = Path("/usr/local/lib/cairn/ha.json")
 LIMITS = {"client_mount_timeout": "10", "rados_mon_op_timeout": "10", "rados_osd_op_timeout": "10"}
 
@@ -33,6 +35,17 @@ def ask(ceph: rados.Rados, **command: Any) -> Any:
     if number:
         raise OSError(-number, text)
     return json.loads(output) if output.strip() else None
+
+
+def blocklist(ceph: rados.Rados) -> list[str]:
+    """The blocklist. An external cluster may have thousands of OSDs, so it is not asked for its whole map."""
+    if not EXTERNAL.exists():
+        return list(ask(ceph, prefix="osd dump")["blocklist"])
+    # As text, because its JSON is invalid in some releases.
+    number, output, text = ceph.mon_command(json.dumps({"prefix": "osd blocklist ls"}), b"")
+    if number:
+        raise OSError(-number, text)
+    return [line.partition(" ")[0] for line in output.decode().splitlines()]
 
 
 def entry(address: str) -> str:
@@ -67,7 +80,7 @@ def lift(address: str) -> bool:
     """Lift the fence of this node, if any. Return whether the storage answered."""
     try:
         with rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=LIMITS) as ceph:
-            if entry(address) in ask(ceph, prefix="osd dump")["blocklist"]:
+            if entry(address) in blocklist(ceph):
                 end_guests()
                 ask(ceph, prefix="osd blocklist", blocklistop="rm", addr=entry(address))
                 print(f"{address} is no longer fenced at the storage.", flush=True)

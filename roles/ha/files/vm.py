@@ -30,7 +30,9 @@ import rbd
 
 SUCCESS, FAILURE, NOT_RUNNING = 0, 1, 7
 SETTINGS = Path("/usr/local/lib/cairn/ha.json")
-CLIENT = "client.libvirt"
+# In an external Ceph cluster, the clients have other names.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+CLIENT = json.loads(EXTERNAL.read_bytes())["guests"] if EXTERNAL.exists() else "client.libvirt"
 # Pacemaker's timeout for the operation, in milliseconds.
 TIMEOUT = "OCF_RESKEY_CRM_meta_timeout"
 LIMITS = dict.fromkeys(("client_mount_timeout", "rados_mon_op_timeout", "rados_osd_op_timeout"), "20")

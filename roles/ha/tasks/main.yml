@@ -8,6 +8,7 @@
   run_once: true
   no_log: true
   register: _ha_key
+  when: not cairn_external
 
 # Corosync can't change the address of a node that it knows, so it must forget the node first. The node itself is stopped.
 - name: Let Corosync forget the nodes whose address changes

@@ -1,5 +1,7 @@
 ---
-ha_key: "{{ (_ha_key.ceph_keys | first | default({})).secret | default(ansible_check_mode | ternary('to be made', '')) }}"
+ha_key: >-
+  {{ cairn_external_keys[cairn_fence_client] if cairn_external
+     else (_ha_key.ceph_keys | first | default({})).secret | default(ansible_check_mode | ternary('to be made', '')) }}
 # A remote node has no vote. The full members run VMs on it, over a connection with a key.
 ha_remote: "{{ inventory_hostname in cairn_plan.ha.remotes }}"
 ha_service: "{{ ha_remote | ternary('pacemaker_remote.service', 'pacemaker.service') }}"
@@ -68,8 +70,8 @@ ha_files:
 # The guard reads these only when it starts. With an outdated key, it would mistake the next restart of a monitor for a loss of the
 # storage, and kill the guests.
 ha_guard_files:
-  - path: /etc/ceph/ceph.client.fence.keyring
-    secret: "[client.fence]\n\tkey = {{ ha_key }}\n"
+  - path: /etc/ceph/ceph.{{ cairn_fence_client }}.keyring
+    secret: "[{{ cairn_fence_client }}]\n\tkey = {{ ha_key }}\n"
     unit: cairn-guard.service
   - path: /usr/local/lib/cairn/unfence.py
     content: "{{ lookup('ansible.builtin.file', 'unfence.py', rstrip=false) }}"

@@ -6,15 +6,19 @@ libvirt would start them together with its daemon, which is too early after a po
 from __future__ import annotations
 
 import argparse
+import json
 import sys
 import time
+from pathlib import Path
 from xml.etree import ElementTree
 
 import libvirt
 import rados
 import rbd
 
-CLIENT = "client.libvirt"
+# In an external Ceph cluster, the clients have other names.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+CLIENT = json.loads(EXTERNAL.read_bytes())["guests"] if EXTERNAL.exists() else "client.libvirt"
 LIMITS = {"client_mount_timeout": "10", "rados_mon_op_timeout": "10", "rados_osd_op_timeout": "10"}
 # The watch of a dead client has expired after this time.
 DEAD_SECONDS = 60

@@ -7,6 +7,7 @@
   run_once: true
   no_log: true
   register: _libvirt_key
+  when: not cairn_external
 
 - name: Configure libvirt
   cairn.hci.config_file:

@@ -18,8 +18,8 @@ libvirt_files:
     content: "{{ lookup('ansible.builtin.file', 'cairn-guests.py') }}\n"
   - path: /etc/tmpfiles.d/cairn-guests.conf
     content: "{{ lookup('ansible.builtin.file', 'tmpfiles.conf') }}\n"
-  - path: /etc/ceph/ceph.client.libvirt.keyring
-    secret: "[client.libvirt]\n\tkey = {{ libvirt_key_value }}\n"
+  - path: /etc/ceph/ceph.{{ cairn_guest_client }}.keyring
+    secret: "[{{ cairn_guest_client }}]\n\tkey = {{ libvirt_key_value }}\n"
 
 # The paths are documented in https://libvirt.org/kbase/tlscerts.html and https://www.qemu.org/docs/master/system/tls.html
 libvirt_certificate_files:
@@ -42,5 +42,5 @@ libvirt_certificate_files:
 
 # On bare nodes, check mode has no key yet.
 libvirt_key_value: >-
-  {{ (_libvirt_key.ceph_keys | first | default({})).secret
-     | default(ansible_check_mode | ternary('to be made' | b64encode, '')) }}
+  {{ cairn_external_keys[cairn_guest_client] if cairn_external
+     else (_libvirt_key.ceph_keys | first | default({})).secret | default(ansible_check_mode | ternary('to be made' | b64encode, '')) }}

@@ -21,6 +21,8 @@ from typing import Any
 
 FILE = Path("/var/lib/prometheus/node-exporter/cairn.prom")
 CERTIFICATES = Path("/etc/pki")
+# With an external Ceph cluster: the client of the nodes, and our pools.
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
 # Sectors that a disk has replaced, can't read, or could not correct.
 BAD_SECTORS = {5, 197, 198}
 # The object with what is known about the backups, and how many entries to read at once.
@@ -116,9 +118,13 @@ def records() -> dict[str, Any]:
     """Return what the cluster knows about its backups, from the object in the VMs' pool; nothing without Ceph."""
     try:
         rados = importlib.import_module("rados")
-        with rados.Rados(name="client.admin", conffile="/etc/ceph/ceph.conf", conf=PATIENCE) as cluster:
+        external = json.loads(EXTERNAL.read_bytes()) if EXTERNAL.exists() else {}
+        client = external.get("nodes", "client.admin")
+        with rados.Rados(name=client, conffile="/etc/ceph/ceph.conf", conf=PATIENCE) as cluster:
             return {
-                name: json.loads(text) for pool in cluster.list_pools() for name, text in entries(rados, cluster, pool)
+                name: json.loads(text)
+                for pool in external.get("pools") or cluster.list_pools()
+                for name, text in entries(rados, cluster, pool)
             }
     except (ImportError, OSError, ValueError):  # Errors of librados are OSErrors.
         return {}

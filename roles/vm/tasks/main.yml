@@ -16,6 +16,7 @@
     vms: "{{ cairn_plan.moves }}"
     pool: "{{ cairn_plan.vm_pool }}"
     nodes: "{{ cairn_plan.nodes.keys() | list }}"
+    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     timeout: "{{ ceph_timeout | default(60) }}"
   delegate_to: "{{ cairn_plan.speaker }}"
@@ -75,6 +76,7 @@
     members: "{{ cairn_plan.ha.members | map(attribute='name') | reject('in', cairn_plan.ha.witnesses) }}"
     pool: "{{ cairn_plan.vm_pool }}"
     domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].domain_type }}"
+    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
@@ -93,6 +95,7 @@
   cairn.hci.domain:
     domains: "{{ cairn_plan.domains[inventory_hostname] }}"
     domain_type: "{{ cairn_plan.nodes[inventory_hostname].domain_type }}"
+    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
   register: _vm_domains
   when: cairn_plan.domains[inventory_hostname] | length > 0

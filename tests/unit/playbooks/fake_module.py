@@ -30,6 +30,7 @@ class World:
         if lock and not self.check and "holder" in self.state:
             return {"failed": True, "msg": "Another run has the lock.", "holder": self.state["holder"]}
         ceph = {"mon_state": "peon", "fsid": self.state.get("fsid", "f"), "mon_store": {}, "ours": True}
+        ceph["external"] = None
         ceph["osds"] = [{"osd_uuid": f"new-{ident}"} for ident in self.daemons]
         ha = {"running": self.state.get("pacemaker", True), "services": [], "nodes": {}, "peers": {}}
         node: Object = {"ceph": ceph, "ha": ha, "domains": [], "hosts": {}, "boot_id": f"boot-of-{self.host}"}

@@ -47,9 +47,11 @@ class Monitors:
             if key != self.key:
                 raise sys.modules["rados"].Error(errno.EACCES, "error connecting to the cluster")
 
-        def mon_command(_text: str, _data: bytes) -> tuple[int, bytes, str]:
+        def mon_command(text: str, _data: bytes) -> tuple[int, bytes, str]:
             if self.away or key != self.key or found in self.hung:
                 return -110, b"", ""
+            if "blocklist ls" in text:
+                return 0, "".join(f"{entry} {until}\n" for entry, until in self.blocklist.items()).encode(), ""
             return 0, json.dumps({"blocklist": self.blocklist}).encode(), ""
 
         hosts = "10.10.0.1 10.10.0.2 10.10.0.3"
@@ -143,6 +145,21 @@ def test_a_slow_node_has_more_time_to_get_its_storage_back(node: Node) -> None:
     node.watch(44)
     assert not node.ended
     node.watch(5)
+    assert node.ended
+
+
+def test_an_external_cluster_may_have_more_monitors_than_we_have_nodes(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for module in (node.guard, sys.modules["unfence"]):
+        monkeypatch.setattr(module, "EXTERNAL", node.tools)
+    node.monitors.blocklist = {f"{OWN}:0/77": "2036"}
+    node.watch(5)
+    assert not node.ended
+    node.monitors.blocklist = {f"{OWN}:0/0": "2036"}
+    assert node.storage.fenced()
+    node.storage.monitors, node.monitors.away = 5, True
+    node.watch(20)
     assert node.ended
 
 

@@ -17,7 +17,7 @@ def test_the_guard_starts_again_with_a_new_key() -> None:
     """With the old, invalid key, it would mistake the restart of a monitor for the loss of the storage."""
     lists = yaml.safe_load((ROLE / "vars/main.yml").read_text())
     files = [file for name in ("ha_files", "ha_guard_files") for file in lists[name]]
-    (keyring,) = [file for file in files if file["path"] == "/etc/ceph/ceph.client.fence.keyring"]
+    (keyring,) = [file for file in files if file["path"].endswith(".keyring")]
     assert keyring in lists["ha_guard_files"]
     assert keyring["unit"] == "cairn-guard.service"
 
@@ -60,6 +60,7 @@ def test_the_configuration_of_nut(tmp_path: Path) -> None:
                 {"name": "nas", "server": "192.0.2.9", "user": "me", "password": 'a"b\\c'},
             ],
             "ha_ups_seconds": 300,
+            "cairn_external": False,
             "_ha_key": {"ceph_keys": [{"secret": "key"}]},
         },
         "vars_files": [str(ROLE / "vars/main.yml")],

@@ -34,7 +34,7 @@ def render(tmp_path_factory: pytest.TempPathFactory) -> Render:
         play = {
             "hosts": "console",
             "gather_facts": False,
-            "vars": {"cairn_plan": PLAN, "cairn_monitored": True},
+            "vars": {"cairn_plan": PLAN, "cairn_monitored": True, "cairn_external": False},
             "vars_files": [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")],
             # All files at once, because each task takes more than a second.
             "tasks": [

@@ -7,6 +7,7 @@ import json
 import threading
 import time
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 from .watcher import Watcher, pause
@@ -18,11 +19,22 @@ RECORDS = {"registry": "cairn.vms", "backups": "cairn.backups"}
 PAGE = 1000
 # Seconds between questions about OSDs and pools, if nothing happens.
 SELDOM = 30
+EXTERNAL = Path("/etc/ceph/ceph.external.json")
+
+
+def external() -> dict[str, Any]:
+    """Return how the node uses an external Ceph cluster; empty if the cluster is its own."""
+    return json.loads(EXTERNAL.read_bytes()) if EXTERNAL.exists() else {}
+
+
+def our_pools(cluster: Any) -> list[str]:
+    """Return the names of the pools; of an external cluster, only ours."""
+    return list(external().get("pools") or cluster.list_pools())
 
 
 def connect(rados: Any) -> Any:
     """Return a connection that never waits for long."""
-    return rados.Rados(name="client.admin", conffile="/etc/ceph/ceph.conf", conf=PATIENCE)
+    return rados.Rados(name=external().get("nodes", "client.admin"), conffile="/etc/ceph/ceph.conf", conf=PATIENCE)
 
 
 def ceph(watcher: Watcher, bell: threading.Event) -> None:
@@ -73,6 +85,9 @@ class Connection:
     def details(self) -> dict[str, Any]:
         """Return OSDs, pools and their usage. Without a manager, there is nothing new about the OSDs."""
         pools = self.ask("osd pool ls", detail="detail")
+        if ours := external().get("pools"):
+            self.pools = ours
+            return {"pools": [one for one in pools if one["pool_name"] in ours], "usage": self.ask("df")}
         self.pools = [one["pool_name"] for one in pools if "rbd" in one["application_metadata"]]
         found = {"pools": pools, "usage": self.ask("df"), "monitors": self.ask("mon dump")}
         with suppress(self.rados.Error):

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from .ceph import connect
+from .ceph import connect, our_pools
 from .watcher import Watcher, pause
 
 # Reading the map of an image takes about 10 ms of CPU time; wait for so many times as long, and between rounds.
@@ -31,7 +31,7 @@ def disks(watcher: Watcher, bell: threading.Event) -> None:
 
 def images(cluster: Any, rbd: Any) -> Iterator[tuple[str, list[int | None]]]:
     """Yield the images, one after the other."""
-    for pool in cluster.list_pools():
+    for pool in our_pools(cluster):
         with cluster.open_ioctx(pool) as context:
             for name in rbd.RBD().list(context):
                 before = time.thread_time()

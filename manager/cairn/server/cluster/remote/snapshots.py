@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from .ceph import connect
+from .ceph import connect, our_pools
 from .watcher import Watcher, pause
 
 # Followed by the snapshot's name.
@@ -56,7 +56,7 @@ class Images:
 
     def pools(self) -> Iterator[tuple[str, Any]]:
         """Yield the pools, each with its connection."""
-        for pool in self.cluster.list_pools():
+        for pool in our_pools(self.cluster):
             with self.cluster.open_ioctx(pool) as context:
                 yield pool, context
 

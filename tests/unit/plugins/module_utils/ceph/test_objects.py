@@ -28,6 +28,8 @@ PARAMS = {"conf": "/none", "client": "client.admin", "keyring": None, "timeout":
 class Cluster:
     """Answers the commands that these modules send to the monitors."""
 
+    external = None
+
     def __init__(self) -> None:
         self.keys: dict[str, Any] = {}
         self.pools: dict[str, Any] = {}

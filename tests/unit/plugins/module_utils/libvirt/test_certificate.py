@@ -21,6 +21,8 @@ SPEC = {"name": "node1", "dns": ["node1"], "addresses": ["10.0.0.1", "192.0.2.11
 class Store:
     """What the monitors store."""
 
+    external = None
+
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
 

@@ -1,0 +1,9 @@
+---
+- name: Fail if this may be a server of the external Ceph cluster
+  ansible.builtin.assert:
+    that: cairn_node.ceph.external is not none or (cairn_node.ceph.fsid is none and cairn_node.ceph.osds | length == 0)
+    fail_msg: >-
+      Nothing was changed: {{ inventory_hostname }} has OSDs or a ceph.conf that are not from ceph_external; remove the host from the inventory or,
+      if that Ceph cluster is our own, remove ceph_external.
+    quiet: true
+  when: ceph_external | default({}, true) | length > 0
