@@ -122,6 +122,7 @@
   roles:
     # Only now, because VMs keep a CPU that suits the node as long as Pacemaker knows it.
     - cairn.hci.vm
+    - cairn.hci.services
     - cairn.hci.verify
   post_tasks:
     - name: Show what is left to do

@@ -24,6 +24,7 @@
     - {role: cairn.hci.vm, tags: vm}
     - {role: cairn.hci.monitoring, tags: monitoring}
     - {role: cairn.hci.dns, tags: dns}
+    - {role: cairn.hci.services, tags: services}
     - {role: cairn.hci.verify, tags: verify}
 - {name: Wait for started VMs, ansible.builtin.import_playbook: steps/wait.yml}
 - {name: Set up the manager, ansible.builtin.import_playbook: steps/manager.yml}

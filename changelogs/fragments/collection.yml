@@ -1,5 +1,8 @@
 ---
 minor_changes:
+  - services - The cluster serves block devices to Kubernetes and OpenStack, S3, and shares over CephFS and NFS (``services_clients``,
+    ``services_shares``). ``playbooks/client.yml`` writes the keys and the configuration of a client.
+  - tls_certificate - New authorities and their certificates have key identifiers, on which Python 3.13 insists.
   - A role that is used without ``preflight`` says so, instead of ``'cairn_plan' is undefined``.
   - Each role has a README with its variables. The page of all variables also shows the options of bridges, bonds, overlays and images.
   - The artifact contains ``inventories/example``.

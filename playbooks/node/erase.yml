@@ -65,6 +65,13 @@
     tasks_from: stop
   when: erase_zone.stat.exists
 
+# Their keys and the metadata server go with the storage.
+- name: Remove the units that serve others
+  cairn.hci.config_file:
+    files: "{{ erase_units | map('regex_replace', '^', '/etc/systemd/system/') | cairn.hci.named({'state': 'absent'}, 'path') }}"
+  vars:
+    erase_units: [cairn-s3.service, cairn-nfs.service, ceph-mds@.service.d/cairn.conf, pacemaker.service.d/cairn-services.conf]
+
 - name: Return the PCI devices to the node
   cairn.hci.pci_device:
     device: "{{ item }}"

@@ -193,6 +193,18 @@ verbs:
       - {name: format, title: Format, type: choice, choices: [ova, qcow2, raw], default: ova, help: OVA is for VMware and VirtualBox.}
       - *lock
 
+  - name: client
+    title: Write the configuration of a storage client
+    playbook: client.yml
+    help: Its keys and settings, for Kubernetes, OpenStack, RBD, CephFS or S3.
+    page: setup/services
+    role: change  # It writes secrets to files.
+    done: "{client}: configuration written"
+    changes: false
+    questions:
+      - {name: client, title: Client, required: true, help: A name in services_clients.}
+      - {name: to, title: Folder, help: On the machine that runs the playbook. The default is ~/cairn-clients.}
+
   - name: drain
     title: Drain a node for maintenance
     playbook: drain.yml

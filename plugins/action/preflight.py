@@ -36,6 +36,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import check a
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan import build, cluster, placement, plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name
@@ -139,6 +140,7 @@ class ActionModule(ActionBase):
         bad = problems.hosts()
         among = vm_options.check(inventory, VmNetworks(inventory), problems, bad)
         guest_networks.check(inventory, problems)
+        services.check(inventory, problems, upgrading=bool(self._task.args.get("upgrading")))
         pci.complete_devices(inventory, problems)
         pci.check(inventory, problems)
         return self.plan(inventory, among, problems) if inventory.answered() else None

@@ -10,21 +10,38 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import name_of
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import text_digest
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, name_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS, gateway_elements
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PASSWORD_SCRIPT
 
 
 def cib_elements(ha: Object) -> list[Object]:
     """Return the cluster-wide elements of the CIB as options of the module cib."""
+    return _options(cluster_elements(ha))
+
+
+def service_elements(services: Object, files: Mapping[str, list[Object]]) -> list[Object]:
+    """Return the elements of the gateways as options of the module cib; those that aren't needed are absent."""
+    digests = {
+        kind: text_digest("".join(one.get("content", "") for one in files[kind])) for kind in services["gateways"]
+    }
+    wanted = _options(gateway_elements(services["address"], services["servers"], digests))
+    every = {one["name"] for one in _options(gateway_elements("", [], dict.fromkeys(GATEWAYS, "")))}
+    return wanted + [{"name": name, "state": "absent"} for name in sorted(every - {one["name"] for one in wanted})]
+
+
+def _options(elements: Wanted) -> list[Object]:
+    """Return elements as options of the module cib."""
     return [
         {
             "name": name_of(section, element),
             "section": section,
             "xml": ET.tostring(element, "unicode"),
         }
-        for section, element in cluster_elements(ha)
+        for section, element in elements
     ]
 
 
@@ -44,4 +61,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
-        return {"cib_elements": cib_elements, "password_files": password_files}
+        return {"cib_elements": cib_elements, "password_files": password_files, "service_elements": service_elements}

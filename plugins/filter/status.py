@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import human, pars
 from ansible_collections.cairn.hci.plugins.plugin_utils.controller import complaint
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import network_tables
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import is_hidden, through
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import gateway_problems, ha_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import explain_silence
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
@@ -112,6 +112,7 @@ def cluster_problems(
         f"-e node={name}."
         for name in sorted(drained_nodes(ha) & set(plan["absent"]))
     ]
+    problems += gateway_problems(plan["services"]["gateways"], ha["resources"]) if plan.get("services") and ha else []
     return problems + list(ha_problems(plan["ha"], ha, plan["vms"])) if plan["ha"] and ha else problems
 
 

@@ -41,6 +41,7 @@ def schema(loader: DataLoader) -> Schema:
         variable: {name: option | {"default": None} for name, option in module.OPTIONS.items() if name != "name"}
         for variable, module in (("ceph_pools", ceph_pool), ("ceph_keys", ceph_key))
     }
+    found.named["services_pools"] = found.named["ceph_pools"]
     return found
 
 

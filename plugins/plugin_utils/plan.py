@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool, known, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
@@ -184,6 +185,9 @@ def placement(inventory: Inventory, among: dict[str, frozenset[str]], devices: d
     nodes = [
         room_for_vms(node, node.facts, osds[node.name], declared) for node in inventory.nodes.values() if node.facts
     ]
+    reserved = services.service_memory(inventory)
+    for room in nodes:
+        room.memory -= reserved.get(room.name, 0)
     placed = place(nodes, needs)
     left = {node.name: node for node in nodes}
     for vm in needs:
@@ -281,6 +285,7 @@ def build(
         "ssh_keys": inventory.ssh_keys,
         "ha": plan_ha(inventory, nodes, where),
         "backup": backup.plan(inventory),
+        "services": services.plan(inventory),
         "mirror": mirror.plan(inventory),
         "ovn": guest_networks.plan(inventory),
         "unused_groups": unused_groups(inventory),

@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 PREFIXES = (
     *("base_", "network_", "ceph_", "libvirt_", "vm_", "ha_", "backup_"),
-    *("installer_", "manager_", "mirror_", "monitoring_", "preflight_", "verify_"),
+    *("installer_", "manager_", "mirror_", "monitoring_", "preflight_", "services_", "verify_"),
 )
 SIZES = {
     "vm_memory",
@@ -29,6 +29,7 @@ SIZES = {
     "backup_rate",
     "vm_hugepages",
     "size",
+    "quota",
     "bandwidth",
     "size_min",
     "size_max",

@@ -14,6 +14,7 @@ from datetime import datetime, timedelta
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import fails
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
@@ -107,7 +108,8 @@ def ha_headline(ha: Object | None) -> list[str]:
         f"{name} failed: {failure}{'' if fails(ha['resources'].get(name)) else ' (works again)'}"
         for name, failure in sorted(ha["failures"].items())
     ]
-    return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *failed, ""]
+    served = [f"{name}: {seen(one)}" for name, one in ha["resources"].items() if name.startswith(SERVICE)]
+    return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *served, *failed, ""]
 
 
 def libvirt_headline(nodes: Mapping[str, Object | None]) -> list[str]:

@@ -35,6 +35,8 @@ CONNECTION: Object = {
 }
 # Number of keys of an object to read at once.
 PAGE = 1000
+# The prefix of the pools of services_clients. Others write to them, so nothing there may be taken for a part of a VM.
+SERVED = "served."
 # Beside ceph.conf on the nodes of a cluster with ceph_external: its `pools`, and the clients of `nodes` and `guests`.
 EXTERNAL = "ceph.external.json"
 STANDS_FOR = {"client.admin": "nodes", "client.libvirt": "guests"}

@@ -275,7 +275,8 @@ class CephPool(CephResource):
             command["autoscale_mode"] = fields.pop("pg_autoscale_mode")
         if fields.get("crush_rule"):
             command["rule"] = fields.pop("crush_rule")
-        self.cluster.command(command)
+        # Without consent, Ceph 18 creates no pool with a name like .rgw.root, and calls that a success.
+        self.cluster.command(command | ({"yes_i_really_mean_it": True} if name.startswith(".") else {}))
 
     def remove(self, name: str) -> None:
         """Remove a pool; the monitors allow that only while mon_allow_pool_delete is set."""

@@ -76,7 +76,7 @@ def common_name(text: str) -> Any:
 
 
 def builder(subject: Any, issuer: Any, public_key: Any) -> Any:
-    """A certificate without extensions, valid from yesterday for ten years."""
+    """A certificate without names and uses, valid from yesterday for ten years."""
     x509 = crypto("x509")
     return (
         x509.CertificateBuilder()
@@ -86,6 +86,7 @@ def builder(subject: Any, issuer: Any, public_key: Any) -> Any:
         .serial_number(x509.random_serial_number())
         .not_valid_before(now() - START)
         .not_valid_after(now() + LIFETIME)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(public_key), critical=False)
     )
 
 
@@ -121,6 +122,11 @@ def make_certificate(authority: Object, wanted: Object, key: Any) -> Object:
         .add_extension(x509.SubjectAlternativeName(names), critical=False)
         .add_extension(x509.ExtendedKeyUsage([usage.SERVER_AUTH, usage.CLIENT_AUTH]), critical=False)
     )
+    # From Python 3.13 on, clients insist on this. Older authorities have no identifier.
+    for one in load_certificate(authority["certificate"]).extensions:
+        if isinstance(one.value, x509.SubjectKeyIdentifier):
+            issuer = x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(one.value)
+            certificate = certificate.add_extension(issuer, critical=False)
     return {"certificate": sign(certificate, load_key(authority["key"])), "key": key_text(key)}
 
 

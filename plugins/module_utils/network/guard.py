@@ -42,6 +42,8 @@ INTERFACES = "/etc/network/interfaces"
 SYSCTLS = ("disable_ipv6", "accept_ra", "addr_gen_mode")
 TOO_LATE = "no new connection reached the node in time"
 CLIENTS = ("dhclient", "dhcpcd", "udhcpc")
+# The end of the label of an address that Pacemaker moves between the nodes.
+FLOATING = ":ha"
 RANDOM = "1"  # NET_ADDR_RANDOM in the kernel's netdevice.h
 
 BOOT_TEXT = f"""{networkd.HEADER}[Unit]
@@ -166,9 +168,16 @@ def permanent_mac(link: Object) -> str | None:
     return link.get("permaddr", link.get("address"))
 
 
+def is_floating(address: Object) -> bool:
+    """Whether an address of `ip -json address` is Pacemaker's. No node may keep it as its own."""
+    return str(address.get("label")).endswith(FLOATING)
+
+
 def read_node(vlan: bool) -> NodeNetwork:
     """Everything about the node's network. `vlan`: whether the kernel's support for VLANs matters."""
     links = {link["ifname"]: link for link in documents("ip", "-json", "-details", "address")}
+    for link in links.values():
+        link["addr_info"] = [one for one in link.get("addr_info", []) if not is_floating(one)]
     macs = {name: permanent_mac(link) for name, link in links.items()}
     vxlans = [name for name, link in links.items() if (link.get("linkinfo") or {}).get("info_kind") == "vxlan"]
     flood = documents("bridge", "-json", "fdb", "show", expected=ANY) if vxlans else []

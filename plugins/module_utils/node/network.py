@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
+from ansible_collections.cairn.hci.plugins.module_utils.network.guard import is_floating
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 
@@ -32,7 +33,7 @@ def parse_link(link: Object) -> Object:
         "addresses": [
             f"{address['local']}/{address['prefixlen']}"
             for address in link.get("addr_info", [])
-            if address.get("scope") == "global" and "local" in address
+            if address.get("scope") == "global" and "local" in address and not is_floating(address)
         ],
     }
 

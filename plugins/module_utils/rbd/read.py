@@ -17,7 +17,7 @@ from contextlib import ExitStack, contextmanager
 from types import ModuleType
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import MIGRATING
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import (
     ORIGIN,
@@ -79,7 +79,7 @@ class Pools:
 
     def homes(self) -> Iterator[tuple[str, dict[str, str]]]:
         """Yield the pools of RBD images that this client may read, with the ID of each image by name."""
-        for pool in sorted(self.names):
+        for pool in sorted(name for name in self.names if not name.startswith(SERVED)):
             if "rbd" in self[pool].application_list():
                 try:
                     yield pool, self.images(pool)

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.config import CephConfig
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    SERVED,
     Cluster,
     external_settings,
     librados,
@@ -96,7 +97,8 @@ def image_sizes(cluster: Cluster) -> dict[str, int]:
     """
     pools = cluster.pool_details()
     names = [pool["pool_name"] for pool in pools if "rbd" in pool["application_metadata"] and not erasure_of(pool)]
-    return {f"{pool}/{name}": size for pool in names for name, size in pool_images(cluster, pool)}
+    ours = [name for name in names if not name.startswith(SERVED)]
+    return {f"{pool}/{name}": size for pool in ours for name, size in pool_images(cluster, pool)}
 
 
 def pool_images(cluster: Cluster, pool: str) -> Iterator[tuple[str, int]]:

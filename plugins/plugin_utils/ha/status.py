@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
 
 CLEAN = "see 'crm_mon -1'; 'crm_resource --cleanup' clears it"
 
@@ -57,6 +58,13 @@ def fence_problems(ha: Object, resources: Mapping[str, Object]) -> Iterator[str]
     for device in ha["devices"]:
         if device["agent"] != "fence_watchdog" and resources.get(device["id"], {}).get("role") != "Started":
             yield f"The fence device {device['id']} does not work; see 'crm_mon -1'."
+
+
+def gateway_problems(gateways: list[str], resources: Mapping[str, Object]) -> Iterator[str]:
+    """The gateways for S3 and NFS that don't run."""
+    for kind in gateways:
+        if resources.get(f"{SERVICE}{kind}", {}).get("role") != "Started":
+            yield f"The gateway for {kind.upper()} does not run; see 'crm_mon -1', or run site.yml if it is new."
 
 
 def resource_problems(resources: Mapping[str, Object], vms: Mapping[str, Object]) -> Iterator[str]:

@@ -413,6 +413,8 @@ def _check_addresses(
 ) -> None:
     """Check that IP and MAC addresses are unique."""
     taken: dict[object, str] = {}
+    if floating := ip.address(inventory.cluster("services_address")):
+        taken[floating] = "services_address"
     for node in inventory.nodes.values():
         own = attempt(Problems(), node.name, storage_interface, node) if node.facts else None
         taken |= {one: node.name for one in (node.address, own and own.ip) if one is not None}

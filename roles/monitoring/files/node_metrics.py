@@ -124,6 +124,7 @@ def records() -> dict[str, Any]:
             return {
                 name: json.loads(text)
                 for pool in external.get("pools") or cluster.list_pools()
+                if not pool.startswith("served.")  # Clients could forge records there.
                 for name, text in entries(rados, cluster, pool)
             }
     except (ImportError, OSError, ValueError):  # Errors of librados are OSErrors.

@@ -27,9 +27,14 @@ def external() -> dict[str, Any]:
     return json.loads(EXTERNAL.read_bytes()) if EXTERNAL.exists() else {}
 
 
+def not_served(names: list[str]) -> list[str]:
+    """Return the pools without those of services_clients, who could forge records and disks there."""
+    return [name for name in names if not name.startswith("served.")]
+
+
 def our_pools(cluster: Any) -> list[str]:
     """Return the names of the pools; of an external cluster, only ours."""
-    return list(external().get("pools") or cluster.list_pools())
+    return list(external().get("pools") or not_served(cluster.list_pools()))
 
 
 def connect(rados: Any) -> Any:
@@ -88,7 +93,7 @@ class Connection:
         if ours := external().get("pools"):
             self.pools = ours
             return {"pools": [one for one in pools if one["pool_name"] in ours], "usage": self.ask("df")}
-        self.pools = [one["pool_name"] for one in pools if "rbd" in one["application_metadata"]]
+        self.pools = not_served([one["pool_name"] for one in pools if "rbd" in one["application_metadata"]])
         found = {"pools": pools, "usage": self.ask("df"), "monitors": self.ask("mon dump")}
         with suppress(self.rados.Error):
             found["osds"] = self.ask("osd df", manager=True, output_method="tree")

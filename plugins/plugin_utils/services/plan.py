@@ -1,0 +1,177 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the cluster serves to others, and which nodes do it. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import zlib
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
+from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, first_pool, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (
+    DATA_POOL,
+    FILE_SYSTEM,
+    METADATA_POOL,
+    client_keys,
+    client_pools,
+    share_caps,
+)
+
+# A node has a daemon as long as it has this file.
+UNITS = {
+    "mds": "/etc/systemd/system/ceph-mds@.service.d/cairn.conf",
+    "s3": "/etc/systemd/system/cairn-s3.service",
+    "nfs": "/etc/systemd/system/cairn-nfs.service",
+}
+MEMORY = {"mds": 2 * 1024**3, "s3": 1024**3, "nfs": 1024**3}
+# The autoscaler would give each pool 32 placement groups, too many for three OSDs. It leaves 16 alone until data comes.
+GROWING, SMALL = {"pg_num": 16}, {"pg_num": 2, "pg_autoscale_mode": "off"}
+POOLS: dict[str, dict[str, Object]] = {
+    "mds": dict.fromkeys((METADATA_POOL, DATA_POOL), GROWING | {"application": "cephfs"}),
+    "s3": {
+        ".rgw.root": SMALL | {"application": "rgw"},
+        **{
+            f"default.rgw.{end}": SMALL | {"application": "rgw"} for end in ("control", "meta", "log", "buckets.non-ec")
+        },
+        **{f"default.rgw.buckets.{end}": GROWING | {"application": "rgw"} for end in ("index", "data")},
+    },
+    "nfs": {},
+}
+
+
+def served(inventory: Inventory, what: str) -> dict[str, Object]:
+    """The `clients`, `shares` or `pools` of the inventory, sorted by name."""
+    return dict(sorted((inventory.cluster(f"services_{what}") or {}).items()))
+
+
+def nfs_exports(inventory: Inventory) -> dict[str, Object]:
+    """The shares that NFS serves. The ID is part of each file handle, so it must not depend on other shares."""
+    return {
+        name: share | {"id": zlib.crc32(name.encode()) % 65000 + 1}
+        for name, share in served(inventory, "shares").items()
+        if share["state"] == "present" and (share["nfs"] or share["nfs_read_only"])
+    }
+
+
+def needed_daemons(inventory: Inventory) -> list[str]:
+    """The daemons that the clients and shares need."""
+    s3 = any((one["type"], one["state"]) == ("s3", "present") for one in served(inventory, "clients").values())
+    needs = {"mds": served(inventory, "shares"), "s3": s3, "nfs": nfs_exports(inventory)}
+    return [kind for kind in UNITS if needs[kind]]
+
+
+def running_daemons(inventory: Inventory) -> list[str]:
+    """The daemons that should run."""
+    return needed_daemons(inventory) if inventory.cluster("services_running") else []
+
+
+def serving_nodes(inventory: Inventory) -> list[str]:
+    """The nodes that may run the daemons: those with a monitor, because only they can create keys."""
+    return [name for name in monitors(inventory) if name in inventory.nodes]
+
+
+def service_memory(inventory: Inventory) -> dict[str, int]:
+    """The memory that is kept from VMs, by node."""
+    return dict.fromkeys(serving_nodes(inventory), sum(MEMORY[kind] for kind in running_daemons(inventory)))
+
+
+def installed_daemons(inventory: Inventory) -> dict[str, list[str]]:
+    """The daemons that each node has now."""
+    files = {name: (node.facts or {}).get("files") or {} for name, node in inventory.nodes.items()}
+    return {name: [kind for kind, path in UNITS.items() if path in there] for name, there in files.items()}
+
+
+def needed_pools(inventory: Inventory) -> dict[str, Object]:
+    """The pools that are in use, with their defaults."""
+    names = [pool for name, client in served(inventory, "clients").items() for pool in client_pools(name, client)]
+    of_daemons = {name: pool for kind in needed_daemons(inventory) for name, pool in POOLS[kind].items()}
+    return dict.fromkeys(names, GROWING | {"application": "rbd"}) | of_daemons
+
+
+def service_pools(inventory: Inventory) -> dict[str, Object]:
+    """The pools with their options. They keep their copies like the first pool of the VMs."""
+    model = (inventory.cluster("ceph_pools") or {}).get(first_pool(inventory)) or {}
+    like = given(**{key: model.get(key) for key in ("size", "min_size", "device_class", "crush_rule")})
+    needed, own = needed_pools(inventory), served(inventory, "pools")
+    return {
+        name: {"size": 3, "min_size": 2} | like | needed.get(name, {}) | given(**own.get(name, {}))
+        for name in needed | own
+    }
+
+
+def _daemon_keys(node: str, daemons: list[str], exports: list[str]) -> list[Object]:
+    """The keys on a node. NFS has one for each share, so that a guessed file handle leads to no other."""
+    gateways = {"cairn-s3": {"mon": "allow r", "osd": "allow rwx tag rgw *=*"}} if "s3" in daemons else {}
+    if "nfs" in daemons:
+        gateways["cairn-nfs"] = {"mon": "allow r", "osd": f"allow rw pool={METADATA_POOL} namespace=nfs"}
+        gateways |= {f"cairn-nfs.{name}": share_caps([name]) for name in exports}
+    keys = [
+        {
+            "name": f"client.{name}",
+            "caps": caps,
+            "file": f"/etc/ceph/ceph.client.{name}.keyring",
+            "owner": name.partition(".")[0],
+        }
+        for name, caps in gateways.items()
+    ]
+    if "mds" in daemons:
+        caps = {"mon": "profile mds", "mgr": "profile mds", "mds": "allow *", "osd": "allow rw tag cephfs *=*"}
+        # The name of a metadata server can't begin with a digit, as that of a node can.
+        file = f"/var/lib/ceph/mds/ceph-cairn.{node}/keyring"
+        keys.append({"name": f"mds.cairn.{node}", "caps": caps, "file": file, "owner": "ceph"})
+    return keys
+
+
+def _access(share: Object) -> list[list[str]]:
+    """Who may use a share over NFS, and how. The first match counts, so small networks come first."""
+    options = {"RO": share["nfs_read_only"], "RW": share["nfs"]}
+    rules = [(ipaddress.ip_network(one), access) for access, networks in options.items() for one in networks]
+    rules.sort(key=lambda rule: rule[0].num_addresses)
+    return [[str(network) if network.prefixlen else "*", access] for network, access in rules]
+
+
+def _s3_user(name: str, client: Object) -> Object:
+    """A client as options of s3_user."""
+    state = "present" if (client["type"], client["state"]) == ("s3", "present") else "revoked"
+    return {"name": name, "access_key": client["access_key"] or name, "quota": client["quota"], "state": state}
+
+
+def plan(inventory: Inventory) -> Object | None:
+    """The plan of the role services; None if it has nothing to set up or to remove."""
+    clients, shares, there = served(inventory, "clients"), served(inventory, "shares"), installed_daemons(inventory)
+    if not (clients or shares or served(inventory, "pools") or any(there.values())):
+        return None
+    daemons, servers, exports = running_daemons(inventory), serving_nodes(inventory), nfs_exports(inventory)
+    nodes: dict[str, Object] = {}
+    for name in inventory.nodes:
+        own = daemons if name in servers else []
+        old = [kind for kind in there[name] if kind not in own]
+        nodes[name] = {"daemons": own, "old": old, "ceph_keys": _daemon_keys(name, own, list(exports))}
+    retired = sorted(inventory.leaving | {name for name, node in nodes.items() if "mds" in node["old"]})
+    return {
+        "address": inventory.cluster("services_address"),
+        "servers": servers,
+        "nodes": nodes,
+        "units": UNITS,
+        "daemons": daemons,
+        "gateways": [kind for kind in daemons if kind in GATEWAYS],
+        "pools": service_pools(inventory),
+        "file_system": {
+            "name": FILE_SYSTEM,
+            "metadata_pool": METADATA_POOL,
+            "data_pool": DATA_POOL,
+            "power": "running" if "mds" in daemons else "stopped",
+            "standbys": int("mds" in daemons and len(servers) > 1),
+        },
+        "shares": [{"name": name, "quota": one["quota"], "state": one["state"]} for name, one in shares.items()],
+        "exports": {name: share | {"access": _access(share)} for name, share in exports.items()},
+        "clients": {name: one | {"ceph_keys": client_keys(name, one)} for name, one in clients.items()},
+        "users": [_s3_user(name, one) for name, one in clients.items()],
+        "old_keys": [f"mds.cairn.{name}" for name in retired],
+    }

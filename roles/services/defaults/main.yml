@@ -1,0 +1,5 @@
+---
+services_clients: {}
+services_shares: {}
+services_pools: {}
+services_running: true

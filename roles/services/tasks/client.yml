@@ -1,0 +1,58 @@
+---
+# Writes the files of _services_name into _services_folder, on the controller.
+- name: Get the keys of the client
+  cairn.hci.ceph_key_info:
+    name: "{{ _services_key_names }}"
+    with_secret: true
+  no_log: true
+  register: _services_keys
+
+- name: Get the user of S3
+  cairn.hci.s3_user:
+    users: "{{ cairn_plan.services.users | selectattr('name', 'equalto', _services_name) }}"
+    with_secret: true
+  check_mode: true
+  changed_when: false
+  no_log: true
+  register: _services_users
+  when: _services_client.type == 's3'
+
+- name: Get the authority of S3
+  cairn.hci.tls_certificate_info:
+    prefix: cairn/s3
+    name: s3
+  register: _services_authority
+  when: "'s3/ca.pem' in _services_templates"
+
+- name: Fail if the cluster doesn't have the client yet
+  ansible.builtin.assert:
+    that: _services_keys.ceph_keys | length == _services_key_names | length and _services_users.users | default([]) | selectattr('changed') == []
+    fail_msg: The cluster doesn't have {{ _services_name }} as the inventory describes it; run site.yml first.
+    quiet: true
+
+- name: Write the files
+  delegate_to: localhost
+  # The keyword would lose against a variable in the inventory.
+  vars: {ansible_become: false}
+  block:
+    - name: Create the folder of the client
+      ansible.builtin.file:
+        path: "{{ _services_folder }}"
+        state: directory
+        mode: "0700"
+
+    - name: Write the configuration of the client
+      ansible.builtin.template:
+        src: clients/{{ item }}.j2
+        dest: "{{ _services_folder }}/{{ item | basename }}"
+        mode: "0600"
+      loop: "{{ _services_templates }}"
+      diff: false
+
+    - name: Write the keyrings of the client
+      ansible.builtin.template:
+        src: clients/keyring.j2
+        dest: "{{ _services_folder }}/ceph.{{ item }}.keyring"
+        mode: "0600"
+      loop: "{{ _services_key_names }}"
+      diff: false

@@ -1,0 +1,52 @@
+---
+- name: Prepare Ceph
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  block:
+    - name: Create the pools of the services
+      cairn.hci.ceph_pool:
+        pools: "{{ cairn_plan.services.pools | cairn.hci.named }}"
+        timeout: "{{ _services_timeout }}"
+
+    - name: Configure the daemons in Ceph
+      cairn.hci.ceph_config:
+        sections: "{{ _services_sections }}"
+      when: cairn_plan.services.daemons | length > 0
+
+    - name: Issue the certificate of S3
+      cairn.hci.tls_certificate:
+        # Not the nodes' authority: libvirt obeys whoever has a certificate from that.
+        prefix: cairn/s3
+        name: s3
+        dns: "{{ [services_s3_name | default('')] | select }}"
+        addresses: ["{{ services_address }}"]
+        with_key: true
+      no_log: true
+      register: _services_tls
+      when: "'s3' in cairn_plan.services.daemons and not _services_own_certificate"
+
+- name: Install the daemons
+  ansible.builtin.import_tasks: install.yml
+  when: _services_here.daemons | length > 0
+
+- name: Set up shares, clients and gateways
+  ansible.builtin.import_tasks: cluster.yml
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+
+- name: Remove the daemons that this node no longer needs
+  ansible.builtin.include_tasks: remove.yml
+  vars:
+    _services_old: "{{ _services_here.old }}"
+  when: _services_here.old | length > 0
+
+- name: Wait until the gateways answer
+  ansible.builtin.wait_for:
+    host: "{{ services_address }}"
+    port: "{{ _services_ports[item] }}"
+    timeout: "{{ _services_timeout }}"
+    msg: "{{ item | upper }} does not answer at {{ services_address }}; see 'crm_mon -1' and 'journalctl -u cairn-{{ item }}' on the nodes."
+  loop: "{{ cairn_plan.services.gateways }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  when: not ansible_check_mode

@@ -1,0 +1,280 @@
+"""Test what the cluster serves to others, with real clients and the files that client.yml writes.
+
+    python tests/acceptance/years/services.py INVENTORY built|handed|block|s3|files|killed|fenced|changed|paused
+
+Each test continues with the lab of the one before; the first one recreates it. The clients run on node1, and in the
+guest, whose kernel has NFS.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from itertools import pairwise
+from pathlib import Path
+
+import yaml
+from cluster import Cluster, wait
+from years import expect, expect_no_change, lab, main, play, start
+
+ADDRESS, HERE, GUEST, LONG = "10.112.0.20", "node1", "guest", 600
+S3 = "cd photos && s3cmd -c s3cfg"
+# It holds one file open and locked. If the server forgot the lock, the kernel would fail the next write.
+WRITER = b"""
+import fcntl, os, time
+file = os.open("/mnt/records", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_SYNC)
+fcntl.lockf(file, fcntl.LOCK_EX)
+while True:
+    record = b"%d\\n" % time.time()
+    os.write(file, record)
+    os.write(1, record)
+    time.sleep(1)
+"""
+
+
+class Clients(Cluster):
+    """The lab, as its clients see it."""
+
+    def __init__(self, inventory: Path) -> None:
+        """Be patient: the clients share the processors with the cluster."""
+        super().__init__(inventory, slow=6)
+
+    def does(self, command: str, host: str = HERE, stdin: bytes = b"") -> str:
+        """Run a command that must succeed, and return its output."""
+        done = self.on(host, command, stdin=stdin, seconds=LONG)
+        expect(not done.returncode, f"{command}: {done.stderr.decode()[-400:]}")
+        return str(done.stdout.decode())
+
+    def refuses(self, command: str, why: str = "not permitted|denied") -> None:
+        """Run a command that must fail for this reason."""
+        done = self.on(HERE, command)
+        text = (done.stdout + done.stderr).decode()
+        expect(done.returncode and re.search(why, text, re.IGNORECASE), f"{command} is not refused: {text[-400:]}")
+
+    def holders(self) -> list[str]:
+        """Return the nodes that have the address."""
+        return [node for node in self.nodes if self.on(node, f"ip -o address show to {ADDRESS}", seconds=20).stdout]
+
+
+@contextmanager
+def clients(inventory: Path) -> Iterator[Clients]:
+    """Connect to the lab."""
+    with (found := Clients(inventory)):
+        yield found
+
+
+def login(key: str) -> str:
+    """Return the options with which Ceph's programs use nothing but the files of a client."""
+    folder = key.partition(".")[0]
+    return f"-c {folder}/ceph.conf -n client.served.{key} --keyring {folder}/ceph.client.served.{key}.keyring"
+
+
+def nfs(path: str) -> str:
+    """Return the URL of a file for libnfs."""
+    return f"'nfs://{ADDRESS}/{path}?version=4'"
+
+
+def serve(inventory: Path, **variables: object) -> None:
+    """Run the role, with other variables."""
+    expect(not play(inventory, "site", "-t", "services", "-e", json.dumps(variables))[0], "site.yml fails")
+
+
+def hand_over(cluster: Clients, names: str, *words: str) -> int:
+    """Copy the files of clients to where they run, and return their number."""
+    with tempfile.TemporaryDirectory() as folder:
+        status, text = play(cluster.inventory, "client", "-v", "--diff", "-e", f"client={names} to={folder}", *words)
+        files = list(Path(folder).glob("*/*"))
+        expect(
+            not status and not any(file.stat().st_mode & 0o77 for file in files), "client.yml fails, or shares files"
+        )
+        secrets = re.findall(r"(?:\t|secret_)key = (\S+)", "".join(file.read_text() for file in files))
+        expect(secrets and not any(secret in text for secret in secrets), "client.yml shows a secret")
+        cluster.does("tar -x", stdin=subprocess.check_output(("tar", "-c", *names.split(",")), cwd=folder))
+    return len(files)
+
+
+def built(inventory: Path) -> None:
+    """One run builds the cluster with all services."""
+    for words in ("down", "up", "guest-image"):
+        lab(inventory, words)
+    expect(not start(inventory, "site").wait(), "site.yml fails")
+    expect_no_change(inventory, "site")
+    print("5 clients and 3 shares with the first site.yml; the second changes nothing")
+
+
+def handed(inventory: Path) -> None:
+    """The clients get their files."""
+    with clients(inventory) as cluster:
+        count = hand_over(cluster, "k8s,cloud,render,photos,small")
+        cluster.does("apt-get install -y --no-install-recommends s3cmd libnfs-utils && head -c 6M /dev/urandom > data")
+    print(f"{count} files for 5 clients, no secret in the output")
+
+
+def block(inventory: Path) -> None:
+    """The keys allow what ceph-csi and OpenStack do, and nothing that could harm a VM."""
+    with clients(inventory) as cluster:
+        secret, kind = yaml.safe_load_all(cluster.does("cat k8s/storage.yaml"))
+        monitors = ",".join(yaml.safe_load(cluster.does("cat k8s/values.yaml"))["csiConfig"][0]["monitors"])
+        csi = "-c /dev/null -m {} --id {userID} --key {userKey}".format(monitors, **secret["stringData"])
+        name, glance, cinder = f"i{time.time():.0f}", login("cloud.glance"), login("cloud.cinder")
+        claim, image = f"{kind['parameters']['pool']}/{name}", f"served.cloud.images/{name}"
+        cluster.does(f"rbd {csi} import data {claim} && rbd {csi} export {claim} - | cmp - data")
+        # Breaking a lock blocklists its owner.
+        (lock,) = json.loads(cluster.does(f"rbd {csi} lock add {claim} x && rbd {csi} lock ls {claim} --format json"))
+        cluster.does(f"rbd {csi} lock rm {claim} x {lock['locker']} && ceph osd blocklist ls | grep {lock['address']}")
+        cluster.does(f"ceph {csi} rbd task add remove {claim}")
+        cluster.does(f"rbd {glance} import data {image} && rbd {glance} snap create {image}@s")
+        cluster.does(f"rbd {glance} snap protect {image}@s && rbd {cinder} clone {image}@s served.cloud.volumes/{name}")
+        cluster.does(f"rbd {cinder} export served.cloud.volumes/{name} - | cmp - data")
+        cluster.does(f"ceph {cinder} df && ceph {cinder} osd pool get-quota served.cloud.volumes")
+        cluster.does(f"rbd {cinder} rm served.cloud.volumes/{name} && rbd {glance} snap unprotect {image}@s")
+        forbidden = [
+            *(f"rbd {key} export vms/{GUEST}.disk0 -" for key in (csi, cinder)),
+            f"rados {csi} -p vms put x data",
+            f"rbd {csi} info {image}",
+            f"rados {cinder} -p served.cloud.images put x data",
+            f"ceph {csi} rbd task add remove vms/{GUEST}.disk0",
+            f"ceph {csi} config-key dump",
+            *(f"ceph {csi} osd blocklist add 10.112.1.99:0/{nonce}" for nonce in (0, 2**32)),
+        ]
+        for command in forbidden:
+            cluster.refuses(command)
+    print(f"volumes written, cloned and unlocked with the clients' keys; {len(forbidden)} attempts at more refused")
+
+
+def s3(inventory: Path) -> None:
+    """A user stores objects over TLS; another one can neither read them nor exceed its quota."""
+    with clients(inventory) as cluster:
+        cluster.does(f"{S3} mb s3://album")
+        cluster.does(f"{S3} put --multipart-chunk-size-mb=5 ../data s3://album")
+        cluster.does(f"{S3} get s3://album/data - | cmp - ../data")
+        cluster.refuses(f"{S3} --ca-certs /etc/pki/CA/cacert.pem ls", "verif")
+        small = S3.replace("photos", "small")
+        cluster.refuses(f"{small} ls s3://album")
+        cluster.does(f"{small} mb s3://little")
+        cluster.refuses(f"{small} put ../data s3://little", "QuotaExceeded")
+    print("multipart upload read back over verified TLS; another user and an upload over the quota refused")
+
+
+def cephfs(share: str, code: str) -> str:
+    """Return a command that mounts a share with libcephfs as `fs`, and runs some Python."""
+    options = "{'keyring': 'render/ceph.client.served.render.keyring'}, 'render/ceph.conf', 'served.render'"
+    return f"python3 -c \"import cephfs, sys; fs = cephfs.LibCephFS({options}); fs.mount(b'/{share}'); {code}\""
+
+
+def files(inventory: Path) -> None:
+    """NFS and CephFS show the same files, but only to those who may see them."""
+    with clients(inventory) as cluster:
+        cluster.does(f"head -c 500K data > part && nfs-cp part {nfs('media/part')}")
+        read = "sys.stdout.buffer.write(fs.read(fs.open('part', 'r'), 0, 2**20))"
+        cluster.does(f"{cephfs('media', read)} | cmp - part")
+        cluster.does(cephfs("media", "assert fs.stat('part').st_uid != 0"))
+        cluster.refuses(cephfs("media", "fs.write(fs.open('large', 'w'), b'x', 2**31)"), "quota")
+        cluster.refuses(cephfs("media", "fs.setxattr('/', 'ceph.quota.max_bytes', b'0', 0)"))
+        cluster.refuses(cephfs("private", "pass"))
+        cluster.refuses(f"rados {login('render')} -p shares.data -N private put x part")
+        cluster.does(f"nfs-ls {nfs('archive')}")
+        cluster.refuses(f"nfs-cp part {nfs('archive/part')}", "ROFS")
+        cluster.refuses(f"nfs-ls {nfs('private')}", "NOENT")
+    print("written over NFS, read over CephFS; quota, root squash, read-only and foreign shares hold")
+
+
+def survive(cluster: Clients, node: str, fault: Callable[[], None]) -> str:
+    """Let a node fail that has the gateways and the metadata server, while clients write. Return the figures."""
+    cluster.on(HERE, f"crm_resource -r service-address --move -N {node}")
+    cluster.does("crm_resource --wait && crm_resource -r service-address --clear")
+    others = [one for one in cluster.nodes if one != node]
+    for other in others:
+        cluster.does("systemctl stop ceph-mds@cairn.$HOSTNAME", other)
+    wait(lambda: [] if f"{node}=up:active" in cluster.does("ceph mds stat") else ["the MDS has not moved"], LONG)
+    for other in others:
+        cluster.does("systemctl start ceph-mds@cairn.$HOSTNAME", other)
+    expect(cluster.holders() == [node], "the address has not moved")
+    cluster.does(f"mountpoint /mnt || sudo mount -t nfs4 -o vers=4.2,addr={ADDRESS} {ADDRESS}:/media /mnt", GUEST)
+    unit = "systemd-run --collect -d -u writer -p StandardOutput=truncate:/tmp/acks -p StandardError=journal"
+    cluster.does(f"cat > writer.py && sudo {unit} python3 writer.py", GUEST, WRITER)
+    put = "now=`date +%s`; timeout 10 s3cmd -q -c s3cfg put ca.pem s3://album/$now && echo $now"
+    cluster.does(f"cd photos && {unit} sh -c 'while sleep 2; do {put}; done'")
+
+    def acks() -> dict[str, list[str]]:
+        return {host: cluster.does("cat /tmp/acks", host).split() for host in (HERE, GUEST)}
+
+    def await_writes() -> None:
+        before = acks()
+        wait(lambda: [f"{host} is stuck" for host, now in acks().items() if len(now) < len(before[host]) + 4], 300)
+
+    try:
+        await_writes()
+        fault()
+        await_writes()
+    finally:
+        cluster.on(HERE, "systemctl stop writer")
+        cluster.on(GUEST, "sudo systemctl stop writer")
+    written = acks()
+    stored = {HERE: cluster.does(f"{S3} ls s3://album"), GUEST: cluster.does(f"nfs-cat {nfs('media/records')}")}
+    expect(all(one in stored[host] for host in written for one in written[host]), "records are lost")
+    expect(len(cluster.holders()) == 1, "two nodes have the address")
+    cluster.heal()
+    wait(lambda: [] if "2 up:standby" in cluster.does("ceph mds stat") else ["an MDS has not returned"], LONG)
+    wait(lambda: [] if "3 up" in cluster.does("ceph osd stat") else ["an OSD has not returned"], LONG)
+    stall = {host: max(int(then) - int(now) for now, then in pairwise(written[host])) for host in written}
+    count = sum(map(len, written.values()))
+    return f"S3 back after {stall[HERE]} s, NFS after {stall[GUEST]} s with its lock; 0 of {count} records lost"
+
+
+def killed(inventory: Path) -> None:
+    """The serving node loses its power."""
+    with clients(inventory) as cluster:
+        figure = survive(cluster, "node2", lambda: cluster.kill("node2"))
+    print(figure)
+
+
+def fenced(inventory: Path) -> None:
+    """The serving node loses its storage, and can't be switched off. It must let go of the address itself."""
+    with clients(inventory) as cluster:
+        cluster.kill_bmc("node3")
+        figure = survive(cluster, "node3", lambda: lab(inventory, "cut", "node3", "--network", "storage"))
+    print(figure)
+
+
+def changed(inventory: Path) -> None:
+    """One run replaces a secret, revokes two clients and opens a share."""
+    users = {
+        "photos": {"type": "s3", "access_key": "photos-2"},
+        "small": {"type": "s3", "state": "absent"},
+        "k8s": {"type": "kubernetes", "state": "absent"},
+    }
+    shares = {"private": {"nfs": ["0.0.0.0/0"]}, "archive": {"state": "absent"}}
+    serve(inventory, services_clients=users, services_shares=shares)
+    with clients(inventory) as cluster:
+        cluster.refuses(f"{S3} ls", "InvalidAccessKeyId")
+        cluster.refuses(f"{S3.replace('photos', 'small')} ls", "InvalidAccessKeyId")
+        cluster.refuses(f"rbd {login('k8s')} ls")
+        cluster.does(f"nfs-ls {nfs('private')}")
+        cluster.refuses(f"nfs-ls {nfs('media')}", "NOENT")
+    print("a secret replaced, two clients revoked, one share opened and one closed")
+
+
+def paused(inventory: Path) -> None:
+    """Without the daemons, Ceph is healthy. With them, all data is back."""
+    serve(inventory, services_running=False)
+    with clients(inventory) as cluster:
+        left = [node for node in cluster.nodes if cluster.on(node, "pgrep 'radosgw|ganesha|ceph-mds'").stdout]
+        expect(not left and not cluster.holders(), "a daemon or the address is left")
+        wait(lambda: re.findall(r"(?:MDS|FS)_\w+", cluster.does("ceph health detail")), 60)
+        serve(inventory)
+        hand_over(cluster, "photos")
+        cluster.does(f"{S3} get s3://album/data - | cmp - ../data")
+        # The server opens no file until its former clients have had time to return.
+        same = f"nfs-cat {nfs('media/part')} | cmp - part"
+        wait(lambda: ["the file is not back"] if cluster.on(HERE, same).returncode else [], 120)
+    print("all daemons removed and set up again; objects and files are unchanged")
+
+
+if __name__ == "__main__":
+    main(built, handed, block, s3, files, killed, fenced, changed, paused)
