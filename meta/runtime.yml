@@ -11,6 +11,7 @@ action_groups:
     - ceph_config
     - ceph_external_pool
     - ceph_flag
+    - ceph_fs
     - ceph_host
     - ceph_info
     - ceph_key
@@ -28,6 +29,7 @@ action_groups:
     - ceph_purge
     - ceph_release
     - ceph_settle
+    - ceph_share
     - cib
     - cloud_init_seed
     - cluster_node
@@ -56,6 +58,7 @@ action_groups:
     - rbd_import
     - recovery
     - restored_vm
+    - s3_user
     - server_info
     - settle
     - site_run

@@ -139,7 +139,9 @@ def check(inventory: Inventory, problems: Problems, *, upgrading: bool) -> None:
     for name, share in exports.items():
         for option in ("nfs", "nfs_read_only"):
             for network in share[option]:
-                attempt(problems, "", ip.network, network, f"services_shares.{name}.{option}")
+                where = f"services_shares.{name}.{option}"
+                if attempt(problems, "", ip.network, network, where) and ":" in network:
+                    problems.add("", f"{where}: NFS only has an IPv4 address; remove {network}.")
     check_once(((f"the share {name}", one["id"]) for name, one in exports.items()), "checksum of their names", problems)
     keys = ((name, one["access_key"] or name) for name, one in clients.items() if one["type"] == "s3")
     check_once(keys, "access_key", problems)
