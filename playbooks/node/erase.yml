@@ -70,7 +70,12 @@
   cairn.hci.config_file:
     files: "{{ erase_units | map('regex_replace', '^', '/etc/systemd/system/') | cairn.hci.named({'state': 'absent'}, 'path') }}"
   vars:
-    erase_units: [cairn-s3.service, cairn-nfs.service, ceph-mds@.service.d/cairn.conf, pacemaker.service.d/cairn-services.conf]
+    erase_units:
+      - cairn-s3.service
+      - cairn-nfs.service
+      - ceph-mds@.service.d/cairn.conf
+      - pacemaker.service.d/cairn-services.conf
+      - pacemaker_remote.service.d/cairn-services.conf
 
 - name: Return the PCI devices to the node
   cairn.hci.pci_device:

@@ -71,6 +71,9 @@ options:
     description: Application that uses the pool.
     type: str
     choices: [rbd, cephfs, rgw]
+  quota: &quota
+    description: The most that the pool may store, with a unit and without its copies. Further writes wait.
+    type: str
   force: &force
     description: Whether to remove the pool even if it is not empty.
     type: bool
@@ -99,6 +102,7 @@ options:
       erasure: *erasure
       erasure_failure_domain: *erasure_failure_domain
       application: *application
+      quota: *quota
       force: *force
       state: *state
 """

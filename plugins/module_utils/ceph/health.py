@@ -24,6 +24,9 @@ PAST = frozenset(
 )
 # Checks that an unfinished upgrade raises. They endanger no data, and must not keep it from being finished.
 MIXED = frozenset({"DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"})
+# Checks that a client can cause, with which it must not hold up maintenance. POOL_FULL alone is a quota; without room,
+# there is also OSD_FULL.
+OF_CLIENTS = frozenset({"POOL_FULL", "MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_RECALL", "MDS_CLIENT_OLDEST_TID"})
 
 
 def checks(health: Object) -> list[str]:
@@ -132,6 +135,6 @@ def external_state(cluster: Cluster) -> Object:
 
 def is_healthy(health: Object, ignore: Collection[str] = ()) -> bool:
     """Whether nothing is wrong now, apart from ignored checks."""
-    known = PAST.union(MIXED, ignore)
+    known = PAST.union(MIXED, OF_CLIENTS, ignore)
     raised = [name for name, check in health["checks"].items() if not check.get("muted") and name not in known]
     return health["status"] == "HEALTH_OK" or not raised

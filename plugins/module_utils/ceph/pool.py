@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 # Objects that RBD keeps in a pool without images.
 BOOKKEEPING = {"rbd_info", "rbd_directory", "rbd_children", "rbd_trash", "rbd_mirroring", "rbd_namespace", "rbd_task"}
@@ -35,7 +36,7 @@ BOOKKEEPING = {"rbd_info", "rbd_directory", "rbd_children", "rbd_trash", "rbd_mi
 OF_MANAGERS = {".mgr", "device_health_metrics"}
 DELETE = {"who": "mon", "name": "mon_allow_pool_delete"}
 # The order in which pool variables are set: size before min_size, and before a rule that fills room after room.
-VARIABLES = ("size", "min_size", "crush_rule", "pg_autoscale_mode", "pg_num", "target_size_ratio")
+VARIABLES = ("size", "min_size", "crush_rule", "pg_autoscale_mode", "pg_num", "target_size_ratio", "quota")
 FIELDS = (*VARIABLES, "application", "state", "erasure", "allow_ec_overwrites", "data_pool")
 # The end of the name of an erasure-coded pool, and the key with which `rbd config pool set` points to it.
 DATA, DATA_KEY = ".data", "conf_rbd_default_data_pool"
@@ -52,6 +53,7 @@ OPTIONS: Object = {
     "erasure": {"type": "str"},
     "erasure_failure_domain": {"type": "str", "choices": [HOST, ZONE]},
     "application": {"type": "str", "choices": ["rbd", "cephfs", "rgw"]},
+    "quota": {"type": "str"},
     "force": {"type": "bool", "default": False},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
@@ -97,6 +99,7 @@ def to_dict(pool: Object, rules: dict[int, str]) -> Object:
         "pg_autoscale_mode": pool["pg_autoscale_mode"],
         "crush_rule": rules.get(pool["crush_rule"]),
         "target_size_ratio": pool["options"].get("target_size_ratio", 0.0),
+        "quota": pool.get("quota_max_bytes", 0),
         "application": next(iter(pool["application_metadata"]), None),
         **(coded if coded["erasure"] else {}),
     }
@@ -156,6 +159,7 @@ class CephPool(CephResource):
         options = {key: wanted.get(key) for key in FIELDS}
         if rule := rule_for(wanted, size or (current or {"size": 3})["size"]):
             options["crush_rule"] = rule.name
+        options["quota"] = parse_size(wanted["quota"]) if wanted.get("quota") else None
         mode = wanted.get("pg_autoscale_mode") or (current or {}).get("pg_autoscale_mode")
         if current is not None and mode == "on":
             options["pg_num"] = None
@@ -224,6 +228,8 @@ class CephPool(CephResource):
         """Set a variable. A single copy needs mon_allow_pool_size_one on the monitors, and this confirmation."""
         consent = {"yes_i_really_mean_it": True} if (variable, value) == ("size", 1) else {}
         setting = {"prefix": "osd pool set", "pool": name, "var": variable, "val": str(value)}
+        if variable == "quota":
+            setting = {"prefix": "osd pool set-quota", "pool": name, "field": "max_bytes", "val": str(value)}
         self.cluster.command(setting | consent)
 
     def change_min_size(self, current: Object, fields: Object) -> None:

@@ -26,11 +26,17 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
+from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import client_pools
 
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,38}[a-z0-9]")
-_ONLY_FOR = {"shares": "cephfs", "read_only": "cephfs", "quota": "s3", "access_key": "s3"}
+_ONLY_FOR = {"shares": "cephfs", "read_only": "cephfs", "access_key": "s3"}
 # The label of an address begins with the name of its link, and has at most 15 characters.
 _LONGEST_LINK = 15 - len(FLOATING)
+
+
+def _installed(inventory: Inventory) -> set[str]:
+    """The daemons that any node has."""
+    return {kind for kinds in services.installed_daemons(inventory).values() for kind in kinds}
 
 
 def _client(name: str, client: Object, shares: list[str]) -> Iterator[str]:
@@ -39,6 +45,10 @@ def _client(name: str, client: Object, shares: list[str]) -> Iterator[str]:
     for option, kind in _ONLY_FOR.items():
         if client[option] is not None and client["type"] != kind:
             yield f"{where}.{option} is only for the type {kind}; remove it."
+    if client["quota"] and client["type"] == "cephfs":
+        yield f"{where}.quota: set it for the shares instead."
+    if not client["quota"] and client_pools(name, client):
+        yield f"{where}.quota is missing; set one such as 500GiB, because a full Ceph stops all VMs."
     if client["access_key"] and not re.fullmatch(r"[A-Za-z0-9_-]{3,128}", client["access_key"]):
         yield f"{where}.access_key is not a valid ID; use at least three letters, digits, '-' and '_'."
     if (client["type"], client["state"]) == ("cephfs", "present"):
@@ -51,13 +61,14 @@ def _client(name: str, client: Object, shares: list[str]) -> Iterator[str]:
 def _pools(inventory: Inventory) -> Iterator[str]:
     """No pool is both for VMs and for others, and none that is in use is removed."""
     needed = services.needed_pools(inventory)
+    busy = {name for kind in _installed(inventory) for name in services.POOLS[kind]}
     for name in inventory.cluster("ceph_pools") or {}:
         if name.startswith(SERVED) or name in needed:
             yield f"ceph_pools.{name}: this name is for a pool that serves others; set its options in services_pools."
     for name, pool in services.served(inventory, "pools").items():
         ours = name.startswith(SERVED) or any(name in pools for pools in services.POOLS.values())
-        if name in needed and pool["state"] == "absent":
-            yield f"services_pools.{name} is absent, but a client or a share uses it; remove that first."
+        if name in {*needed, *busy} and pool["state"] == "absent":
+            yield f"services_pools.{name} is absent, but a client or a share uses it; remove that in an earlier run."
         elif name not in needed and not (ours and pool["state"] == "absent"):
             yield f"services_pools.{name}: nothing uses it; {nearest(name, needed) if needed else 'remove it.'}"
 
@@ -121,6 +132,13 @@ def _sentences(inventory: Inventory) -> Iterator[str]:
     for name, client in services.served(inventory, "clients").items():
         yield from _client(name, client, shares)
     yield from _pools(inventory)
+    if "mds" in _installed(inventory) - set(services.needed_daemons(inventory)) and inventory.cluster(
+        "services_running"
+    ):
+        yield (
+            "services_shares is empty, but clients may have shares mounted; restore it, or stop the file system with "
+            "services_running: false."
+        )
     if set(GATEWAYS) & set(services.running_daemons(inventory)):
         yield from _address(inventory)
         yield from _tls(inventory)
@@ -146,11 +164,7 @@ def check(inventory: Inventory, problems: Problems, *, upgrading: bool) -> None:
     keys = ((name, one["access_key"] or name) for name, one in clients.items() if one["type"] == "s3")
     check_once(keys, "access_key", problems)
     old = any((node.facts or {}).get("version") == "12" for node in inventory.nodes.values())
-    if (
-        upgrading
-        and old
-        and (services.running_daemons(inventory) or any(services.installed_daemons(inventory).values()))
-    ):
+    if upgrading and old and (services.running_daemons(inventory) or _installed(inventory)):
         problems.add(
             "",
             "Ceph's daemons for S3 and shares must not be newer than any OSD; set services_running: false and run "

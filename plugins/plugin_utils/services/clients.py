@@ -26,10 +26,11 @@ RBD: dict[str, dict[str, tuple[list[str], list[str]]]] = {
     },
 }
 # To take over the lock of a dead client, another one blocklists it. Ceph's `profile rbd` would allow that for daemons,
-# too, and for whole addresses (nonce 0), which fences a node and ends its VMs. A nonce of 2**32 would wrap around to 0.
+# too, and for whole addresses (nonce 0), which fences a node and ends its VMs. A nonce of 2**32 would wrap around to 0,
+# and `osd blocklist range` would take a small one for the length of a prefix.
 _LIMIT = str(2**32)
 _BELOW = [f"{_LIMIT[:n]}[{int(n == 0)}-{int(digit) - 1}][0-9]{{{9 - n}}}" for n, digit in enumerate(_LIMIT)]
-ONE_CLIENT = f"^([0-9.]+|[[][0-9a-f:]+]):0/([1-9][0-9]{{0,8}}|{'|'.join(_BELOW)})$"
+ONE_CLIENT = f"^([0-9.]+|[[][0-9a-f:]+]):0/([1-9][0-9]{{3,8}}|{'|'.join(_BELOW)})$"
 MAPS = "allow service mon r, allow service osd r, allow service pg r"
 RBD_MON = f'{MAPS}, allow command "osd blocklist" with blocklistop=add addr regex "{ONE_CLIENT}"'
 

@@ -32,6 +32,7 @@ UNITS = {
 MEMORY = {"mds": 2 * 1024**3, "s3": 1024**3, "nfs": 1024**3}
 # The autoscaler would give each pool 32 placement groups, too many for three OSDs. It leaves 16 alone until data comes.
 GROWING, SMALL = {"pg_num": 16}, {"pg_num": 2, "pg_autoscale_mode": "off"}
+_INHERITED = (("size", "min_size"), ("device_class", "crush_rule", "failure_domain"))
 POOLS: dict[str, dict[str, Object]] = {
     "mds": dict.fromkeys((METADATA_POOL, DATA_POOL), GROWING | {"application": "cephfs"}),
     "s3": {
@@ -72,8 +73,9 @@ def running_daemons(inventory: Inventory) -> list[str]:
 
 
 def serving_nodes(inventory: Inventory) -> list[str]:
-    """The nodes that may run the daemons: those with a monitor, because only they can create keys."""
-    return [name for name in monitors(inventory) if name in inventory.nodes]
+    """The nodes that may run the daemons: those with a monitor, because only they can create keys, but no witness."""
+    chosen = monitors(inventory)
+    return [name for name, node in inventory.nodes.items() if name in chosen and not node.get("ha_witness")]
 
 
 def service_memory(inventory: Inventory) -> dict[str, int]:
@@ -89,20 +91,25 @@ def installed_daemons(inventory: Inventory) -> dict[str, list[str]]:
 
 def needed_pools(inventory: Inventory) -> dict[str, Object]:
     """The pools that are in use, with their defaults."""
-    names = [pool for name, client in served(inventory, "clients").items() for pool in client_pools(name, client)]
+    of_clients = {
+        pool: GROWING | {"application": "rbd", "quota": client["quota"]}
+        for name, client in served(inventory, "clients").items()
+        for pool in client_pools(name, client)
+    }
     of_daemons = {name: pool for kind in needed_daemons(inventory) for name, pool in POOLS[kind].items()}
-    return dict.fromkeys(names, GROWING | {"application": "rbd"}) | of_daemons
+    return of_clients | of_daemons
 
 
 def service_pools(inventory: Inventory) -> dict[str, Object]:
     """The pools with their options. They keep their copies like the first pool of the VMs."""
     model = (inventory.cluster("ceph_pools") or {}).get(first_pool(inventory)) or {}
-    like = given(**{key: model.get(key) for key in ("size", "min_size", "device_class", "crush_rule")})
-    needed, own = needed_pools(inventory), served(inventory, "pools")
-    return {
-        name: {"size": 3, "min_size": 2} | like | needed.get(name, {}) | given(**own.get(name, {}))
-        for name in needed | own
-    }
+    needed, declared, found = needed_pools(inventory), served(inventory, "pools"), {}
+    for name in needed | declared:
+        own = given(**declared.get(name, {}))
+        inherited = [key for together in _INHERITED if own.keys().isdisjoint(together) for key in together]
+        like = given(**{key: model.get(key) for key in inherited})
+        found[name] = {"size": 3, "min_size": 2} | like | needed.get(name, {}) | own
+    return found
 
 
 def _daemon_keys(node: str, daemons: list[str], exports: list[str]) -> list[Object]:

@@ -9,7 +9,7 @@ argument_specs:
       services_clients:
         type: dict
         default: {}
-        description: "Those whom the cluster serves, by name, such as C({k8s: {type: kubernetes}, photos: {type: s3}})."
+        description: "Those whom the cluster serves, by name, such as C({k8s: {type: kubernetes, quota: 1TiB}, photos: {type: s3}})."
       services_shares:
         type: dict
         default: {}
@@ -57,7 +57,7 @@ argument_specs:
         description: For V(cephfs), whether it may only read them.
       quota:
         type: str
-        description: For V(s3), the most that it may store, with a unit.
+        description: The most that it may store in S3, or in each of its pools, with a unit. Required for block devices.
       access_key:
         type: str
         description: For V(s3), the ID of its key; the client's name by default. Change it to replace the secret.

@@ -1,4 +1,10 @@
 ---
+- name: Create the users of S3
+  cairn.hci.s3_user:
+    users: "{{ cairn_plan.services.users }}"
+    timeout: "{{ _services_timeout }}"
+  when: "'s3' in cairn_plan.services.daemons + _services_stopping"
+
 - name: Run the file system
   cairn.hci.ceph_fs: &file_system
     file_systems: ["{{ cairn_plan.services.file_system }}"]
@@ -11,12 +17,6 @@
     shares: "{{ cairn_plan.services.shares }}"
     timeout: "{{ _services_timeout }}"
   when: "'mds' in cairn_plan.services.daemons"
-
-- name: Create the users of S3
-  cairn.hci.s3_user:
-    users: "{{ cairn_plan.services.users }}"
-    timeout: "{{ _services_timeout }}"
-  when: "'s3' in cairn_plan.services.daemons + _services_stopping"
 
 - name: Let Pacemaker run the gateways and their address
   cairn.hci.cib:
@@ -33,8 +33,7 @@
   cairn.hci.ceph_fs: *file_system
   when: "'mds' in _services_stopping | difference(cairn_plan.services.daemons)"
 
-- name: Create the keys of the clients
+- name: Delete the keys of former metadata servers
   cairn.hci.ceph_key:
-    ceph_keys: >-
-      {{ cairn_plan.services.clients.values() | map(attribute='ceph_keys') | flatten
-         + cairn_plan.services.old_keys | cairn.hci.named({'state': 'absent'}) }}
+    ceph_keys: "{{ cairn_plan.services.old_keys | cairn.hci.named({'state': 'absent'}) }}"
+  when: cairn_plan.services.old_keys | length > 0

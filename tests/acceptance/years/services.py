@@ -1,6 +1,6 @@
 """Test what the cluster serves to others, with real clients and the files that client.yml writes.
 
-    python tests/acceptance/years/services.py INVENTORY built|handed|block|s3|files|killed|fenced|changed|paused
+    python tests/acceptance/years/services.py INVENTORY built|handed|block|s3|files|killed|crashed|fenced|changed|paused
 
 Each test continues with the lab of the one before; the first one recreates it. The clients run on node1, and in the
 guest, whose kernel has NFS.
@@ -43,6 +43,8 @@ class Clients(Cluster):
     def __init__(self, inventory: Path) -> None:
         """Be patient: the clients share the processors with the cluster."""
         super().__init__(inventory, slow=6)
+        self.locks.close()
+        self.sampler.close()
 
     def does(self, command: str, host: str = HERE, stdin: bytes = b"") -> str:
         """Run a command that must succeed, and return its output."""
@@ -131,7 +133,7 @@ def block(inventory: Path) -> None:
         cluster.does(f"rbd {glance} import data {image} && rbd {glance} snap create {image}@s")
         cluster.does(f"rbd {glance} snap protect {image}@s && rbd {cinder} clone {image}@s served.cloud.volumes/{name}")
         cluster.does(f"rbd {cinder} export served.cloud.volumes/{name} - | cmp - data")
-        cluster.does(f"ceph {cinder} df && ceph {cinder} osd pool get-quota served.cloud.volumes")
+        cluster.does(f"ceph {cinder} df && ceph {cinder} osd pool get-quota served.cloud.volumes | grep '1 GiB'")
         cluster.does(f"rbd {cinder} rm served.cloud.volumes/{name} && rbd {glance} snap unprotect {image}@s")
         forbidden = [
             *(f"rbd {key} export vms/{GUEST}.disk0 -" for key in (csi, cinder)),
@@ -140,6 +142,7 @@ def block(inventory: Path) -> None:
             f"rados {cinder} -p served.cloud.images put x data",
             f"ceph {csi} rbd task add remove vms/{GUEST}.disk0",
             f"ceph {csi} config-key dump",
+            f"ceph {csi} osd blocklist range add 192.0.2.0:0/24",
             *(f"ceph {csi} osd blocklist add 10.112.1.99:0/{nonce}" for nonce in (0, 2**32)),
         ]
         for command in forbidden:
@@ -184,7 +187,7 @@ def files(inventory: Path) -> None:
     print("written over NFS, read over CephFS; quota, root squash, read-only and foreign shares hold")
 
 
-def survive(cluster: Clients, node: str, fault: Callable[[], None]) -> str:
+def survive(cluster: Clients, node: str, fault: Callable[[], object]) -> str:
     """Let a node fail that has the gateways and the metadata server, while clients write. Return the figures."""
     cluster.on(HERE, f"crm_resource -r service-address --move -N {node}")
     cluster.does("crm_resource --wait && crm_resource -r service-address --clear")
@@ -234,6 +237,16 @@ def killed(inventory: Path) -> None:
     print(figure)
 
 
+def crashed(inventory: Path) -> None:
+    """The gateways die and move without a fence, so Ceph still has the session and the lock of the old NFS server."""
+    crash = "systemctl kill -s KILL cairn-nfs cairn-s3; crm_resource -r service-address --move -N node3"
+    with clients(inventory) as cluster:
+        figure = survive(cluster, "node2", lambda: cluster.does(crash, "node2"))
+        expect(cluster.holders() == ["node3"], "the gateways have not moved")
+        cluster.does("crm_resource -r service-address --clear && crm_resource --cleanup")
+    print(figure)
+
+
 def fenced(inventory: Path) -> None:
     """The serving node loses its storage, and can't be switched off. It must let go of the address itself."""
     with clients(inventory) as cluster:
@@ -277,4 +290,4 @@ def paused(inventory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(built, handed, block, s3, files, killed, fenced, changed, paused)
+    main(built, handed, block, s3, files, killed, crashed, fenced, changed, paused)

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import UNI
 
 GOOD = {
     "services_address": "192.0.2.20",
-    "services_clients": {"k8s": {"type": "kubernetes"}, "photos": {"type": "s3"}},
+    "services_clients": {"k8s": {"type": "kubernetes", "quota": "1TiB"}, "photos": {"type": "s3"}},
     "services_shares": {"media": {"nfs_read_only": ["192.0.2.0/24"], "nfs": ["192.0.2.7"]}},
 }
 
@@ -32,9 +32,10 @@ GOOD = {
         ({"services_address": "192.0.2.1"}, "belongs to a gateway"),
         ({"services_address": "192.0.2.101"}, "services_address and web1 have the same address"),
         ({"services_address": "198.51.100.1"}, "node1 is not in the network"),
+        ({"services_clients": {"one": {"type": "rbd"}}}, "quota is missing"),
         ({"ha_enabled": False}, "run by Pacemaker"),
-        ({"services_clients": {"a, allow *": {"type": "rbd"}}}, "small letters"),
-        ({"services_clients": {"one": {"type": "rbd", "read_only": True}}}, "only for the type cephfs"),
+        ({"services_clients": {"a, allow *": {"type": "s3"}}}, "small letters"),
+        ({"services_clients": {"one": {"type": "s3", "read_only": True}}}, "only for the type cephfs"),
         ({"services_clients": {"one": {"type": "cephfs", "shares": ["x"]}}}, "x is not in services_shares"),
         ({"services_shares": {"media": {"nfs": ["*"]}}}, "is not a network"),
         ({"ceph_pools": {"vms": {}, "served.k8s": {}}}, "a pool that serves others"),
@@ -72,6 +73,8 @@ def test_the_plan(cluster: Any, plan: Any) -> None:
 
 def test_deleted_variables_remove_the_daemons(cluster: Any, plan: Any) -> None:
     cluster.facts["node2"]["files"] = dict.fromkeys(UNITS.values())
+    assert "may have shares mounted" in cluster.judge()[0][0]
+    cluster.nodes["services_running"] = False
     services = plan()["services"]
     assert services["nodes"]["node2"]["old"] == ["mds", "s3", "nfs"]
     assert {one["state"] for one in service_elements(services, {})} == {"absent"}
@@ -79,8 +82,8 @@ def test_deleted_variables_remove_the_daemons(cluster: Any, plan: Any) -> None:
 
 @pytest.mark.parametrize("host", ["10.0.0.1", "[fd00::1]"])
 def test_a_client_can_blocklist_its_like_but_no_node(host: str) -> None:
-    good = [":0/1", ":0/1000000000", f":0/{2**32 - 1}"]
-    bad = ["", ":0/0", ":0/0000000000", f":0/{2**32}", f":0/{2**33}", ":6800/5", ":0x/5", "/24"]
+    good = [":0/1000", ":0/1000000000", f":0/{2**32 - 1}"]
+    bad = ["", ":0/0", ":0/0000000000", f":0/{2**32}", f":0/{2**33}", ":6800/5", ":0x/5", "/24", ":0/24", ":0/128"]
     assert [end for end in good + bad if re.match(ONE_CLIENT.replace("[[]", r"\["), host + end)] == good
 
 
