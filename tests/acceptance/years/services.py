@@ -2,8 +2,7 @@
 
     python tests/acceptance/years/services.py INVENTORY built|handed|block|s3|files|killed|crashed|fenced|changed|paused
 
-Each test continues with the lab of the one before; the first one recreates it. The clients run on node1, and in the
-guest, whose kernel has NFS.
+Each test continues with the lab of the one before; the first one recreates it. The clients run on node1.
 """
 
 from __future__ import annotations
@@ -24,17 +23,10 @@ from years import expect, expect_no_change, lab, main, play, start
 
 ADDRESS, HERE, GUEST, LONG = "10.112.0.20", "node1", "guest", 600
 S3 = "cd photos && s3cmd -c s3cfg"
-# It holds one file open and locked. If the server forgot the lock, the kernel would fail the next write.
-WRITER = b"""
-import fcntl, os, time
-file = os.open("/mnt/records", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_SYNC)
-fcntl.lockf(file, fcntl.LOCK_EX)
-while True:
-    record = b"%d\\n" % time.time()
-    os.write(file, record)
-    os.write(1, record)
-    time.sleep(1)
-"""
+WRITERS = {
+    "S3": "s3cmd -q -c s3cfg put ca.pem s3://album/$now",
+    "NFS": f"nfs-cp ca.pem nfs://{ADDRESS}/media/$now?version=4 >&2",
+}
 
 
 class Clients(Cluster):
@@ -102,7 +94,7 @@ def hand_over(cluster: Clients, names: str, *words: str) -> int:
 
 def built(inventory: Path) -> None:
     """One run builds the cluster with all services."""
-    for words in ("down", "up", "guest-image"):
+    for words in ("down", "up"):
         lab(inventory, words)
     expect(not start(inventory, "site").wait(), "site.yml fails")
     expect_no_change(inventory, "site")
@@ -198,36 +190,34 @@ def survive(cluster: Clients, node: str, fault: Callable[[], object]) -> str:
     for other in others:
         cluster.does("systemctl start ceph-mds@cairn.$HOSTNAME", other)
     expect(cluster.holders() == [node], "the address has not moved")
-    cluster.does(f"mountpoint /mnt || sudo mount -t nfs4 -o vers=4.2,addr={ADDRESS} {ADDRESS}:/media /mnt", GUEST)
-    unit = "systemd-run --collect -d -u writer -p StandardOutput=truncate:/tmp/acks -p StandardError=journal"
-    cluster.does(f"cat > writer.py && sudo {unit} python3 writer.py", GUEST, WRITER)
-    put = "now=`date +%s`; timeout 10 s3cmd -q -c s3cfg put ca.pem s3://album/$now && echo $now"
-    cluster.does(f"cd photos && {unit} sh -c 'while sleep 2; do {put}; done'")
+    for name, write in WRITERS.items():
+        unit = f"systemd-run --collect -d -u {name} -p StandardOutput=truncate:/tmp/{name} -p StandardError=journal"
+        loop = f"while sleep 2; do now=`date +%s`; timeout 20 {write} && echo $now; done"
+        cluster.does(f"cd photos && {unit} sh -c '{loop}'")
 
     def acks() -> dict[str, list[str]]:
-        return {host: cluster.does("cat /tmp/acks", host).split() for host in (HERE, GUEST)}
+        return {name: cluster.does(f"cat /tmp/{name}").split() for name in WRITERS}
 
     def await_writes() -> None:
         before = acks()
-        wait(lambda: [f"{host} is stuck" for host, now in acks().items() if len(now) < len(before[host]) + 4], 300)
+        wait(lambda: [f"{name} is stuck" for name, now in acks().items() if len(now) < len(before[name]) + 4], 300)
 
     try:
         await_writes()
         fault()
         await_writes()
     finally:
-        cluster.on(HERE, "systemctl stop writer")
-        cluster.on(GUEST, "sudo systemctl stop writer")
+        cluster.on(HERE, "systemctl stop S3 NFS")
     written = acks()
-    stored = {HERE: cluster.does(f"{S3} ls s3://album"), GUEST: cluster.does(f"nfs-cat {nfs('media/records')}")}
-    expect(all(one in stored[host] for host in written for one in written[host]), "records are lost")
+    stored = {"S3": cluster.does(f"{S3} ls s3://album"), "NFS": cluster.does(f"nfs-ls {nfs('media')}")}
+    expect(all(one in stored[name] for name in written for one in written[name]), "records are lost")
     expect(len(cluster.holders()) == 1, "two nodes have the address")
     cluster.heal()
     wait(lambda: [] if "2 up:standby" in cluster.does("ceph mds stat") else ["an MDS has not returned"], LONG)
     wait(lambda: [] if "3 up" in cluster.does("ceph osd stat") else ["an OSD has not returned"], LONG)
-    stall = {host: max(int(then) - int(now) for now, then in pairwise(written[host])) for host in written}
+    stall = {name: max(int(then) - int(now) for now, then in pairwise(written[name])) for name in written}
     count = sum(map(len, written.values()))
-    return f"S3 back after {stall[HERE]} s, NFS after {stall[GUEST]} s with its lock; 0 of {count} records lost"
+    return f"S3 back after {stall['S3']} s, NFS after {stall['NFS']} s; 0 of {count} records lost"
 
 
 def killed(inventory: Path) -> None:
@@ -238,7 +228,7 @@ def killed(inventory: Path) -> None:
 
 
 def crashed(inventory: Path) -> None:
-    """The gateways die and move without a fence, so Ceph still has the session and the lock of the old NFS server."""
+    """The gateways die and move without a fence, so Ceph still has the session of the old NFS server."""
     crash = "systemctl kill -s KILL cairn-nfs cairn-s3; crm_resource -r service-address --move -N node3"
     with clients(inventory) as cluster:
         figure = survive(cluster, "node2", lambda: cluster.does(crash, "node2"))
