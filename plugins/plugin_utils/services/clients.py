@@ -57,7 +57,8 @@ def client_keys(name: str, client: Object) -> list[Object]:
     for key, (written, read) in RBD.get(client["type"], {}).items():
         write = [f"profile rbd pool={own}{end}" for end in written]
         both = [*write, *(f"profile rbd-read-only pool={own}{end}" for end in read)]
-        caps[key] = {"mon": RBD_MON, "osd": ", ".join(both), "mgr": ", ".join(write)}
+        # None for the managers: on Debian 13, `rbd task add remove` crashes them all. ceph-csi then deletes by itself.
+        caps[key] = {"mon": RBD_MON, "osd": ", ".join(both)}
     if client["type"] == "cephfs":
         caps[""] = share_caps(client["shares"] or [], read_only=bool(client["read_only"]))
     return [

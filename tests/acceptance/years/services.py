@@ -121,7 +121,7 @@ def block(inventory: Path) -> None:
         # Breaking a lock blocklists its owner.
         (lock,) = json.loads(cluster.does(f"rbd {csi} lock add {claim} x && rbd {csi} lock ls {claim} --format json"))
         cluster.does(f"rbd {csi} lock rm {claim} x {lock['locker']} && ceph osd blocklist ls | grep {lock['address']}")
-        cluster.does(f"ceph {csi} rbd task add remove {claim}")
+        cluster.does(f"rbd {csi} trash mv {claim} && rbd {csi} trash purge served.k8s")
         cluster.does(f"rbd {glance} import data {image} && rbd {glance} snap create {image}@s")
         cluster.does(f"rbd {glance} snap protect {image}@s && rbd {cinder} clone {image}@s served.cloud.volumes/{name}")
         cluster.does(f"rbd {cinder} export served.cloud.volumes/{name} - | cmp - data")
@@ -132,7 +132,7 @@ def block(inventory: Path) -> None:
             f"rados {csi} -p vms put x data",
             f"rbd {csi} info {image}",
             f"rados {cinder} -p served.cloud.images put x data",
-            f"ceph {csi} rbd task add remove vms/{GUEST}.disk0",
+            f"ceph {csi} rbd task add remove {claim}",
             f"ceph {csi} config-key dump",
             f"ceph {csi} osd blocklist range add 192.0.2.0:0/24",
             *(f"ceph {csi} osd blocklist add 10.112.1.99:0/{nonce}" for nonce in (0, 2**32)),
