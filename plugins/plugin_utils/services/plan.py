@@ -113,17 +113,17 @@ def service_pools(inventory: Inventory) -> dict[str, Object]:
 
 
 def _daemon_keys(node: str, daemons: list[str], exports: list[str]) -> list[Object]:
-    """The keys on a node. NFS has one for each share, so that a guessed file handle leads to no other."""
+    """The keys on a node."""
     gateways = {"cairn-s3": {"mon": "allow r", "osd": "allow rwx tag rgw *=*"}} if "s3" in daemons else {}
     if "nfs" in daemons:
-        gateways["cairn-nfs"] = {"mon": "allow r", "osd": f"allow rw pool={METADATA_POOL} namespace=nfs"}
-        gateways |= {f"cairn-nfs.{name}": share_caps([name]) for name in exports}
+        data = f"allow rw pool={METADATA_POOL} namespace=nfs, {share_caps(exports)['osd']}"
+        gateways["cairn-nfs"] = {"mon": "allow r", "mds": f"allow r, {share_caps(exports)['mds']}", "osd": data}
     keys = [
         {
             "name": f"client.{name}",
             "caps": caps,
             "file": f"/etc/ceph/ceph.client.{name}.keyring",
-            "owner": name.partition(".")[0],
+            "owner": name,
         }
         for name, caps in gateways.items()
     ]
