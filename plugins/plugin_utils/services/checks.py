@@ -66,6 +66,8 @@ def _pools(inventory: Inventory) -> Iterator[str]:
         if name.startswith(SERVED) or name in needed:
             yield f"ceph_pools.{name}: this name is for a pool that serves others; set its options in services_pools."
     for name, pool in services.served(inventory, "pools").items():
+        if pool["erasure"]:
+            yield f"services_pools.{name}.erasure only works for the pools of VMs; remove it."
         ours = name.startswith(SERVED) or any(name in pools for pools in services.POOLS.values())
         if name in {*needed, *busy} and pool["state"] == "absent":
             yield f"services_pools.{name} is absent, but a client or a share uses it; remove that in an earlier run."

@@ -75,7 +75,7 @@ def running_daemons(inventory: Inventory) -> list[str]:
 def serving_nodes(inventory: Inventory) -> list[str]:
     """The nodes that may run the daemons: those with a monitor, because only they can create keys, but no witness."""
     chosen = monitors(inventory)
-    return [name for name, node in inventory.nodes.items() if name in chosen and not node.get("ha_witness")]
+    return [name for name in inventory.nodes if name in chosen and name not in inventory.witnesses]
 
 
 def service_memory(inventory: Inventory) -> dict[str, int]:
@@ -108,7 +108,7 @@ def service_pools(inventory: Inventory) -> dict[str, Object]:
         own = given(**declared.get(name, {}))
         inherited = [key for together in _INHERITED if own.keys().isdisjoint(together) for key in together]
         like = given(**{key: model.get(key) for key in inherited})
-        found[name] = {"size": 3, "min_size": 2} | like | needed.get(name, {}) | own
+        found[name] = like | needed.get(name, {}) | own
     return found
 
 
@@ -168,7 +168,7 @@ def plan(inventory: Inventory) -> Object | None:
         "units": UNITS,
         "daemons": daemons,
         "gateways": [kind for kind in daemons if kind in GATEWAYS],
-        "pools": service_pools(inventory),
+        "pools": list(service_pools(inventory)),
         "file_system": {
             "name": FILE_SYSTEM,
             "metadata_pool": METADATA_POOL,

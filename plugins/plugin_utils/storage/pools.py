@@ -33,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     first_pool,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_pools
 
 ZONED = CrushRule(3, ZONE).name
 # Ceph's default nearfull_ratio.
@@ -53,7 +54,9 @@ class PoolPlan:
         self.hosts = {name: self._host(inventory.nodes[name], disks) for name, disks in devices.items() if disks}
         self.copies: int | None = inventory.cluster("ceph_copies")
         self.settings: Object = (inventory.cluster("ceph_config") or {}).get("global") or {}
-        self.pools = [self._pool(name, options) for name, options in (inventory.cluster("ceph_pools") or {}).items()]
+        self.served = service_pools(inventory)
+        declared = (inventory.cluster("ceph_pools") or {}) | self.served
+        self.pools = [self._pool(name, options) for name, options in declared.items()]
         self.present = [pool for pool in self.pools if pool["state"] == "present"]
 
     def _host(self, node: Machine, disks: list[Object]) -> Object:
@@ -201,7 +204,7 @@ class PoolPlan:
             except ResourceError as error:
                 wrong = [f".{error}"]
             for text in wrong:
-                problems.add("", f"ceph_pools.{pool['name']}{text}")
+                problems.add("", f"{'services' if pool['name'] in self.served else 'ceph'}_pools.{pool['name']}{text}")
         if problems:
             return
         for text in self._check_changes():
@@ -303,7 +306,9 @@ class PoolPlan:
         sizes = [pool["size"] for pool in self.present]
         return {
             "pools": [*self.pools, *self._of_managers()],
-            "rbd_pools": [pool["name"] for pool in parts if pool["application"] == "rbd"],
+            "rbd_pools": [
+                pool["name"] for pool in parts if pool["application"] == "rbd" and pool["name"] not in self.served
+            ],
             "locations": [{"name": name, "domain": domain} for name, domain in self._domains().items()],
             "config": self._config(),
             "replaces_nodes": capacity.can_replace_nodes(len(self.hosts) + len(away), sizes),

@@ -3,9 +3,10 @@
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   block:
+    # The role ceph has done this, unless --tags left it out.
     - name: Create the pools of the services
       cairn.hci.ceph_pool:
-        pools: "{{ cairn_plan.services.pools | cairn.hci.named }}"
+        pools: "{{ cairn_plan.ceph.pools | selectattr('name', 'in', cairn_plan.services.pools) }}"
         timeout: "{{ _services_timeout }}"
 
     - name: Configure the daemons in Ceph

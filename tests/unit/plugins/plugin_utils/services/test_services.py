@@ -67,6 +67,10 @@ def test_the_plan(cluster: Any, plan: Any) -> None:
     assert before["services"] is None
     assert after["ha"]["capacity"]["node1"] != before["ha"]["capacity"]["node1"]
     assert after["services"]["exports"]["media"]["access"] == [["192.0.2.7/32", "RW"], ["192.0.2.0/24", "RO"]]
+    assert after["ceph"]["rbd_pools"] == ["vms"]
+    assert [(one["size"], one["quota"]) for one in after["ceph"]["pools"] if one["name"] == "served.k8s"] == [
+        (3, "1TiB")
+    ]
     old, new = (service_elements(after["services"], {"s3": [], "nfs": [{"content": text}]}) for text in "ab")
     assert [one["name"] for one in new if one not in old] == ["service-nfs"]
 
