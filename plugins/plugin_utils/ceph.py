@@ -24,6 +24,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 Reports: TypeAlias = "Mapping[str, Object | None]"
 # The variables of the role ceph that go with an external cluster.
 FOR_CLIENTS = {"ceph_external", "ceph_pools", "ceph_repository", "ceph_timeout", "ceph_traffic_encrypted"}
+# The variables that need a cluster of our own begin like this, and ask for nothing with these values.
+FOR_OWNERS = ("ceph_", "services_", "mirror_sites", "ha_witness", "ha_survive")
 OFF: tuple[object, ...] = (None, False, "", [], {}, "host", "node")
 FSID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
@@ -186,7 +188,7 @@ def _external_problems(inventory: Inventory, external: Object) -> Iterator[str]:
 def _client_problems(node: Machine) -> Iterator[str]:
     """The variables of a node that don't go with an external cluster."""
     for name in sorted(node.given - FOR_CLIENTS):
-        if name.startswith(("ceph_", "mirror_sites", "ha_witness", "ha_survive")) and node.get(name) not in OFF:
+        if name.startswith(FOR_OWNERS) and node.get(name) not in OFF:
             yield f"{name} needs a Ceph cluster of our own; remove it, or ceph_external."
     if node.get("network_storage") and not node.get("network_storage_address"):
         yield "with ceph_external, others use the storage network, too; set network_storage_address to a free address."

@@ -65,6 +65,7 @@ def test_other_peoples_forms(tenant: Any, given: dict[str, Any], monitors: list[
         ("nodes", {"ceph_osd_devices": ["/dev/sdb"]}, "ceph_osd_devices needs a Ceph cluster of our own"),
         ("nodes", {"ceph_pools": {"vms": {"state": "absent"}}}, "administrator manages the pool"),
         ("nodes", {"ceph_pools": {"new": {}, "vms": {}}}, "keep it the first one"),
+        ("nodes", {"services_shares": {"home": {}}}, "services_shares needs a Ceph cluster of our own"),
         ("node", {"network_storage_address": None}, "set network_storage_address"),
         ("facts", {"images": {"fast/db1.disk1": 1}}, "fast still has images"),
         ("ceph", {"external": None}, "a ceph.conf of its own"),
