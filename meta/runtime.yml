@@ -5,6 +5,8 @@ action_groups:
   all:
     - appliance_info
     - balance_info
+    - benchmark
+    - benchmark_probe
     - bmc_user
     - bridge
     - bridge_info
@@ -65,6 +67,7 @@ action_groups:
     - tls_certificate
     - tls_certificate_info
     - trace
+    - usage_report
     - vm
     - vm_backup
     - vm_clone

@@ -10,6 +10,8 @@ major_changes:
     ``playbooks/upgrade.yml`` upgrades a running cluster from Debian 12 to 13, with Ceph, Pacemaker, libvirt and QEMU, one node at a time and
     without stopping a VM.
 minor_changes:
+  - report.yml - New playbook that shows usage and growth by group of the inventory, and what will be full when; also as JSON.
+  - benchmark.yml - New playbook that measures disks and links while VMs run, and names those that are slower than earlier or than their peers.
   - >-
     The new callback plugin ``brief`` shows only what changes, fails or needs attention, and the state of the cluster at the end of a run
     that changed something. The repository's ``ansible.cfg`` uses it; ``-v`` shows every task.

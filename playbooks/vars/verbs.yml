@@ -451,6 +451,30 @@ verbs:
     changes: false
     done: "Cluster: state"
 
+  - name: report
+    title: Report usage and growth
+    playbook: report.yml
+    help: Shows how much each group of VMs uses, and what will be full when. Growth comes from earlier reports.
+    page: maintenance/report
+    role: look
+    changes: false
+    done: "Cluster: usage and growth"
+    questions:
+      - {name: days, title: Days over which growth is averaged, type: integer, default: 30}
+      - {name: warn_days, title: Fail if something is full within this many days, type: integer, advanced: true}
+
+  - name: benchmark
+    title: Find slow disks and links
+    playbook: benchmark.yml
+    help: Measures one at a time while the VMs run, and fails if one is slower than it was, or than its peers.
+    page: maintenance/benchmark
+    done: "Cluster: disks and links measured"
+    questions:
+      - {name: only, title: Measure only, type: choice, choices: [network, storage], help: Both by default.}
+      - {name: factor, title: How many times worse counts as slow, type: integer, default: 2, advanced: true}
+      - {name: accept, title: Take these figures as normal, type: bool, default: false, help: They replace the earlier ones., advanced: true}
+      - *lock
+
   - name: trace
     title: Find out what stops a packet
     playbook: trace.yml

@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import sys
+from collections.abc import Callable
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -110,3 +111,12 @@ def run_info(resource: type[Resource], common: Object | None = None, *, required
         module.fail_json(msg=str(error))
     hide(module, thing.hidden)
     module.exit_json(changed=False, **{resource.plural: [found[name] for name in sorted(found)]})
+
+
+def run_function(function: Callable[[Object, bool], Object], options: Object) -> None:
+    """The `main()` of a module that manages no objects. `function` gets the parameters and the check mode."""
+    module = SilentModule(argument_spec=options, supports_check_mode=True)
+    try:
+        module.exit_json(**function(module.params, module.check_mode))
+    except ResourceError as error:
+        module.fail_json(msg=str(error))

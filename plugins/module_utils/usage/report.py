@@ -1,0 +1,101 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who uses how much of the cluster, and for how long the rest will last.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.figures import read_figures, write_figures
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.usage.growth import Trend, day_of, surplus_days
+from ansible_collections.cairn.hci.plugins.module_utils.usage.storage import limit_of, space_by_image, storage_limits
+
+OBJECT = "cairn.usage"
+SPACE = ("provisioned", "written", "snapshots")
+SIZES = ("running", "vcpus", "memory")
+
+
+def add_up(items: Collection[Object], fields: tuple[str, ...]) -> Object:
+    """Return the sum of each field."""
+    return {field: sum(item[field] for item in items) for field in fields}
+
+
+def usage_by_owner(declared: Object, images: Mapping[str, Object]) -> Object:
+    """Return the usage of each VM and group, and the images that belong to no VM. Pure."""
+    owned, others = defaultdict(list), {}
+    for path, space in images.items():
+        owner = path.partition("/")[2].removesuffix(HELD).rpartition(".")[0]
+        if owner in declared["vms"]:
+            owned[owner].append(space)
+        else:
+            others[path] = space
+    vms = {name: vm | add_up(owned[name], SPACE) for name, vm in declared["vms"].items()}
+    groups = {
+        group: {"vms": len(names)} | add_up([vms[name] for name in names], SIZES + SPACE)
+        for group, names in declared["groups"].items()
+    }
+    return {"vms": vms, "groups": groups, "other_images": others}
+
+
+def node_limits(declared: Object, nodes: Mapping[str, Object]) -> Iterator[Object]:
+    """Yield memory and vcpus, without what is kept for the largest of the declared losses. Pure."""
+    for what, used in declared["needs"].items():
+        spare = max(
+            (sum(nodes[name][what] for name in lost if name in nodes) for lost in declared["losses"]), default=0
+        )
+        yield limit_of(what, what, used, sum(node[what] for node in nodes.values()) - spare)
+
+
+def compile_report(declared: Object, found: Object, history: Mapping[str, Object], days: int) -> tuple[Object, Object]:
+    """Return the report and today's sample, from the `images` and `limits` that were found `at` a time. Pure."""
+    last = history[max(history)]["nodes"] if history else {}
+    nodes = {name: known for name, room in declared["nodes"].items() if (known := room or last.get(name))}
+    usage, limits = usage_by_owner(declared, found["images"]), [*node_limits(declared, nodes), *found["limits"]]
+    sample = {"at": found["at"], "nodes": nodes, "limits": {one["name"]: one["used"] for one in limits}}
+    for section in ("vms", "groups"):
+        sample[section] = {name: one["written"] + one["snapshots"] for name, one in usage[section].items()}
+    trend = Trend(history.values(), sample, days)
+    for section in ("vms", "groups"):
+        for name, one in usage[section].items():
+            one["growth"] = trend.growth(section, name)
+    notes = [
+        f"{name} was not reached: its VMs don't count as running, and its memory and vcpus are "
+        f"{'those of the last report' if name in nodes else 'missing'}."
+        for name, room in declared["nodes"].items()
+        if not room
+    ]
+    outlook = {"limits": [trend.forecast(one) for one in limits], "date": day_of(found["at"]), "since": trend.since}
+    return usage | outlook | {"notes": notes}, sample
+
+
+def report_usage(params: Object, check_mode: bool) -> Object:
+    """Return the result of the module. The first report of a day is saved."""
+    if params["days"] < 1:
+        raise ResourceError(f"days is {params['days']}, but must be at least 1.")
+    with Cluster(params) as cluster:
+        pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
+        history = read_figures(cluster, pool, OBJECT)
+        found = {"at": time.time(), "images": space_by_image(cluster), "limits": list(storage_limits(cluster))}
+        usage, sample = compile_report(params["declared"], found, history, params["days"])
+        changed = usage["date"] not in history
+        if "OSD_DOWN" in cluster.command({"prefix": "health"})["checks"]:
+            usage["notes"].append("OSDs are down, so the figures of the pools may be too low.")
+            sample["limits"] = {name: used for name, used in sample["limits"].items() if not name.startswith("pool ")}
+        if changed and not check_mode:
+            try:
+                write_figures(cluster, pool, OBJECT, {usage["date"]: sample}, surplus_days(history))
+            except ResourceError as error:
+                # A full pool is when the report is needed most.
+                usage["notes"].append(str(error))
+                changed = False
+    return {"changed": changed, "usage": usage}

@@ -1,0 +1,84 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How much of Ceph is used, by images and in pools.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
+from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import CEPH_POOLS
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import held_by
+
+THREADS = 8
+
+
+def image_space(image: Any) -> Object:
+    """Return the size of an open image, and what it and its snapshots occupy, in whole objects."""
+    rbd, size = librbd(), image.size()
+    if not image.features() & rbd.RBD_FEATURE_FAST_DIFF:
+        # Ceph would have to look for each of its objects.
+        return {"provisioned": size, "written": size, "snapshots": 0}
+    found: Counter[bool] = Counter()
+
+    def count(_offset: int, length: int, exists: bool) -> None:
+        found[exists] += length
+
+    image.diff_iterate(0, size, None, count, include_parent=False, whole_object=True)
+    held = sum(held_by(image).values()) if any(image.list_snaps()) else 0
+    return {"provisioned": size, "written": found[True], "snapshots": held}
+
+
+def space_by_image(cluster: Cluster) -> dict[str, Object]:
+    """Return the space of all images by `pool/name`."""
+
+    def look(path: str) -> Object | None:
+        pool, _slash, name = path.partition("/")
+        # The image or a snapshot may be removed meanwhile; the second attempt shows which.
+        for _attempt in range(2):
+            with (
+                pools.explained(path),
+                suppress(pools.rbd.ImageNotFound),
+                pools.rbd.Image(pools[pool], name, read_only=True) as image,
+            ):
+                return image_space(image)
+        return None
+
+    with closing(Pools(cluster)) as pools, ThreadPoolExecutor(THREADS) as threads:
+        paths = [f"{pool}/{name}" for pool, names in pools.homes() for name in names]
+        return {path: space for path, space in zip(paths, threads.map(look, paths), strict=True) if space}
+
+
+def limit_of(kind: str, name: str, used: float, capacity: float) -> Object:
+    """Return something that can get full."""
+    return {"kind": kind, "name": name, "used": int(used), "capacity": int(capacity)}
+
+
+def storage_limits(cluster: Cluster) -> Iterator[Object]:
+    """Yield pools, quotas and OSDs. A pool's figures include other pools on its OSDs, which take its room."""
+    osds, dump = osd_map.read(cluster), cluster.command({"prefix": "osd dump"})
+    crush, ratio = cluster.command({"prefix": "osd crush dump"}), dump["nearfull_ratio"]
+    stored = {pool["name"]: pool["stats"]["stored"] for pool in cluster.command({"prefix": "df"})["pools"]}
+    for pool in dump["pools"]:
+        name = pool["pool_name"]
+        if name not in CEPH_POOLS:
+            # If nothing may be used, exactly what is there is too much.
+            used = -bytes_left(osds, pool, crush, 0)
+            yield limit_of("pool", f"pool {name}", used, used + bytes_left(osds, pool, crush, ratio))
+        if pool["quota_max_bytes"]:
+            yield limit_of("quota", f"quota of {name}", stored.get(name, 0), pool["quota_max_bytes"])
+    for osd in osds.values():
+        if osd["size"]:
+            yield limit_of("osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], osd["size"] * ratio)
