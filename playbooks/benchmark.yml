@@ -25,7 +25,8 @@
 
     - name: Start the probes
       cairn.hci.benchmark_probe:
-        addresses: "{{ {} if only | default('') == 'storage' else benchmark_addresses }}"
+        # A witness may be behind a thin line.
+        addresses: "{{ {} if only | default('') == 'storage' or ha_witness | default(false) | bool else benchmark_addresses }}"
         token: "{{ benchmark_token }}"
       vars:
         benchmark_addresses:
@@ -42,7 +43,7 @@
         probes: "{{ dict(groups['answering'] | zip(groups['answering'] | map('extract', hostvars, ['benchmark_probe', 'endpoints']))) }}"
         token: "{{ benchmark_token }}"
         storage: "{{ only | default('') != 'network' }}"
-        nodes: "{{ groups['answering'] }}"
+        nodes: "{{ [] if ceph_external | default(none) else groups['answering'] }}"
         factor: "{{ omit if factor | default('') == '' else factor }}"
         accept: "{{ accept | default(false, true) }}"
       register: benchmark_found

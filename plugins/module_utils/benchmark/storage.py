@@ -99,7 +99,7 @@ def median_seconds(operation: Callable[[str], object]) -> float:
 
 def measure_pool(cluster: Cluster, pool: str) -> dict[str, float]:
     """Return what a VM gets that waits for each request, with network and copies."""
-    rados, data = librados(), os.urandom(4 * MIB)
+    rados, data = librados(), os.urandom(MIB)
     with cluster.ioctx(pool) as context:
         try:
             return {

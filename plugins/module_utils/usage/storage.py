@@ -8,13 +8,14 @@ Private to the collection.
 
 from __future__ import annotations
 
+import errno
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
@@ -68,17 +69,27 @@ def limit_of(kind: str, name: str, used: float, capacity: float) -> Object:
 
 def storage_limits(cluster: Cluster) -> Iterator[Object]:
     """Yield pools, quotas and OSDs. A pool's figures include other pools on its OSDs, which take its room."""
-    osds, dump = osd_map.read(cluster), cluster.command({"prefix": "osd dump"})
-    crush, ratio = cluster.command({"prefix": "osd crush dump"}), dump["nearfull_ratio"]
-    stored = {pool["name"]: pool["stats"]["stored"] for pool in cluster.command({"prefix": "df"})["pools"]}
+    try:
+        osds, crush = osd_map.read(cluster), cluster.command({"prefix": "osd crush dump"})
+    except CommandError as error:
+        if error.number != errno.EACCES:
+            raise
+        # Somebody else's Ceph only tells what is available.
+        osds, crush = {}, {}
+    dump, names = cluster.command({"prefix": "osd dump"}), Pools(cluster).names - CEPH_POOLS
+    stats = {pool["name"]: pool["stats"] for pool in cluster.command({"prefix": "df"})["pools"]}
     for pool in dump["pools"]:
-        name = pool["pool_name"]
-        if name not in CEPH_POOLS:
-            # If nothing may be used, exactly what is there is too much.
-            used = -bytes_left(osds, pool, crush, 0)
-            yield limit_of("pool", f"pool {name}", used, used + bytes_left(osds, pool, crush, ratio))
+        if (name := pool["pool_name"]) not in names & stats.keys():
+            continue
+        used, left = stats[name]["stored"], stats[name]["max_avail"]
         if pool["quota_max_bytes"]:
-            yield limit_of("quota", f"quota of {name}", stored.get(name, 0), pool["quota_max_bytes"])
+            yield limit_of("quota", f"quota of {name}", used, pool["quota_max_bytes"])
+        if crush:
+            # If nothing may be used, exactly what is there is too much.
+            used, left = -bytes_left(osds, pool, crush, 0), bytes_left(osds, pool, crush, dump["nearfull_ratio"])
+        yield limit_of("pool", f"pool {name}", used, used + left)
     for osd in osds.values():
         if osd["size"]:
-            yield limit_of("osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], osd["size"] * ratio)
+            yield limit_of(
+                "osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], osd["size"] * dump["nearfull_ratio"]
+            )

@@ -1,6 +1,6 @@
 """Test report.yml and benchmark.yml.
 
-    python tests/acceptance/years/reports.py INVENTORY built|usage|full|healthy|slowed|unfit
+    python tests/acceptance/years/reports.py INVENTORY built|usage|full|healthy|slowed|blocked|unfit
 
 Each test continues with the lab of the one before; the first one recreates it.
 """
@@ -187,6 +187,20 @@ def slowed(inventory: Path) -> None:
     print(f"named eno2 of node2 and osd.{osd} on node3, no other link or disk; a client's longest write {stall:.1f} s")
 
 
+def blocked(inventory: Path) -> None:
+    """A node gets no large packets from the probes in one network, as behind a switch with too small an MTU."""
+    rule = "iifname eno2 tcp sport 49200-49215 meta length > 1000 drop"
+    with hardware(inventory) as cluster:
+        must(cluster, f"nft 'table inet mtu {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}'", "node3")
+        try:
+            status, _text, found = figures(inventory, "benchmark", f"{FACTOR} only=network")
+        finally:
+            must(cluster, "nft delete table inet mtu", "node3")
+    named = ["to node3" in one and "MTU" in one for one in found["findings"]]
+    expect(status and named == [True, True], f"the findings are {found['findings']}")
+    print("the 2 of 12 paths that lose large packets are named")
+
+
 def unfit(inventory: Path) -> None:
     """While an OSD is down, the benchmark refuses, and the report still works."""
     with Cluster(inventory, group="none") as cluster:
@@ -204,4 +218,4 @@ def unfit(inventory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(built, usage, full, healthy, slowed, unfit)
+    main(built, usage, full, healthy, slowed, blocked, unfit)
