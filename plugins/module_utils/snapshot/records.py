@@ -125,7 +125,9 @@ def held_by(image: Any) -> dict[str, int]:
     Their sum is what all snapshots of the image take in addition to the disk itself. Counted in whole objects, for
     which the object map is enough.
     """
-    names = [entry["name"] for entry in sorted(image.list_snaps(), key=lambda entry: int(entry["id"]))]
+    # Those of a mirror, or in the trash, can't be opened by name.
+    named = [entry for entry in image.list_snaps() if not entry.get("namespace")]
+    names = [entry["name"] for entry in sorted(named, key=lambda entry: int(entry["id"]))]
     step = image.stat()["obj_size"]
     there: set[int] = set()
     held: dict[str, int] = {}
