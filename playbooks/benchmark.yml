@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/benchmark.yml [-e only=network|storage] [-e factor=3] [-e accept=true] [-e json_file=benchmark.json]
+# ansible-playbook playbooks/benchmark.yml [-e only=network|storage] [-e factor=3] [-e accept=osd.3] [-e json_file=benchmark.json]
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:
@@ -45,7 +45,7 @@
         storage: "{{ only | default('') != 'network' }}"
         nodes: "{{ [] if ceph_external | default(none) else groups['answering'] }}"
         factor: "{{ omit if factor | default('') == '' else factor }}"
-        accept: "{{ accept | default(false, true) }}"
+        accept: "{{ accept | default([], true) }}"
       register: benchmark_found
 
     - name: Publish the figures

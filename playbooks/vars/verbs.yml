@@ -472,7 +472,7 @@ verbs:
     questions:
       - {name: only, title: Measure only, type: choice, choices: [network, storage], help: Both by default.}
       - {name: factor, title: How many times worse counts as slow, type: integer, default: 2, advanced: true}
-      - {name: accept, title: Take these figures as normal, type: bool, default: false, help: They replace the earlier ones., advanced: true}
+      - {name: accept, title: Take as normal from now on, help: "OSDs, nodes or networks, such as osd.3,storage.", advanced: true}
       - *lock
 
   - name: trace

@@ -38,6 +38,16 @@ def _room(node: Machine, facts: Object | None, vms: set[str]) -> Object | None:
     return {"memory": max(room.memory, 0), "vcpus": max(room.vcpus, 0)}
 
 
+def _losses(inventory: Inventory, members: list[str]) -> list[list[str]]:
+    if not (inventory.cluster("ha_enabled") and inventory.cluster("ha_spare") and len(members) > 1):
+        return []
+    domains: dict[str, list[str]] = {}
+    if inventory.cluster("ha_survive") == "domain":
+        for name, node in inventory.nodes.items():
+            domains.setdefault(node.get("ha_domain") or name, []).append(name)
+    return [*([name] for name in members), *domains.values()]
+
+
 def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str]]) -> Object:
     """Return the sizes of the VMs, their groups, and the room of the nodes, as preflight counts them."""
     schema, problems = controller.schema(DataLoader()), Problems()
@@ -55,13 +65,15 @@ def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str
     }
     members = {group: vms.keys() & names for group, names in groups.items() if group not in ("all", "ungrouped")}
     needs = [needs_of(vm, {}, frozenset()) for vm in present]
-    spare = inventory.cluster("ha_enabled") and inventory.cluster("ha_spare") and len(nodes) > 1
+    # AWX leaves out disabled hosts, which are still members.
+    rooms: Object = {name: None for own in facts.values() if own for name in own["hosts"]}
+    rooms |= {name: _room(node, facts[name], set(vms)) for name, node in nodes.items()}
     return {
         "vms": vms,
         "groups": {group: sorted(names) for group, names in members.items() if names},
         "needs": {"memory": sum(vm.memory for vm in needs), "vcpus": sum(vm.vcpus for vm in needs)},
-        "nodes": {name: _room(node, facts[name], set(vms)) for name, node in nodes.items()},
-        "losses": [[name] for name in nodes] if spare else [],
+        "nodes": rooms,
+        "losses": _losses(inventory, list(rooms)),
     }
 
 
@@ -102,7 +114,14 @@ def usage_table(usage: Object) -> list[str]:
     lines += table(("LARGEST VMS", *USAGE), [(name, *_usage_cells(vms[name])) for name in _largest(vms)[:LARGEST]])
     osds = [one for one in usage["limits"] if one["kind"] == "osd"]
     osds.sort(key=lambda one: (one["days_left"] is None, one["days_left"], -one["used"] / one["capacity"]))
-    limits = [one for one in usage["limits"] if one["kind"] != "osd"] + osds[:1]
+    pools = sorted((one for one in usage["limits"] if one["kind"] == "pool"), key=lambda one: one["stored"])
+    if len(pools) > 1:
+        lines += table(
+            ("POOL", "STORED"), [(one["name"].removeprefix("pool "), human(one["stored"])) for one in pools[::-1]]
+        )
+    # The largest stands for all that share their room.
+    shared = {(one["used"], one["capacity"]): one for one in pools}
+    limits = [*(one for one in usage["limits"] if one["kind"] not in ("pool", "osd")), *shared.values(), *osds[:1]]
     lines += table(("LIMIT", "USED", "OF", "SHARE", "PER MONTH", "FULL"), map(_limit_row, limits))
     if others:
         total = human(sum(map(_occupied, others.values())))
@@ -125,7 +144,7 @@ def benchmark_table(benchmark: Object) -> list[str]:
         if rows := [_result_row(one) for one in benchmark["results"] if one["kind"] == kind]:
             header = (*fields, *(word for name in names for word in (name, "earlier")), "")
             lines += table(tuple(word.upper() for word in header), rows)
-    return lines
+    return [*lines, *benchmark["notes"]]
 
 
 class FilterModule:

@@ -14,7 +14,7 @@ author: The cairn.hci authors (@cairn-hci)
 description:
   - Measures the paths between nodes, the disks of OSDs and a pool, one at a time and in short bursts.
   - Compares each with its peers, and with its own first five good runs, which the object C(cairn.benchmark) keeps.
-  - Fails as soon as Ceph is degraded, moves data or is nearly full.
+  - Stops as soon as a monitor is down or, with O(storage), Ceph is degraded or nearly full.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]
 attributes:
   check_mode:
@@ -50,9 +50,12 @@ options:
     type: float
     default: 2
   accept:
-    description: Replace the earlier figures with these. What is slow now is no longer compared with its peers.
-    type: bool
-    default: false
+    description:
+      - OSDs (V(osd.3)), nodes (for their paths), networks or V(pool), whose earlier figures are replaced with these.
+      - If they are slower than their peers now, they are no longer compared with them.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -72,6 +75,7 @@ benchmark:
   type: dict
   sample:
     findings: []
+    notes: []
     results:
       - kind: disk
         name: disk of osd.0 on node1 (sdb)
@@ -96,7 +100,7 @@ OPTIONS = {
     "nodes": {"type": "list", "elements": "str", "default": []},
     "pool": {"type": "str"},
     "factor": {"type": "float", "default": 2},
-    "accept": {"type": "bool", "default": False},
+    "accept": {"type": "list", "elements": "str", "default": []},
 }
 
 

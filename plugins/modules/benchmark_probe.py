@@ -18,7 +18,9 @@ description:
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
   addresses:
-    description: The node's IP address by the name of each network. Those that it lacks, or that repeat, are skipped.
+    description:
+      - The node's IP address by the name of each network. One that repeats is skipped.
+      - A host name, or an address that the node doesn't have, stands for that of the link with the default route.
     type: dict
     required: true
   token:

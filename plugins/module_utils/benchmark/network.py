@@ -34,6 +34,7 @@ class Probes:
     def __init__(self, endpoints: Mapping[str, Object], token: str) -> None:
         """Take the endpoints by node and network."""
         self.endpoints, self.token = endpoints, token
+        self.networks = sorted({name for networks in self.endpoints.values() for name in networks})
         self.controls: dict[str, socket.socket] = {}
 
     def open(self) -> None:
@@ -75,9 +76,15 @@ class Probes:
         time.sleep(probe.BURST)
         return received
 
+    def gaps(self) -> Iterator[str]:
+        """Yield a sentence for each network that only some nodes take part in."""
+        for network in self.networks:
+            if nodes := [node for node, own in self.endpoints.items() if network not in own]:
+                yield f"Not measured in the {network} network: {', '.join(nodes)}."
+
     def subjects(self) -> Iterator[Subject]:
         """Yield the paths to measure."""
-        for network in sorted({name for networks in self.endpoints.values() for name in networks}):
+        for network in self.networks:
             links = {node: own[network]["interface"] for node, own in self.endpoints.items() if network in own}
             for sender, receiver in node_pairs(links):
                 about = {"kind": "path", "name": f"{network} path from {sender} to {receiver}", "network": network}

@@ -4,6 +4,7 @@
 """The probe: a process on each node that sends and receives for one benchmark.
 
 It takes orders over its first connection, and ends with that. Each connection begins with the token of the run.
+iperf3 would be one more package on all nodes, and sends for whole seconds, which is as long as Corosync's token.
 
 Private to the collection.
 """
@@ -142,10 +143,14 @@ def detach_probe(listeners: Mapping[str, socket.socket], token: str) -> None:
 
 
 def start_probe(params: Object, check_mode: bool) -> Object:
-    """Listen on those of the addresses that this node has, once on each; return the result of the module."""
-    own = {one.partition("/")[0]: link["name"] for link in network.read()["interfaces"] for one in link["addresses"]}
+    """Listen once on each address; return the result of the module."""
+    found = network.read()
+    own = {one.partition("/")[0]: link["name"] for link in found["interfaces"] for one in link["addresses"]}
+    uplinks = [route["interface"] for route in found["routes"] if route["to"] == "default"]
+    routed = next((address for address, link in own.items() if link in uplinks[:1]), "")
+    addresses = {name: one if one in own else routed for name, one in params["addresses"].items()}
     listeners, endpoints = {}, {}
-    for name, address in params["addresses"].items():
+    for name, address in addresses.items():
         if link := own.pop(address, None):
             listeners[name] = listen_on(address)
             interface = ", ".join(port_speeds(Path("/sys/class/net", link))) or link

@@ -16,13 +16,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.benchmark.network import
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import (
     disk_subjects,
     pool_subject,
-    refuse_unfit,
+    unfit_reasons,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import (
     Subject,
     compare_figures,
     next_normal,
     slow_findings,
+    subject_labels,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.figures import read_figures, write_figures
@@ -37,56 +38,95 @@ PAUSES = (0, 3, 10)
 
 
 def measure_subjects(
-    subjects: Sequence[Subject], normal: Mapping[str, Object], factor: float, guard: Callable[[], None]
-) -> list[Object]:
-    """Return the result of each subject. `guard` can end the benchmark before each measurement."""
-    due = subjects
+    subjects: Sequence[Subject], normal: Mapping[str, Object], factor: float, unfit: Callable[[], str]
+) -> str:
+    """Measure until `unfit` has a reason to stop; return that."""
+    due = list(subjects)
     for pause in PAUSES:
         time.sleep(pause if due else 0)
         for subject in due:
-            guard()
+            if reason := unfit():
+                return reason
             try:
                 subject.improve(subject.measure())
             except ResourceError as error:
                 subject.error = str(error).rstrip(".")
-        results = list(compare_figures(subjects, normal, factor))
-        # A disk that has timed out gets no more work.
-        due = [one for one, result in zip(subjects, results, strict=True) if result["slow"] and not one.error]
-    return results
+        results = zip(subjects, compare_figures(subjects, normal, factor), strict=True)
+        due = [one for one, result in results if result["slow"] or result["error"]]
+        # Storage that has timed out gets no more work.
+        due = [one for one in due if not one.error or one.about["kind"] == "path"]
+    return ""
 
 
-def benchmark_cluster(cluster: Cluster, probes: Probes, params: Object, check_mode: bool) -> Object:
-    """Measure, compare, and remember what is normal."""
+class Benchmark:
+    """One run."""
 
-    def guard() -> None:
-        refuse_unfit(cluster.command({"prefix": "status"}))
+    def __init__(self, cluster: Cluster, probes: Probes, params: Object) -> None:
+        """Find what to measure. Raise ResourceError if that should not be done now."""
+        self.cluster, self.params = cluster, params
+        self.notes = list(probes.gaps())
+        # Whether the figures are fit to be remembered as normal.
+        self.calm = True
+        if reason := self.unfit():
+            raise ResourceError(f"Ceph is in no state for a benchmark ({reason}); run it when that is over.")
+        self.pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
+        self.subjects = list(probes.subjects())
+        if params["storage"]:
+            self.subjects += disk_subjects(cluster, params["nodes"]) if params["nodes"] else ()
+            self.subjects.append(pool_subject(cluster, self.pool))
+        if not self.subjects:
+            raise ResourceError("There is nothing to measure: a network needs two nodes that answer.")
+        labels, words = (
+            {one.key: subject_labels(one.about) for one in self.subjects},
+            set(map(str.strip, params["accept"])),
+        )
+        if unknown := sorted(words.difference(*labels.values())):
+            raise ResourceError(f"accept: {unknown[0]} is not measured; name OSDs (osd.3), nodes, networks, or pool.")
+        self.accepted = {key for key, own in labels.items() if own & words}
 
-    guard()
-    pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
-    subjects = list(probes.subjects())
-    if params["storage"]:
-        subjects += disk_subjects(cluster, params["nodes"]) if params["nodes"] else ()
-        subjects.append(pool_subject(cluster, pool))
-    if not subjects:
-        raise ResourceError("There is nothing to measure: a network needs two nodes that answer.")
-    normal = read_figures(cluster, pool, OBJECT)
-    if check_mode:
-        return {"changed": False, "benchmark": {"results": list(compare_figures(subjects, {}, 1)), "findings": []}}
-    results = measure_subjects(subjects, normal, params["factor"], guard)
-    news = {}
-    for subject, result in zip(subjects, results, strict=True):
-        known = normal.get(subject.key, {})
-        if (entry := next_normal(known, result, accept=params["accept"])) != known:
-            news[subject.key] = entry
-    if params["accept"]:
-        results = list(compare_figures(subjects, normal | news, params["factor"]))
-    findings = slow_findings(results)
-    try:
-        if news:
-            write_figures(cluster, pool, OBJECT, news)
-    except ResourceError as error:
-        findings.append(str(error))
-    return {"changed": bool(news), "benchmark": {"results": results, "findings": findings}}
+    def unfit(self) -> str:
+        """Return the reason to stop, if there is one."""
+        try:
+            status = self.cluster.command({"prefix": "status"})
+        except ResourceError as error:
+            self.calm = False
+            return str(error)
+        self.calm &= not (unfit_reasons(status) or status["pgmap"].get("misplaced_objects"))
+        return unfit_reasons(status, storage=self.params["storage"])
+
+    def results(self, normal: Mapping[str, Object]) -> list[Object]:
+        """Compare what has been measured."""
+        return list(compare_figures(self.subjects, normal, self.params["factor"]))
+
+    def remember(self, normal: Mapping[str, Object]) -> dict[str, Object]:
+        """Save what is normal from now on, and return the entries that have changed."""
+        if not self.calm:
+            self.notes.append("Ceph was unwell or moving data, so these figures may be low, and were not saved.")
+            return {}
+        news = {}
+        for subject, result in zip(self.subjects, self.results(normal), strict=True):
+            known = normal.get(subject.key, {})
+            if (entry := next_normal(known, result, accept=subject.key in self.accepted)) != known:
+                news[subject.key] = entry
+        try:
+            if news:
+                write_figures(self.cluster, self.pool, OBJECT, news)
+        except ResourceError as error:
+            self.notes.append(str(error))
+            return {}
+        return news
+
+    def outcome(self, check_mode: bool) -> Object:
+        """Measure, and return the result of the module."""
+        saved = read_figures(self.cluster, self.pool, OBJECT)
+        normal = {key: known for key, known in saved.items() if key not in self.accepted}
+        stopped = "" if check_mode else measure_subjects(self.subjects, normal, self.params["factor"], self.unfit)
+        news = {} if check_mode else self.remember(normal)
+        accepted = {key: news[key] for key in self.accepted & news.keys()}
+        self.notes += [f"The {one.about['name']} is accepted as it is." for one in self.subjects if one.key in accepted]
+        results = self.results(saved | accepted)
+        findings = slow_findings(results) + ([f"The benchmark has stopped early: {stopped}."] if stopped else [])
+        return {"changed": bool(news), "benchmark": {"results": results, "findings": findings, "notes": self.notes}}
 
 
 def run_benchmark(params: Object, check_mode: bool) -> Object:
@@ -100,4 +140,4 @@ def run_benchmark(params: Object, check_mode: bool) -> Object:
         if not params["factor"] > 1:
             raise ResourceError(f"factor is {params['factor']:g}, but must be more than 1.")
         with Cluster(params) as cluster:
-            return benchmark_cluster(cluster, probes, params, check_mode)
+            return Benchmark(cluster, probes, params).outcome(check_mode)

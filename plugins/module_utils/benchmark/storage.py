@@ -36,12 +36,10 @@ UNFIT = {
 }
 
 
-def refuse_unfit(status: Object) -> None:
-    """Raise ResourceError if Ceph should get no more load now. Pure."""
-    reasons = [one["summary"]["message"] for name, one in status["health"]["checks"].items() if name in UNFIT]
-    reasons += ["data is being moved"] if status["pgmap"].get("misplaced_objects") else []
-    if reasons:
-        raise ResourceError(f"Ceph is in no state for a benchmark ({'; '.join(reasons)}); run it when that is over.")
+def unfit_reasons(status: Object, *, storage: bool = True) -> str:
+    """Return why Ceph should get no more load now. A slow recovery is a reason to measure the network. Pure."""
+    checks = UNFIT if storage else {"MON_DOWN"}
+    return "; ".join(one["summary"]["message"] for name, one in status["health"]["checks"].items() if name in checks)
 
 
 def osd_bench(cluster: Cluster, osd: int, size: int) -> float:

@@ -83,12 +83,19 @@ def compare_figures(subjects: Sequence[Subject], normal: Mapping[str, Object], f
         yield subject.about | {"figures": figures, "slow": slow, "error": None if figures else subject.error}
 
 
+def subject_labels(about: Object) -> set[str]:
+    """Return the words by which a subject can be accepted."""
+    if about["kind"] == "path":
+        return {about["network"], about["from"], about["to"]}
+    return {f"osd.{about['osd']}" if about["kind"] == "disk" else "pool"}
+
+
 def next_normal(known: Object, result: Object, *, accept: bool) -> Object:
     """Return what to remember of a subject. With `accept`, it starts anew, and may stay slower than its peers."""
     figures = result["figures"]
     if accept and figures:
-        accepted = {*known.get("accepted", ()), *(name for name, one in figures.items() if one["slow"])}
-        return {name: [one["now"]] for name, one in figures.items()} | {"accepted": sorted(accepted)}
+        accepted = [name for name, one in figures.items() if one["slow"]]
+        return {name: [one["now"]] for name, one in figures.items()} | {"accepted": accepted}
     good = {name: one["now"] for name, one in figures.items() if not one["slow"]}
     return known | {name: [*known.get(name, ()), now][:NORMAL_RUNS] for name, now in good.items()}
 

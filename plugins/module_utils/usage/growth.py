@@ -52,7 +52,7 @@ class Trend:
 
     def growth(self, section: str, name: str) -> float | None:
         """Return the growth of a figure in a month; None if it hasn't been known for long enough."""
-        known = [one for one in self.samples if name in one[section]]
+        known = [one for one in self.samples if name in one.get(section, ())]
         if not known or known[-1]["at"] - known[0]["at"] < SHORTEST:
             return None
         months = [(one["at"] - self.at) / MONTH for one in known]
@@ -61,6 +61,10 @@ class Trend:
     def forecast(self, limit: Object) -> Object:
         """Add to a `name` with `used` and `capacity` its growth, and when it will be full, if within ten years."""
         growth, left = self.growth("limits", limit["name"]), limit["capacity"] - limit["used"]
+        total = self.samples[-1].get("classes", {}).get(limit.get("class"))
+        if total and (shared := self.growth("classes", limit["class"])) is not None:
+            # Data moves between OSDs, for example to a new one. So each gets its share of the growth of all.
+            growth = round(shared * limit["used"] / total)
         seconds = 0 if left <= 0 else left / growth * MONTH if growth and growth > 0 else HORIZON
         if seconds >= HORIZON:
             return limit | {"growth": growth, "days_left": None, "full_on": None}

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
@@ -30,12 +30,16 @@ def add_up(items: Collection[Object], fields: tuple[str, ...]) -> Object:
     return {field: sum(item[field] for item in items) for field in fields}
 
 
+def image_owner(path: str) -> str:
+    """Return the VM that an image is named after."""
+    return path.partition("/")[2].removesuffix(HELD).rpartition(".")[0]
+
+
 def usage_by_owner(declared: Object, images: Mapping[str, Object]) -> Object:
     """Return the usage of each VM and group, and the images that belong to no VM. Pure."""
     owned, others = defaultdict(list), {}
     for path, space in images.items():
-        owner = path.partition("/")[2].removesuffix(HELD).rpartition(".")[0]
-        if owner in declared["vms"]:
+        if (owner := image_owner(path)) in declared["vms"]:
             owned[owner].append(space)
         else:
             others[path] = space
@@ -56,26 +60,54 @@ def node_limits(declared: Object, nodes: Mapping[str, Object]) -> Iterator[Objec
         yield limit_of(what, what, used, sum(node[what] for node in nodes.values()) - spare)
 
 
+def take_sample(declared: Object, found: Object, usage: Object, limits: list[Object]) -> Object:
+    """Return the figures for trends, without those that unreadable images or OSDs that are down falsify. Pure."""
+    unsure = {image_owner(path) for path, space in found["images"].items() if not space}
+    vms = {name: vm["written"] + vm["snapshots"] for name, vm in usage["vms"].items() if name not in unsure}
+    sure = [one for one in limits if not (found["osds_down"] and one["kind"] in ("pool", "osd"))]
+    classes: Counter[str] = Counter()
+    for one in sure:
+        if one["kind"] == "osd":
+            classes[one["class"]] += one["used"]
+    groups = {group: names for group, names in declared["groups"].items() if unsure.isdisjoint(names)}
+    return {
+        "at": found["at"],
+        "vms": vms,
+        "groups": {group: sum(vms[name] for name in names) for group, names in groups.items()},
+        "limits": {one["name"]: one["used"] for one in sure if one["kind"] != "osd"},
+        "classes": classes,
+        "pools": {one["name"]: one for one in limits if one["kind"] == "pool"},
+    }
+
+
+def usage_notes(declared: Object, found: Object, known: Collection[str]) -> Iterator[str]:
+    """Yield what makes the figures less exact; `known` are the nodes whose room counts. Pure."""
+    for name, room in declared["nodes"].items():
+        if not room:
+            source = "those of the last report" if name in known else "missing"
+            yield f"{name} was not reached: its VMs don't count as running, and its memory and vcpus are {source}."
+    if found["osds_down"]:
+        yield "OSDs are down, so the figures of the pools are those of the last report, if there is one."
+    for path, space in found["images"].items():
+        if not space:
+            yield f"The image {path} can't be read, and doesn't count; see 'rbd du {path}'."
+
+
 def compile_report(declared: Object, found: Object, history: Mapping[str, Object], days: int) -> tuple[Object, Object]:
     """Return the report and today's sample, from the `images` and `limits` that were found `at` a time. Pure."""
-    last = history[max(history)]["nodes"] if history else {}
-    nodes = {name: known for name, room in declared["nodes"].items() if (known := room or last.get(name))}
-    usage, limits = usage_by_owner(declared, found["images"]), [*node_limits(declared, nodes), *found["limits"]]
-    sample = {"at": found["at"], "nodes": nodes, "limits": {one["name"]: one["used"] for one in limits}}
-    for section in ("vms", "groups"):
-        sample[section] = {name: one["written"] + one["snapshots"] for name, one in usage[section].items()}
+    last = history[max(history)] if history else {"nodes": {}, "pools": {}}
+    nodes = {name: known for name, room in declared["nodes"].items() if (known := room or last["nodes"].get(name))}
+    usage = usage_by_owner(declared, {path: space for path, space in found["images"].items() if space})
+    limits = [*node_limits(declared, nodes), *found["limits"]]
+    if found["osds_down"]:
+        limits = [last["pools"].get(one["name"], one) for one in limits]
+    sample = take_sample(declared, found, usage, limits) | {"nodes": nodes}
     trend = Trend(history.values(), sample, days)
     for section in ("vms", "groups"):
         for name, one in usage[section].items():
             one["growth"] = trend.growth(section, name)
-    notes = [
-        f"{name} was not reached: its VMs don't count as running, and its memory and vcpus are "
-        f"{'those of the last report' if name in nodes else 'missing'}."
-        for name, room in declared["nodes"].items()
-        if not room
-    ]
     outlook = {"limits": [trend.forecast(one) for one in limits], "date": day_of(found["at"]), "since": trend.since}
-    return usage | outlook | {"notes": notes}, sample
+    return usage | outlook | {"notes": list(usage_notes(declared, found, nodes))}, sample
 
 
 def report_usage(params: Object, check_mode: bool) -> Object:
@@ -86,11 +118,9 @@ def report_usage(params: Object, check_mode: bool) -> Object:
         pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
         history = read_figures(cluster, pool, OBJECT)
         found = {"at": time.time(), "images": space_by_image(cluster), "limits": list(storage_limits(cluster))}
+        found["osds_down"] = "OSD_DOWN" in cluster.command({"prefix": "health"})["checks"]
         usage, sample = compile_report(params["declared"], found, history, params["days"])
         changed = usage["date"] not in history
-        if "OSD_DOWN" in cluster.command({"prefix": "health"})["checks"]:
-            usage["notes"].append("OSDs are down, so the figures of the pools may be too low.")
-            sample["limits"] = {name: used for name, used in sample["limits"].items() if not name.startswith("pool ")}
         if changed and not check_mode:
             try:
                 write_figures(cluster, pool, OBJECT, {usage["date"]: sample}, surplus_days(history))

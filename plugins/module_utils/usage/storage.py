@@ -15,11 +15,12 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import has_map
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import CEPH_POOLS
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import held_by
 
@@ -29,7 +30,7 @@ THREADS = 8
 def image_space(image: Any) -> Object:
     """Return the size of an open image, and what it and its snapshots occupy, in whole objects."""
     rbd, size = librbd(), image.size()
-    if not image.features() & rbd.RBD_FEATURE_FAST_DIFF:
+    if not has_map(image, rbd):
         # Ceph would have to look for each of its objects.
         return {"provisioned": size, "written": size, "snapshots": 0}
     found: Counter[bool] = Counter()
@@ -37,29 +38,32 @@ def image_space(image: Any) -> Object:
     def count(_offset: int, length: int, exists: bool) -> None:
         found[exists] += length
 
+    def is_mapped(snapshot: Object) -> bool:
+        image.set_snap(snapshot["name"])
+        return has_map(image, rbd)
+
     image.diff_iterate(0, size, None, count, include_parent=False, whole_object=True)
-    held = sum(held_by(image).values()) if any(image.list_snaps()) else 0
+    named = [one for one in image.list_snaps() if one["namespace"] == rbd.RBD_SNAP_NAMESPACE_TYPE_USER]
+    held = sum(held_by(image).values()) if named and all(map(is_mapped, named)) else 0
     return {"provisioned": size, "written": found[True], "snapshots": held}
 
 
-def space_by_image(cluster: Cluster) -> dict[str, Object]:
-    """Return the space of all images by `pool/name`."""
+def space_by_image(cluster: Cluster) -> dict[str, Object | None]:
+    """Return the space of all images by `pool/name`; None for those that can't be read."""
 
     def look(path: str) -> Object | None:
         pool, _slash, name = path.partition("/")
-        # The image or a snapshot may be removed meanwhile; the second attempt shows which.
-        for _attempt in range(2):
-            with (
-                pools.explained(path),
-                suppress(pools.rbd.ImageNotFound),
-                pools.rbd.Image(pools[pool], name, read_only=True) as image,
-            ):
-                return image_space(image)
+        with (
+            suppress(ResourceError),
+            pools.explained(path),
+            pools.rbd.Image(pools[pool], name, read_only=True) as image,
+        ):
+            return image_space(image)
         return None
 
     with closing(Pools(cluster)) as pools, ThreadPoolExecutor(THREADS) as threads:
         paths = [f"{pool}/{name}" for pool, names in pools.homes() for name in names]
-        return {path: space for path, space in zip(paths, threads.map(look, paths), strict=True) if space}
+        return dict(zip(paths, threads.map(look, paths), strict=True))
 
 
 def limit_of(kind: str, name: str, used: float, capacity: float) -> Object:
@@ -87,9 +91,9 @@ def storage_limits(cluster: Cluster) -> Iterator[Object]:
         if crush:
             # If nothing may be used, exactly what is there is too much.
             used, left = -bytes_left(osds, pool, crush, 0), bytes_left(osds, pool, crush, dump["nearfull_ratio"])
-        yield limit_of("pool", f"pool {name}", used, used + left)
+        yield limit_of("pool", f"pool {name}", used, used + left) | {"stored": stats[name]["stored"]}
     for osd in osds.values():
-        if osd["size"]:
-            yield limit_of(
-                "osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], osd["size"] * dump["nearfull_ratio"]
-            )
+        if room := osd["size"] * dump["nearfull_ratio"]:
+            yield limit_of("osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], room) | {
+                "class": osd["class"] or ""
+            }

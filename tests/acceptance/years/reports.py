@@ -12,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -56,15 +57,21 @@ def write(cluster: Cluster, image: str, mib: int) -> None:
     must(cluster, f"rbd bench --io-type write --io-size 4M --io-threads 1 --io-total {mib}M vms/{image}; sleep 15")
 
 
-def limit_link(cluster: Cluster, node: str, link: str, mbit: int) -> None:
+def limit_link(cluster: Cluster, node: str, links: str, mbit: int) -> None:
     """Limit what a node sends; 0 ends that."""
     queue = f"tbf rate {mbit}mbit burst 128k latency 50ms" if mbit else "pfifo"
-    must(cluster, f"tc qdisc replace dev {link} root {queue}", node)
+    must(cluster, f"set -e; for link in {links}; do tc qdisc replace dev $link root {queue}; done", node)
+
+
+@cache
+def device_of(cluster: Cluster, node: str) -> str:
+    """Return the numbers of a node's disk."""
+    return must(cluster, "stat -Lc %Hr:%Lr /var/lib/ceph/osd/*/block", node).strip()
 
 
 def limit_disk(cluster: Cluster, node: str, mib: int) -> None:
     """Let the kernel limit the writes to a node's disk; 0 ends that."""
-    device = must(cluster, "stat -Lc %Hr:%Lr /var/lib/ceph/osd/*/block", node).strip()
+    device = device_of(cluster, node)
     old = Path("/sys/fs/cgroup/blkio")
     if old.exists():
         # With cgroup v1, the nodes are in the group of whoever started the lab.
@@ -84,8 +91,7 @@ def hardware(inventory: Path) -> Iterator[Cluster]:
     def limit(mbit: int, mib: int) -> None:
         for node in cluster.nodes:
             limit_disk(cluster, node, mib)
-            for link in ("eno1", "eno2"):
-                limit_link(cluster, node, link, mbit)
+            limit_link(cluster, node, "eno1 eno2", mbit)
 
     def state() -> list[str]:
         own = "corosync-quorumtool | grep Ring; pgrep qemu-system; pgrep -u nobody python; true"
@@ -193,11 +199,12 @@ def blocked(inventory: Path) -> None:
     with hardware(inventory) as cluster:
         must(cluster, f"nft 'table inet mtu {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}'", "node3")
         try:
-            status, _text, found = figures(inventory, "benchmark", f"{FACTOR} only=network")
+            status, _text, found = figures(inventory, "benchmark", f"{FACTOR} only=network accept=management")
         finally:
             must(cluster, "nft delete table inet mtu", "node3")
     named = ["to node3" in one and "MTU" in one for one in found["findings"]]
     expect(status and named == [True, True], f"the findings are {found['findings']}")
+    expect(sum("is accepted" in one for one in found["notes"]) == 6, "not just the other network is accepted")
     print("the 2 of 12 paths that lose large packets are named")
 
 

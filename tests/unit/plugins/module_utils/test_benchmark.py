@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark import probe
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.network import Probes, node_pairs
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.run import measure_subjects
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import measure_disk, refuse_unfit
+from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import measure_disk, unfit_reasons
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import (
     Subject,
     compare_figures,
@@ -83,7 +83,14 @@ def test_an_accepted_disk_must_only_keep_its_speed(accept: bool, rate: int, slow
 def test_a_busy_moment_is_no_finding() -> None:
     subjects, rates = disks("write", 1, 100, 100), iter((10, 20, 90))
     subjects[0].measure = lambda: {"write": next(rates)}
-    assert slow_findings(measure_subjects(subjects, {}, 2, lambda: None)) == []
+    measure_subjects(subjects, {}, 2, str)
+    assert slow_findings(list(compare_figures(subjects, {}, 2))) == []
+
+
+def test_it_stops_when_ceph_gets_ill_and_keeps_its_figures() -> None:
+    subjects = [Subject(key, "ssd", {}, lambda: {"write": 1}) for key in "ab"]
+    assert measure_subjects(subjects, {}, 2, ["1 osds down", ""].pop) == "1 osds down"
+    assert [one.figures for one in subjects] == [{"write": 1}, {}]
 
 
 @pytest.mark.parametrize("rate", [5e6, 1e8, 3e9])
@@ -95,11 +102,13 @@ def test_a_disk_is_busy_for_a_moment_only(rate: float) -> None:
     assert measure_disk(write)["write"] == pytest.approx(rate)
 
 
-def test_slow_operations_are_no_obstacle_but_a_backfill_is() -> None:
-    health = {"checks": {"SLOW_OPS": {"summary": {"message": "3 slow ops"}}}}
-    refuse_unfit({"health": health, "pgmap": {}})
-    with pytest.raises(ResourceError, match=r"\(data is being moved\)"):
-        refuse_unfit({"health": health, "pgmap": {"misplaced_objects": 1}})
+@pytest.mark.parametrize(
+    ("check", "storage", "stops"),
+    [("SLOW_OPS", True, False), ("PG_DEGRADED", True, True), ("PG_DEGRADED", False, False), ("MON_DOWN", False, True)],
+)
+def test_what_stops_it(check: str, storage: bool, stops: bool) -> None:
+    status = {"health": {"checks": {check: {"summary": {"message": "why"}}}}}
+    assert bool(unfit_reasons(status, storage=storage)) == stops
 
 
 def test_the_number_of_paths_grows_with_that_of_the_nodes() -> None:

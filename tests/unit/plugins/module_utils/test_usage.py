@@ -17,12 +17,12 @@ SPACE = {"provisioned": 4 * GIB, "written": GIB, "snapshots": 0}
 IMAGES = ("vms/web.disk0", "hdd/web.disk1.cairn-rollback", "vms/web.eu.disk0", "vms/gone.disk0")
 
 
-def report_of(history: dict[str, Any], silent: str = "", **variables: Any) -> tuple[Any, Any]:
+def report_of(history: dict[str, Any], silent: str = "", ceph: Any = None, **variables: Any) -> tuple[Any, Any]:
     hosts: dict[str, Any] = {"web": {"vm_vcpus": 2}, "web.eu": {"vm_memory": "2GiB"}, "gone": {"vm_state": "absent"}}
     for name, gib in {"a": 16, "b": 16, "c": 64}.items():
         facts = {"memory": gib * GIB, "cpus": 2, "ceph": {"osds": [{}]}, "domains": [{"name": "web", "active": True}]}
-        hosts[name] = variables | ({} if name == silent else {"cairn_node": facts})
-    found = {"at": NOW, "images": dict.fromkeys(IMAGES, SPACE), "limits": []}
+        hosts[name] = variables | ({} if name == silent else {"cairn_node": facts | {"hosts": dict.fromkeys("abc")}})
+    found = {"at": NOW, "images": dict.fromkeys(IMAGES, SPACE), "limits": [], "osds_down": False} | (ceph or {})
     return compile_report(declared_usage(hosts, GROUPS), found, history, 30)
 
 
@@ -66,6 +66,24 @@ def test_forecast(by_age: dict[float, int], growth: float | None, days: int | No
     *past, now = ({"at": NOW - age * DAY, "limits": {"x": used}} for age, used in by_age.items())
     found = Trend(past, now, 30).forecast({"name": "x", "used": by_age[0], "capacity": 100})
     assert (found["growth"], found["days_left"]) == (growth, days)
+
+
+def test_data_that_moves_to_a_new_osd_is_no_growth() -> None:
+    def osds(*used: int) -> list[Any]:
+        return [{"kind": "osd", "name": at, "class": "ssd", "used": one, "capacity": 85} for at, one in enumerate(used)]
+
+    sample = report_of({}, ceph={"at": NOW - 30 * DAY, "limits": osds(80, 0)})[1]
+    limits = report_of({"then": sample}, ceph={"limits": osds(45, 45)})[0]["limits"]
+    assert [one["days_left"] for one in limits[2:]] == [240, 240]
+
+
+def test_failures_falsify_no_trend() -> None:
+    pool = {"kind": "pool", "name": "pool vms", "used": 55, "capacity": 85}
+    history = {"then": report_of({}, ceph={"at": NOW - DAY, "limits": [pool]})[1]}
+    ill = {"limits": [pool | {"capacity": 42}], "osds_down": True, "images": {IMAGES[0]: None}}
+    usage, sample = report_of(history, ceph=ill)
+    assert (usage["limits"][2]["days_left"], usage["groups"]["shop"]["growth"], len(usage["notes"])) == (None, None, 2)
+    assert "pool vms" not in sample["limits"]
 
 
 def test_old_samples_are_thinned_to_one_a_month() -> None:
