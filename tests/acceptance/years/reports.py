@@ -175,10 +175,10 @@ def healthy(inventory: Path) -> None:
 
 
 def slowed(inventory: Path) -> None:
-    """One link and one disk get a fifth of their speed. They are named, and no others, while a client writes."""
+    """A link gets a fifth of its speed, a disk a tenth. They are named, and no others, while a client writes."""
     with hardware(inventory) as cluster:
         limit_link(cluster, "node2", "eno2", LINK_MBIT // 5)
-        limit_disk(cluster, "node3", DISK_MIB // 5)
+        limit_disk(cluster, "node3", DISK_MIB // 10)
         osd = must(cluster, "cat /var/lib/ceph/osd/*/whoami", "node3").strip()
         must(cluster, 'systemd-run --collect --unit writer python3 -c "$(cat)"', stdin=WRITER)
         try:
