@@ -42,9 +42,9 @@ def _losses(inventory: Inventory, members: list[str]) -> list[list[str]]:
     if not (inventory.cluster("ha_enabled") and inventory.cluster("ha_spare") and len(members) > 1):
         return []
     domains: dict[str, list[str]] = {}
-    if inventory.cluster("ha_survive") == "domain":
-        for name, node in inventory.nodes.items():
-            domains.setdefault(node.get("ha_domain") or name, []).append(name)
+    if inventory.across_domains:
+        for name, domain in inventory.domains.items():
+            domains.setdefault(domain, []).append(name)
     return [*([name] for name in members), *domains.values()]
 
 
