@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import controller
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import needs_of
 
@@ -30,12 +31,12 @@ COLUMNS = {
 }
 
 
-def _room(node: Machine, facts: Object | None, vms: set[str]) -> Object | None:
+def _room(node: Machine, facts: Object | None, vms: set[str], reserved: int) -> Object | None:
     if not facts:
         return None
     osds = 0 if node.get("ceph_osd_placement") == "vm" else len(facts["ceph"]["osds"])
     room = room_for_vms(node, facts, osds, vms)
-    return {"memory": max(room.memory, 0), "vcpus": max(room.vcpus, 0)}
+    return {"memory": max(room.memory - reserved, 0), "vcpus": max(room.vcpus, 0)}
 
 
 def _losses(inventory: Inventory, members: list[str]) -> list[list[str]]:
@@ -65,9 +66,12 @@ def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str
     }
     members = {group: vms.keys() & names for group, names in groups.items() if group not in ("all", "ungrouped")}
     needs = [needs_of(vm, {}, frozenset()) for vm in present]
+    for name, node in nodes.items():
+        node.facts = facts[name]
+    reserved = service_memory(inventory)
     # AWX leaves out disabled hosts, which are still members.
     rooms: Object = {name: None for own in facts.values() if own for name in own["hosts"]}
-    rooms |= {name: _room(node, facts[name], set(vms)) for name, node in nodes.items()}
+    rooms |= {name: _room(node, facts[name], set(vms), reserved.get(name, 0)) for name, node in nodes.items()}
     return {
         "vms": vms,
         "groups": {group: sorted(names) for group, names in members.items() if names},

@@ -69,7 +69,7 @@ class Benchmark:
         self.calm = True
         if reason := self.unfit():
             raise ResourceError(f"Ceph is in no state for a benchmark ({reason}); run it when that is over.")
-        self.pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
+        self.pool = params["pool"] or cluster_settings(cluster.pool_names())[0]
         self.subjects = list(probes.subjects())
         if params["storage"]:
             self.subjects += disk_subjects(cluster, params["nodes"]) if params["nodes"] else ()

@@ -115,7 +115,7 @@ def report_usage(params: Object, check_mode: bool) -> Object:
     if params["days"] < 1:
         raise ResourceError(f"days is {params['days']}, but must be at least 1.")
     with Cluster(params) as cluster:
-        pool = params["pool"] or cluster_settings(cluster.rados.list_pools())[0]
+        pool = params["pool"] or cluster_settings(cluster.pool_names())[0]
         history = read_figures(cluster, pool, OBJECT)
         found = {"at": time.time(), "images": space_by_image(cluster), "limits": list(storage_limits(cluster))}
         found["osds_down"] = "OSD_DOWN" in cluster.command({"prefix": "health"})["checks"]

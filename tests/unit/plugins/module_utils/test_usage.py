@@ -21,7 +21,8 @@ def report_of(history: dict[str, Any], silent: str = "", ceph: Any = None, **var
     hosts: dict[str, Any] = {"web": {"vm_vcpus": 2}, "web.eu": {"vm_memory": "2GiB"}, "gone": {"vm_state": "absent"}}
     for name, gib in {"a": 16, "b": 16, "c": 64}.items():
         facts = {"memory": gib * GIB, "cpus": 2, "ceph": {"osds": [{}]}, "domains": [{"name": "web", "active": True}]}
-        hosts[name] = variables | ({} if name == silent else {"cairn_node": facts | {"hosts": dict.fromkeys("abc")}})
+        facts |= {"hosts": dict.fromkeys("abc"), "ha": {"running": True, "nodes": {}}}
+        hosts[name] = variables | ({} if name == silent else {"cairn_node": facts})
     found = {"at": NOW, "images": dict.fromkeys(IMAGES, SPACE), "limits": [], "osds_down": False} | (ceph or {})
     return compile_report(declared_usage(hosts, GROUPS), found, history, 30)
 
