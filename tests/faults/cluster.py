@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 from xml.etree import ElementTree
 
 import witness
@@ -107,7 +107,7 @@ class Cluster:
         self.line: subprocess.Popen[bytes] | None = None
         self.pacemaker = not self.on(next(iter(self.nodes)), "systemctl is-active pacemaker").returncode
 
-    def __enter__(self) -> Cluster:
+    def __enter__(self) -> Self:
         """Return the cluster."""
         return self
 

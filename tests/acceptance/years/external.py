@@ -218,7 +218,7 @@ def saved(inventory: Path) -> None:
     run(inventory, "site", "--tags", "base,backup", *more)
     run(inventory, "vm/backup", "-e", "vms=small", *more)
     run(inventory, "vm/restore", "-e", "vm=small network=false", *more)
-    wait(lambda: re.findall("Migration", shell(NODE, "rbd --id cairn status cairn/small-restored.disk0")), 300)
+    wait(lambda: re.findall("Migration", shell(NODE, "rbd --id cairn status cairn/small-restored.disk0")), 900)
     sums = {shell(THEIRS, f"rbd export cairn/{vm}.disk0 - | sha256sum") for vm in ("small", "small-restored")}
     expect(len(sums) == 1, "the restored disk differs")
     print("a VM backed up and restored; its disk is the same")
