@@ -8,6 +8,7 @@ from __future__ import annotations
 import random
 import re
 import subprocess
+import sys
 import tempfile
 import time
 from dataclasses import replace
@@ -21,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import b
 # Nodes, VMs and the number of clusters of each kind. hbal needs hours for the large ones.
 COMPARED = ((3, 30, 5), (5, 100, 3), (16, 320, 1))
 LARGE = ((32, 1000), (100, 3000), (100, 10000))
+SECONDS = 5
 # How the cluster got out of balance.
 KINDS = ("returned", "grown", "drifted")
 # GiB, vcpus, and how common the size is.
@@ -107,8 +109,8 @@ def compare(bench: Bench, name: str, clusters: list[Cluster]) -> int:
 
 
 def main() -> None:
-    """Run the benchmark. Its seconds are processor time."""
-    bench, worse = Bench("balance"), []
+    """Run the benchmark; fail if hbal is ever better, or a plan takes too long. Its seconds are processor time."""
+    bench, worse, slowest = Bench("balance"), [], 0.0
     for count, vms, seeds in COMPARED:
         clusters = [cluster(count, vms, kind, seed) for kind in KINDS for seed in range(seeds)]
         worse.append(compare(bench, f"{len(clusters)} clusters of {count} nodes, {vms} VMs", clusters))
@@ -119,10 +121,14 @@ def main() -> None:
             start = time.process_time()
             moves = balancing_moves(nodes, groups)
             seconds = time.process_time() - start
+            slowest = max(slowest, seconds)
             before, after = (Imbalance(nodes, one).value for one in (groups, moved(groups, moves)))
             note = f"{len(moves)} migrations, imbalance from {before:.1f} to {after:.1f}"
-            bench.add(f"{count} nodes, {vms} VMs, {kind}", [seconds], "s", target="5 s", note=note)
+            bench.add(f"{count} nodes, {vms} VMs, {kind}", [seconds], "s", target=f"{SECONDS} s", note=note)
     bench.finish()
+    total = len(KINDS) * sum(seeds for _count, _vms, seeds in COMPARED)
+    print(f"hbal is better on {sum(worse)} of {total} clusters; up to {vms} VMs on {count} nodes in {slowest:.1f} s")
+    sys.exit(any(worse) or slowest > SECONDS)
 
 
 if __name__ == "__main__":

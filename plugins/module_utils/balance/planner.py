@@ -4,7 +4,8 @@
 """Chooses few migrations that even out the nodes. Pure.
 
 The planner keeps adding the migration that gains most. Then it takes them back, a few at a time, to see whether they
-are still needed, or whether others are better by now.
+are still needed, or whether others are better by now. In a small cluster, where single VMs matter, it also tries
+migrations that lose at first, and only pay off together with others.
 
 No migration depends on another: a node only takes what it could take if none of its VMs left. So they can run in any
 order, and any of them can fail.
@@ -29,6 +30,8 @@ TOLERANCE = 5.0
 EFFORT = 3_000_000
 # How many migrations are reconsidered together in each pass. Large clusters only get the first passes.
 PASSES = (1, 1, 2, 3, 4) * 5 + (1,)
+# The most migrations to try although they lose at first. Large clusters get fewer, or none.
+DETOURS = 1000
 # More than the rounding errors.
 NOTICEABLE = 1e-5
 
@@ -175,13 +178,31 @@ class Planner:
             self.take_back(number)
         # Without one of them, so that the same steps don't lead to the same plan.
         self.barred = numbers[0] if len(numbers) > 1 else None
+        self.descend()
+        self.barred = None
+        if self.cost() >= cost:
+            self.restore(moves)
+
+    def descend(self) -> None:
+        """Add migrations as long as they help, without a look at failovers."""
         while self.imbalance.value > self.tolerance and self.allowance > 0:
             found = self.best(islice(self.routes(), self.width), self.least_gain)
             if not found:
                 break
             self.add(*found)
-        self.barred = None
-        if self.cost() >= cost:
+
+    def detour(self, dice: random.Random) -> None:
+        """Replace a few migrations with a random one and those that suit it, if that makes a better plan."""
+        moves, cost = dict(self.moves), self.cost()
+        for number in dice.sample(list(moves), min(dice.randint(1, max(PASSES)), len(moves))):
+            self.take_back(number)
+        number = dice.randrange(len(self.groups))
+        group = self.groups[number]
+        targets = [node for node in self.nodes if node != group.node and self.allows(group, node)]
+        if targets and number not in self.moves:
+            self.add(number, dice.choice(targets))
+        self.descend()
+        if self.cost()[0] > cost[0] - NOTICEABLE or not self.is_safe():
             self.restore(moves)
 
     def improve(self, together: int, dice: random.Random) -> None:
@@ -207,4 +228,6 @@ def balancing_moves(
     dice = random.Random(0)
     for together in PASSES[: max(planner.width // len(nodes), 1)]:
         planner.improve(together, dice)
+    for _detour in range(min(planner.width // len(nodes), len(groups) ** 2, DETOURS)):
+        planner.detour(dice)
     return {groups[number]: target for number, target in planner.moves.items()}
