@@ -73,6 +73,10 @@ vms:
       description: Power state, which is V(running), V(stopped) or V(paused).
       type: str
       returned: when the VM exists
+    placement:
+      description: A sentence that says why the VM runs on its node.
+      type: str
+      returned: when the VM was created and started
     closed_nodes:
       description:
         - Nodes to which the running VM can't move before its next start, because its CPU has features that they lack.

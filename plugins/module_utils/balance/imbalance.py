@@ -37,6 +37,12 @@ class Usage:
         mean = self.mean = sum(self.used.values()) / len(self.used)
         self.variance = sum([(one - mean) ** 2 for one in self.used.values()]) / len(self.used)
 
+    def adding(self, node: str, amount: float) -> float:
+        """Return what the standard deviation would be if a node used this much more."""
+        place, count = self.places[node], len(self.used)
+        more = amount * self.percent_of_one[place]
+        return sqrt(abs(self.variance + more * (2 * (self.used[place] - self.mean) + more - more / count) / count))
+
     def slopes(self, amount: float) -> list[float]:
         """Return for each node how fast the standard deviation grows if it uses this much more."""
         factor = amount / (len(self.used) * sqrt(self.variance)) if self.variance else 0.0
@@ -90,6 +96,16 @@ class Imbalance:
         self._add(group, source, -1)
         self._add(group, target, 1)
         self.value = self._update()
+
+    def add(self, group: VmGroup, node: str) -> None:
+        """Start VMs on a node."""
+        self._add(group, node, 1)
+        self.value = self._update()
+
+    def adding(self, group: VmGroup, node: str) -> float:
+        """Return what the imbalance would be if VMs started on a node."""
+        amounts = (group.memory, group.vcpus, group.load, group.memory)
+        return sum(part.adding(node, amount) for part, amount in zip(self.parts, amounts, strict=True))
 
     def ranking(self, memory: float, vcpus: float, load: float) -> list[str]:
         """Return the nodes, first the one that a VM of this size should leave most."""

@@ -43,12 +43,13 @@ class Planner:
         """Start without migrations."""
         self.nodes, self.groups = {node.name: node for node in nodes}, groups
         self.tolerance, self.allowance = tolerance, most
-        self.least_gain = max(tolerance / len(groups), NOTICEABLE)
+        count = max(len(groups), 1)
+        self.least_gain = max(tolerance / count, NOTICEABLE)
         self.imbalance = Imbalance(nodes, groups)
         self.moves: dict[int, str] = {}
         self.barred: int | None = None
         self.sizes = [(group.memory, group.vcpus, group.load, len(group.names)) for group in groups]
-        self.average = [sum(size[part] for size in self.sizes) / len(groups) for part in range(3)]
+        self.average = [sum(size[part] for size in self.sizes) / count for part in range(3)]
         self.movable: dict[str, list[int]] = {name: [] for name in self.nodes}
         self.memory = {node.name: node.memory for node in nodes}
         self.vcpus = {node.name: node.vcpus for node in nodes}
@@ -62,7 +63,7 @@ class Planner:
         self.stranded = {lost: failover.stranded(lost) for lost in failures(nodes, groups)}
         # Positions in the ranking, from the top for the source and from the bottom for the target.
         self.pairs = sorted(product(range(len(nodes)), repeat=2), key=sum)
-        self.width = max(EFFORT * len(nodes) // len(groups) ** 2, 3)
+        self.width = max(EFFORT * len(nodes) // count**2, 3)
 
     def failover(self) -> Failover:
         """Return the cluster after the migrations."""

@@ -59,12 +59,18 @@ def companions(cib: Element, at: Mapping[str, str]) -> list[tuple[str, ...]]:
     return sorted({tuple(sorted(group)) for group in groups.values()})
 
 
-def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str, set[str]]:
-    """Return the nodes to which each VM should not move: it would restart there, or vm_prefer ranks them lower."""
-    found, scores = defaultdict(set, moves.closed_nodes(cib)), defaultdict[str, dict[str, int]](dict)
+def preferences(cib: Element) -> dict[str, dict[str, int]]:
+    """Return the scores of the nodes in each VM's vm_prefer."""
+    scores = defaultdict[str, dict[str, int]](dict)
     for one in cib.iterfind("configuration/constraints/rsc_location"):
         if one.get("id", "").startswith(ident("prefer", "")):
             scores[one.get("rsc", "").removeprefix(VM)][one.get("node", "")] = int(one.get("score", "0"))
+    return scores
+
+
+def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str, set[str]]:
+    """Return the nodes to which each VM should not move: it would restart there, or vm_prefer ranks them lower."""
+    found, scores = defaultdict(set, moves.closed_nodes(cib)), preferences(cib)
     for name in scores.keys() & at.keys():
         own = scores[name]
         found[name] = found[name] | {node for node in nodes if own.get(node, 0) < own.get(at[name], 0)}

@@ -28,7 +28,9 @@ REMOTE = "cairn-remote"
 WITNESS = "cairn-witness"
 # The last kind is left over from a power failure, see power.py in the role ha, and has long expired.
 CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-there-", "cairn-power-")
-VM_CONSTRAINTS = tuple(f"cairn-{kind}-" for kind in ("nodes", "prefer", "apart", "domain", "together", "order", "cpu"))
+VM_CONSTRAINTS = tuple(
+    f"cairn-{kind}-" for kind in ("nodes", "prefer", "apart", "domain", "together", "order", "cpu", "place")
+)
 
 
 def resource_id(vm: str) -> str:

@@ -23,6 +23,7 @@ from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
 from ansible.module_utils.common.warnings import warn
+from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
@@ -35,11 +36,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     model_names,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import DEFAULTS, new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, outcome, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, outcome, placement, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     VM,
     VM_CONSTRAINTS,
@@ -65,6 +67,8 @@ NOT_YET = "{} can't move to {} until the next start, because of CPU features tha
 NEVER = "{} can't run on {}, which can't provide the CPU model; remove vm_cpu_model, or set vm_nodes."
 # Seconds that Pacemaker may take in addition to a guest's shutdown timeout.
 PATIENCE = 180.0
+# Seconds for which the load is measured before new VMs are placed.
+MEASURE = 2
 
 
 class RunningDomain(Domain):
@@ -168,6 +172,8 @@ class Vms(Domains):
         self.closed_now: dict[str, list[str]] = {}
         # The nodes that may run a VM, but lack the CPU model that was chosen for it.
         self.lacking: dict[str, list[str]] = {}
+        # The new VMs that this task starts, each with the node that the planner chose.
+        self.placed: dict[str, ChosenNode | None] = {}
         # Earlier failures don't count: they have been fixed since, or will expire.
         self.since = time.time()
 
@@ -272,6 +278,8 @@ class Vms(Domains):
             live = domain.XMLDesc() if domain else None
         entry = self.entry(text, live)
         power = "stopped" if domain is None else self.power_of(domain)
+        if node and name in self.placed:
+            entry |= {"placement": placement.explain_placement(name, node, self.placed[name])}
         return entry | {
             "power": power,
             "autostart": False,
@@ -376,7 +384,8 @@ class Vms(Domains):
         if off:
             self.tell(off)
             self.wait_for(dict.fromkeys(off, "stopped"))
-        self.tell(frozenset())
+        hints = self.place({w["name"] for current, w, _changes in kept if not current})
+        self.tell(frozenset(), hints)
         registry.write_definitions(self.cluster, self.params["pool"], {}, [wanted["name"] for wanted in gone])
         self.wait_for({w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)})
         for _current, wanted, _changes in kept:
@@ -384,7 +393,21 @@ class Vms(Domains):
         if not alike(self.processors):
             # Where a VM can't move depends on where it has started.
             self.read(self.wanted)
+        if hints or not alike(self.processors):
             self.tell(frozenset())
+
+    def place(self, new: set[str]) -> Wanted:
+        """Return the constraints that suggest a node for each new VM that should run."""
+        if not new:
+            return []
+        cib, shown = merge(cli.query(), self.elements(), ()), cli.monitor()
+        names = {name for name, power in powers(cib).items() if name in new and power == "running"}
+        nodes = [name for name, node in cli.nodes(shown).items() if name in self.remote and moves.takes_vms(node)]
+        if not (names and nodes):
+            return []
+        chosen = placement.place_new(cib, shown, measure_load(nodes, MEASURE), names)
+        self.placed = {name: chosen.get(name) for name in names}
+        return placement.hints(chosen)
 
     @staticmethod
     def moves(changes: list[Change]) -> bool:
@@ -437,12 +460,12 @@ class Vms(Domains):
                     own = [change for change in changes if change.field not in AROUND]
                     RunningDomain(domain, self.texts[name]).change(own, self.live[name])
 
-    def tell(self, stopped: set[str] | frozenset[str]) -> None:
+    def tell(self, stopped: set[str] | frozenset[str], hints: Wanted | None = None) -> None:
         """Write the VMs' elements to the CIB in one step; a VM to be removed stays in it while it is in `stopped`."""
         cib = cli.query()
         present = {item["name"] for item in self.wanted if item["state"] != "absent"}
         going = {item["name"] for item in self.wanted} - present
-        wanted = self.elements(stopped)
+        wanted = self.elements(stopped) + (hints or [])
         wanted += [(section, switched_off(one)) for section, one in elements_of(cib, going & stopped)]
         ours = {one.get("id", "") for _place, one in elements_of(cib, {item["name"] for item in self.wanted})}
         cli.patch(cib, merge(cib, wanted, ours))

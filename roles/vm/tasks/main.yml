@@ -83,6 +83,12 @@
   register: _vm_cluster
   when: cairn_plan.ha is not none
 
+- name: Show where new VMs run, and why
+  ansible.builtin.debug:
+    msg: "{{ _vm_placed }}"
+  run_once: true
+  when: _vm_placed | length > 0
+
 - name: Reserve PCI devices for VMs
   cairn.hci.pci_device:
     devices: "{{ cairn_plan.nodes[inventory_hostname].pci_devices }}"

@@ -5,3 +5,4 @@ _vm_moving: "{{ ansible_check_mode | ternary(cairn_plan.moves | map(attribute='n
 _vm_restarts: >-
   {{ _vm_domains.domains | default([])
      + ((_vm_cluster.vms | default([])) if inventory_hostname == ansible_play_hosts[0] else []) }}
+_vm_placed: "{{ _vm_cluster.vms | default([]) | selectattr('placement', 'defined') | map(attribute='placement') }}"

@@ -1,0 +1,60 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Suggests the nodes of new VMs to Pacemaker, which knows nothing of load, and says why.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Set
+from dataclasses import replace
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode, choose_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, ident, merge
+
+# The score of a suggestion. It only decides among nodes that are equal by all rules, and never moves a running VM.
+HINT = 10
+# The node of a VM that doesn't run yet.
+NOWHERE = ""
+
+
+def hints(chosen: Mapping[str, ChosenNode]) -> Wanted:
+    """Return the constraints that suggest these nodes."""
+    return [("constraints", moves.pull(ident("place", name), name, one.node, HINT)) for name, one in chosen.items()]
+
+
+def place_new(cib: Element, shown: Element, loads: Mapping[str, NodeLoad], names: Set[str]) -> dict[str, ChosenNode]:
+    """Return the nodes of new VMs, which `cib` already has. `loads` has the nodes that can take VMs."""
+    at = {name: node for name, node in balance.where_running(shown).items() if node in loads}
+    everyone = at | dict.fromkeys(names, NOWHERE)
+    groups = list(balance.vm_groups(cib, everyone, {**loads, NOWHERE: NodeLoad(0, {})}))
+    running = [group for group in groups if group.node != NOWHERE]
+    # A new VM is expected to be as busy as the others.
+    busy = sum(group.load for group in running) / max(sum(group.vcpus for group in running), 1)
+    joins = {name: {at[one] for one in own if one in at} for own in balance.companions(cib, everyone) for name in own}
+    scores, new = balance.preferences(cib), {}
+    for group in groups:
+        if group.node == NOWHERE:
+            among = frozenset(filter(group.runs_on, joins[group.names[0]] or loads))
+            preferred = sum((Counter(scores[name]) for name in group.names), Counter[str]())
+            new[replace(group, load=busy * group.vcpus, among=among)] = preferred
+    found = choose_nodes(list(balance.node_sizes(cib, at, loads)), running, new)
+    chosen = {name: one for group, one in found.items() for name in group.names}
+    # In a full cluster, an even spread may leave no gap for the last VMs.
+    then = balance.where_running(cli.simulate(merge(cib, hints(chosen), ())))
+    return chosen if names <= then.keys() else {}
+
+
+def explain_placement(name: str, node: str, chosen: ChosenNode | None) -> str:
+    """Say why a new VM runs where it does."""
+    if chosen is None:
+        return f"{name} starts on {node}, which Pacemaker chose, because the planner found no room within all rules."
+    if chosen.node != node:
+        return f"{name} starts on {node}, because Pacemaker overruled the planner's {chosen.node}; see 'crm_mon -1'."
+    return f"{name} starts on {node}, {chosen.why}."
