@@ -4,6 +4,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   all:
     - appliance_info
+    - awake_node
     - balance_info
     - benchmark
     - benchmark_probe

@@ -1,5 +1,10 @@
 ---
 # ansible-playbook playbooks/cluster_stop.yml [-e poweroff=true] [-e emergency=true]
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: steps/wake.yml
+  vars:
+    need_awake: "{{ not emergency | default(false) | bool }}"
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:

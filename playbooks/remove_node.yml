@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/remove_node.yml -e node=node4 [-e powered_off=true]
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: steps/wake.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:

@@ -1,6 +1,9 @@
 ---
 # ansible-playbook playbooks/replace_node.yml -e node=node2
 # The node is a new server with the name of the old one, or a member whose storage address changes.
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: steps/wake.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:

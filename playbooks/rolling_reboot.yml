@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/rolling_reboot.yml [-e leave_domains=true]
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: steps/wake.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
 

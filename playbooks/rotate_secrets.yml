@@ -3,6 +3,9 @@
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: steps/whole.yml
 
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: steps/wake.yml
+
 - name: Check the inventory and the nodes
   hosts: nodes
   gather_facts: false

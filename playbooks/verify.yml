@@ -3,6 +3,7 @@
   ansible.builtin.import_playbook: steps/preflight.yml
   vars:
     cluster_lock: false
+    need_awake: false
 
 - name: Compare the cluster with the inventory
   hosts: nodes

@@ -5,6 +5,11 @@ minor_changes:
   - >-
     ``playbooks/balance.yml`` proposes few live migrations that even out memory, vcpus, load and failure domains, and carries them out with
     ``-e apply=true``. The module ``balance_info`` returns the plan.
+  - vm - A new VM starts on the node that keeps the cluster most even, also in measured load. ``placement`` says why, and ``site.yml`` shows it.
+  - ha - With ``ha_balance``, the cluster balances itself by schedule.
+  - >-
+    ha - With ``ha_sleep``, nodes without OSDs are emptied and switched off while the others can do without them. ``playbooks/wake.yml`` and
+    the module ``awake_node`` wake them early.
   - >-
     Servers of different processor generations: if the nodes differ, VMs start with the best CPU that all nodes of the same vendor have in
     common, and can move between them in both directions. Running VMs keep their CPU until their next start.

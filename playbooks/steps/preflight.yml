@@ -2,6 +2,9 @@
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: whole.yml
 
+- name: Wake the sleeping nodes
+  ansible.builtin.import_playbook: wake.yml
+
 # Ansible skips a play without hosts and calls that a success, so localhost reports an inventory without nodes.
 - name: Check the inventory and the nodes
   hosts: "{{ groups['nodes'] | default([]) or ['localhost'] }}"

@@ -249,6 +249,15 @@ verbs:
       - {name: migrate_timeout, title: Seconds that it may take, type: integer, default: 3600, advanced: true}
       - *lock
 
+  - name: wake
+    title: Wake the sleeping nodes
+    playbook: wake.yml
+    help: Switches on the nodes that are off to save power. They stay on until their hours begin again.
+    page: maintenance/sleep
+    done: "All nodes: awake"
+    questions:
+      - *lock
+
   - name: rolling_update
     title: Update all nodes, one at a time
     playbook: rolling_update.yml

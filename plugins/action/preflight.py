@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import wake_first
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import (
@@ -31,6 +32,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     attempt,
     first_pool,
     forget_doubles,
+    known,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import check as check_inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
@@ -96,10 +98,14 @@ class ActionModule(ActionBase):
             problems.add("", sentence)
             inventory.twice = True
         others = {entry.get("_preflight_other"): entry for entry in self._task.args.get("others") or []}
-        for node in inventory.nodes.values():
-            reason = controller.answer(node, hostvars[node.name].get(ANSWER) or others.get(node.name))
-            if reason is not None and node.name not in inventory.vms:
-                problems.add("", nodes.explain_silence(node, reason))
+        reasons = {
+            name: controller.answer(node, hostvars[name].get(ANSWER) or others.get(name))
+            for name, node in inventory.nodes.items()
+        }
+        for name, reason in reasons.items():
+            if reason is not None and name not in inventory.vms:
+                asleep = known(inventory, "peers").get(name, {}).get("asleep")
+                problems.add("", wake_first(name) if asleep else nodes.explain_silence(inventory.nodes[name], reason))
         forget_doubles(inventory)
         members.complete_nodes(inventory)
         hosts = [*inventory.vms.values(), *inventory.nodes.values()]

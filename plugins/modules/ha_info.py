@@ -47,6 +47,7 @@ RETURN = r"""
 ha:
   description:
     - State of the cluster, with its nodes, its resources and the latest failure of each resource.
+    - C(sleepers) are the nodes with C(ha_sleep), each with its C(hours), its C(stage), C(since) when, and C(why).
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.
   returned: success
   type: dict
@@ -64,7 +65,7 @@ ha:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -79,12 +80,13 @@ OPTIONS = {
 
 def state() -> Object:
     """Return what Pacemaker reports now."""
-    shown = cli.monitor()
+    cib, shown = cli.query(), cli.monitor()
     resources = cli.resources(shown)
     return {
-        "quorum": cli.is_ready(cli.query()),
+        "quorum": cli.is_ready(cib),
         "busy": any(one["pending"] for one in resources.values()),
         "nodes": cli.nodes(shown),
+        "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
         "resources": resources,
         "failures": cli.latest_failures(shown),
     }

@@ -50,6 +50,7 @@ CLUSTER_WIDE = (
     "ha_survive",
     "ha_migration_network",
     "ha_migrations",
+    "ha_balance",
     "mirror_sites",
     "mirror_secret",
     "mirror_interval",

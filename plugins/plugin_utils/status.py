@@ -13,6 +13,7 @@ from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -26,6 +27,21 @@ def table(header: tuple[str, ...], rows: Iterable[tuple[object, ...]]) -> list[s
     widths = [max(len(row[column]) for row in texts) for column in range(len(header))]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in texts]
     return [*lines, ""]
+
+
+def sleep_state(name: str, ha: Object | None) -> str | None:
+    """The stage of a node that is out of service to save power."""
+    stage = (ha or {}).get("sleepers", {}).get(name, {}).get("stage")
+    return str(stage) if stage in OUT else None
+
+
+def sleep_table(ha: Object | None) -> list[str]:
+    """The nodes with ha_sleep, and what last happened to each."""
+    rows = []
+    for name, one in (ha or {}).get("sleepers", {}).items():
+        since = f"{datetime.fromtimestamp(one['since']).astimezone():%a %H:%M}" if one["since"] else "-"
+        rows.append((name, ", ".join(one["hours"]), one["stage"], since, one["why"]))
+    return table(("NODE", "MAY SLEEP", "IS", "SINCE", "WHY"), rows) if rows else []
 
 
 def node_state(name: str, ha: Object | None) -> str:
@@ -48,11 +64,12 @@ def node_row(name: str, facts: Object | None, ceph: Object, ha: Object | None) -
     managers = ceph.get("managers", [])
     manager = "-" if name not in managers else "active" if managers[0] == name else "standby"
     if facts is None:
-        return name, "DOES NOT ANSWER", "-", "-", monitor, manager, f"{sum(o['up'] for o in own)}/{len(own)} up", "-"
+        state = sleep_state(name, ha) or "DOES NOT ANSWER"
+        return name, state, "-", "-", monitor, manager, f"{sum(o['up'] for o in own)}/{len(own)} up", "-"
     running = sum(domain["active"] for domain in facts["domains"])
     return (
         name,
-        node_state(name, ha),
+        sleep_state(name, ha) or node_state(name, ha),
         facts["cpus"],
         human(facts["memory"]),
         monitor,
@@ -144,7 +161,7 @@ def fence_rows(ha: Object | None) -> list[tuple[object, ...]]:
 def vm_table(nodes: Mapping[str, Object | None], wanted: Mapping[str, str], ha: Object | None) -> list[str]:
     """The VMs; if Pacemaker runs, with its view of them before the last column."""
     header: tuple[str, ...] = ("VM", "NODE", "STATE", "VCPUS", "MEMORY", "LOG IN WITH")
-    rows = vm_rows(nodes, wanted)
+    rows = vm_rows({name: facts for name, facts in nodes.items() if facts or not sleep_state(name, ha)}, wanted)
     if ha is not None:
         header = (*header[:-1], "PACEMAKER", header[-1])
         rows = [(*row[:-1], seen(ha["resources"].get(resource_id(str(row[0])))), row[-1]) for row in rows]
@@ -164,6 +181,7 @@ def status(
         *ha_headline(ha),
         *libvirt_headline(nodes),
         *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MANAGER", "OSDS", "VMS"), node_rows),
+        *sleep_table(ha),
         *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
         *table(("POOL", "COPIES", "STORED", "AVAILABLE"), pool_rows),
         *(table(("FENCE DEVICE", "AGENT", "STATE", "WATCHED FROM"), fencing) if fencing else []),

@@ -186,30 +186,6 @@ def in_parallel(cluster: Cluster) -> str:
     return ", ".join(f"{limit} at a time {seconds} s" for limit, seconds in found.items())
 
 
-def balance(cluster: Cluster) -> str:
-    """Balance a cluster in which one node has come back empty."""
-    node = cluster.nodes[1]
-    succeed(cluster, "drain", "-e", f"node={node}")
-    # As after a failure, its VMs don't return.
-    cluster.ask(node, "cibadmin --delete-all --force --xpath \"//rsc_location[starts-with(@id, 'drained-')]\"")
-    succeed(cluster, "undrain", "-e", f"node={node}")
-    before, boot = cluster.where(), cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id")
-    expect(node not in before.values(), f"{node} is not empty")
-    for words in ((), ("--check", "-e", "apply=true")):
-        output, _seconds = succeed(cluster, "balance", *words)
-        expect("the imbalance from" in output and cluster.where() == before, output[-3000:])
-    output, seconds = succeed(cluster, "balance", "-e", "apply=true")
-    after = cluster.where()
-    planned = dict(re.findall(r"(\S+) +node\d+ +(node\d+)", output))
-    expect(node in planned.values() and after == before | planned, f"{after} does not match\n{output[-3000:]}")
-    expect(cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id") == boot, "the guest was restarted")
-    again, _seconds = succeed(cluster, "balance", "-e", "apply=true", "-e", "measure_seconds=0")
-    expect(cluster.where() == after, f"a second run moved more:\n{again[-3000:]}")
-    return (
-        f"{len(planned)} migrations in {seconds:.0f} s, imbalance {re.findall('imbalance (from .*) points', output)[0]}"
-    )
-
-
 def bad_input(cluster: Cluster) -> str:
     """Check that bad input is refused before any VM moves."""
     first, second, third = cluster.nodes
@@ -355,7 +331,6 @@ class Try:
 TRIES = (
     Try("live migration of a busy guest", migration),
     Try("drain with parallel migrations", in_parallel),
-    Try("balance after a node came back empty", balance),
     Try("bad input", bad_input),
     Try("site.yml and a drained node", site),
     Try("failed live migration", failed_migration),

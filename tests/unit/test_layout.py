@@ -24,7 +24,7 @@ LAYERS = (
     {"module_utils/services", "module_utils/snapshot"},
     {"module_utils/mirror"},
     {"module_utils/backup"},
-    {"module_utils/restore", "module_utils/usage", "module_utils/benchmark"},
+    {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
     {"module_utils/transfer"},
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},

@@ -56,7 +56,9 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
         async with AsyncExitStack() as working:
             await working.enter_async_context(parts.runs)
             await working.enter_async_context(parts.cluster)
-            await working.enter_async_context(monitoring.Nightly(parts.runs))
+            await working.enter_async_context(
+                monitoring.Nightly(parts.runs, partial(parts.cluster.state, watching=False))
+            )
             await working.enter_async_context(Copies(settings))
             yield
 

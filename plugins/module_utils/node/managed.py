@@ -69,6 +69,7 @@ SERVICES = (
     "cairn-restore-fetch.timer",
     "cairn-restore-proof.timer",
     "cairn-restore.socket",
+    "cairn-schedule.timer",
     "chrony.service",
     "corosync.service",
     "frr.service",

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element, SubElement
 
@@ -33,6 +34,8 @@ THERE = 10_000
 # Pacemaker forgets a failure after this long without another one.
 FAILURE_TIMEOUT = "10min"
 DOMAIN = "cairn-domain"
+# The attribute of a node with its ha_sleep, and the cluster's property with ha_balance; both in JSON.
+SLEEP_HOURS, BALANCE = "cairn-sleep-hours", "cairn-balance"
 # Seconds for one attempt with all devices of a level, without the wait for a watchdog.
 FENCING_TIMEOUT = 60
 
@@ -56,6 +59,8 @@ def properties(ha: Object) -> dict[str, object]:
         # From a load of 80 % on, Pacemaker would start the VMs of a lost node one by one, just when nodes are busiest.
         "load-threshold": "1000%",
     }
+    if ha.get("balance"):
+        found[BALANCE] = json.dumps(ha["balance"], sort_keys=True)
     if ha["fencing"]:
         wait = 2 * (ha["watchdog_timeout"] or 0)
         found |= {"concurrent-fencing": "true", "stonith-timeout": f"{FENCING_TIMEOUT + wait}s"}
@@ -105,6 +110,8 @@ def node(member: Object, ha: Object) -> Element:
     kind = {"id": name, "type": "remote"} if member["remote"] else {"id": str(member["id"]), "type": "member"}
     found = Element("node", {**kind, "uname": name})
     attributes = {DOMAIN: ha["domains"][name]} | ({WITNESS: "true"} if name in ha["witnesses"] else {})
+    if name in ha.get("sleep", ()):
+        attributes[SLEEP_HOURS] = json.dumps(ha["sleep"][name])
     found.append(nvpairs("instance_attributes", "attributes", name, attributes))
     found.append(nvpairs("utilization", "room", name, ha["capacity"][name]))
     return found

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     silent_nodes,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     Object,
@@ -162,6 +162,8 @@ class ClusterNodes(Resource):
             raise ResourceError(f"{name} is not a node of this cluster, which has {there or 'none'}.")
         changes = []
         before, after = current["availability"], wanted["availability"]
+        if after and name in sleep.in_stage(self.cib, *sleep.OUT):
+            raise ResourceError(sleep.wake_first(name))
         if after not in (None, before) and (before, after) != ("active", "returning"):
             if self.blockers.get(name):
                 raise ResourceError("\n".join(self.blockers[name]))

@@ -16,6 +16,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text, softdog, watchdogs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
@@ -63,7 +64,12 @@ def peers(root: Path) -> Object:
         for node in shown.iterfind("node_attributes/node")
     }
     online = {node.get("name", ""): node.get("online") == "true" for node in shown.iterfind("nodes/node")}
-    return {name: {"online": there, "attributes": attributes.get(name, {})} for name, there in online.items()}
+    found: Object = {name: {"online": there, "attributes": attributes.get(name, {})} for name, there in online.items()}
+    # crm_mon leaves out the attributes of nodes that are offline.
+    if shown.find("nodes/node[@online='false'][@standby='true']") is not None:
+        for name in sleep.in_stage(ET.fromstring(output("cibadmin", "--query") or "<none/>"), *sleep.OUT):
+            found[name]["asleep"] = True
+    return found
 
 
 def alive(pid: str, root: Path) -> bool:

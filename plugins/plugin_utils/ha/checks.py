@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, spare_capacity, ups
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, spare_capacity, ups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PORTS, levels, node_ids, protected, watchdog
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, check_once
@@ -216,6 +216,7 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     if not bad & inventory.nodes.keys():
         ups.check(inventory, problems)
         domains.check(inventory, problems)
+        schedule.check(inventory, problems)
     if not inventory.cluster("ha_enabled"):
         check_given_up(inventory, problems)
     if inventory.cluster("ha_enabled"):

@@ -318,6 +318,8 @@ def plan(
         "witnesses": inventory.witnesses,
         "migration_network": inventory.cluster("ha_migration_network"),
         "migrations": migrations,
+        "balance": inventory.cluster("ha_balance"),
+        "sleep": {name: node.get("ha_sleep") for name, node in nodes.items() if node.get("ha_sleep")},
         "ipc_limit": ipc_limit(protected_vms, everyone),
         "ipc_buffer": ipc_buffer(protected_vms, everyone),
         "shutdown_minutes": shutdown_minutes(max(one.memory for one in room), protected_vms, migrations),

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Sets up a Pacemaker cluster, which fences a lost node and then restarts its VMs on the others.
       - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_domain), C(ha_witness),
-        C(ha_node_id)) can also be set on a host.
+        C(ha_node_id), C(ha_sleep)) can also be set on a host.
     options:
       ha_enabled:
         type: bool
@@ -175,6 +175,33 @@ argument_specs:
         type: int
         default: 2
         description: The maximum number of concurrent live migrations per node.
+      ha_balance:
+        type: dict
+        description: Lets the cluster do by itself what C(playbooks/balance.yml) does.
+        options:
+          hours:
+            type: list
+            elements: str
+            required: true
+            description: When a balance may begin, written like O(ha_sleep), such as V(Sun 04:00-05:00). There is one in each of these windows.
+          most:
+            type: int
+            description: The maximum number of migrations. By default, there is no limit.
+          tolerance:
+            type: int
+            default: 5
+            description: The imbalance that is left alone, in percentage points.
+          measure_seconds:
+            type: int
+            default: 10
+            description: For how long the load is measured.
+      ha_sleep:
+        type: list
+        elements: str
+        description:
+          - The hours in which the node is emptied and switched off if the others can do without it, such as V(22:00-06:00) or
+            V(Sat-Sun 00:00-24:00), in the nodes' local time. The days are those on which the hours begin.
+          - The node needs O(ha_bmc), and must have neither OSDs nor a monitor.
       ha_node_id:
         type: int
         description: The node's ID in Corosync. The default is the smallest free one. A node keeps it for the life of the cluster.

@@ -80,6 +80,10 @@
   delegate_to: "{{ (cairn_plan.ha.members | default([]) | rejectattr('remote') | first | default(cairn_plan.monitors | first)).name }}"
   run_once: true
 
+- name: Set up the schedule
+  ansible.builtin.include_tasks: schedule.yml
+  when: ha_scheduled or '/etc/systemd/system/cairn-schedule.timer' in cairn_node.files | default({}, true)
+
 # Last, because it fails if a UPS doesn't answer.
 - name: Set up monitoring of the UPS
   ansible.builtin.include_tasks: ups.yml

@@ -86,6 +86,15 @@ ha_guard_files:
     content: "{{ lookup('ansible.builtin.template', 'cairn-guard.service.j2') }}"
     unit: cairn-guard.service
 
+ha_scheduled: "{{ cairn_plan.ha.balance is truthy or cairn_plan.ha.sleep is truthy }}"
+ha_schedule_files:
+  - path: /etc/systemd/system/cairn-move.service
+    content: "{{ lookup('ansible.builtin.file', 'cairn-move.service', rstrip=false) }}"
+  - path: /etc/systemd/system/cairn-schedule.service
+    content: "{{ lookup('ansible.builtin.file', 'cairn-schedule.service', rstrip=false) }}"
+  - path: /etc/systemd/system/cairn-schedule.timer
+    content: "{{ lookup('ansible.builtin.file', 'cairn-schedule.timer', rstrip=false) }}"
+
 # The UPSs of this node. It runs the drivers and the server for its own ones.
 ha_ups_list: "{{ cairn_plan.ha.ups[inventory_hostname] | default([], true) }}"
 ha_ups_local: "{{ ha_ups_list | selectattr('own') | length > 0 }}"

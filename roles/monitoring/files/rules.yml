@@ -19,6 +19,7 @@ groups:
       - alert: ExporterDown
         expr: |
           label_replace(up{job=~"node|vms|ha"} == 0, "what", "$1", "job", "(.*)")
+            unless on (node) (max by (node) (up{job=~"node|vms|ha"}) == 0 and on (node) ha_cluster_pacemaker_nodes{status="standby"} == 1)
           or time() - node_textfile_mtime_seconds{file=~".*/cairn.prom"} > 7200
           or label_replace(up{job="guests"} == 0 and on (node) label_replace(cairn_vm_cpus, "node", "$1", "vm", "(.*)"), "what", "node", "", "")
         for: 15m
@@ -159,11 +160,11 @@ groups:
           summary: "Ceph reports an error: {{ $labels.name }}."
           action: "'ceph health detail' on a monitor says what is wrong."
           page: manager/monitoring#alerts
-      # Without what follows from a drained node, or from an OSD that is down.
+      # Without what follows from a drained node, or from an OSD that is down. A sleeping node has no part of Ceph, and hides nothing.
       - alert: StorageWarning
         expr: |
           ceph_health_detail{severity="HEALTH_WARN", name!~"OSD(_.*)?_DOWN|PG_DEGRADED"} == 1
-          unless on () max(ha_cluster_pacemaker_nodes{status="standby"}) == 1
+          unless on () (ha_cluster_pacemaker_nodes{status="standby"} == 1 and on () ceph_health_detail{name=~"OSD_FLAGS|MON_DOWN"} == 1)
         for: 1h
         labels: {severity: warning, follows: node}
         annotations:
@@ -269,7 +270,10 @@ groups:
           action: Look at the nightly check in the console's history. Then change the inventory, or run site.yml.
           page: maintenance/status
       - alert: CheckFails
-        expr: cairn_run_failed == 1 or time() - cairn_check_seconds > 2 * 86400
+        # The check waits for nodes that are switched off on purpose, which may sleep for a weekend.
+        expr: |
+          cairn_run_failed == 1 or time() - cairn_check_seconds > 7 * 86400
+          or time() - cairn_check_seconds > 2 * 86400 unless on () max_over_time(ha_cluster_pacemaker_nodes{status="standby"}[1h]) == 1
         labels: {severity: warning}
         annotations:
           summary: The nightly check of the cluster fails.

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
 from cairn.errors import Refused
-from cairn.models import Role, Run, User
+from cairn.models import NodeState, Role, Run, State, User
 from cairn.server.background import Background
 
 if TYPE_CHECKING:
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
 
 # Local time; before the working day, and after backups and unattended upgrades.
 HOUR = 5
+# Seconds between two looks while the check waits for a node.
+LOOK = 600
 TITLE = "Nightly check"
 ITSELF = User(name="manager", role=Role.LOOK)
 log = logging.getLogger(__name__)
@@ -30,16 +33,22 @@ def pause(now: datetime) -> timedelta:
 class Nightly(Background):
     """Starts the check while it is used as a context manager."""
 
-    def __init__(self, runs: Runs) -> None:
-        self.runs = runs
+    def __init__(self, runs: Runs, state: Callable[[], State]) -> None:
+        self.runs, self.state = runs, state
 
     async def _work(self) -> None:
         while True:
             await asyncio.sleep(pause(datetime.now().astimezone()).total_seconds())
+            while await asyncio.to_thread(self.must_wait):
+                await asyncio.sleep(LOOK)
             try:
                 await asyncio.to_thread(self.start)
             except Refused as error:
                 log.warning("The nightly check can't start: %s", error)
+
+    def must_wait(self) -> bool:
+        """Whether a node is switched off on purpose, as with ha_sleep. The check needs all of them."""
+        return any(node.state == NodeState.DRAINED and node.cpu is None for node in self.state().nodes)
 
     def start(self) -> Run:
         """Start the check now."""

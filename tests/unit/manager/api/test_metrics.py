@@ -70,7 +70,7 @@ def test_the_check_says_what_differs(state: RunState, output: str, said: dict[st
 
 
 def test_the_manager_starts_the_check_itself(manager: Manager) -> None:
-    run = Nightly(manager.runs).start()
+    run = Nightly(manager.runs, manager.cluster.state).start()
     assert run.check
     check_start(manager, run)
     with pytest.raises(Forbidden):

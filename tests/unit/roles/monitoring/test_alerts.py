@@ -95,7 +95,7 @@ CASES = [
     Case(
         "ExporterDown",
         up("node1", 1, 1, 0),
-        up("node1", 1, 1, 1),
+        up("node1", 1, 1, 1) | up("node5", 0, 0, 0) | standby("node5"),
         'node1 is not fully monitored: its exporter "ha" does not answer.',
         {"node": "node1", "job": "ha", "what": "ha"},
     ),
@@ -253,8 +253,10 @@ CASES = [
     ),
     Case(
         "StorageWarning",
-        {'ceph_health_detail{name="SLOW_OPS",severity="HEALTH_WARN"}': "1x90"},
         {'ceph_health_detail{name="SLOW_OPS",severity="HEALTH_WARN"}': "1x90"}
+        | {'ha_cluster_pacemaker_nodes{node="node5",status="standby"}': "1x90"},
+        {'ceph_health_detail{name="SLOW_OPS",severity="HEALTH_WARN"}': "1x90"}
+        | {'ceph_health_detail{name="OSD_FLAGS",severity="HEALTH_WARN"}': "1x90"}
         | {'ha_cluster_pacemaker_nodes{node="node2",status="standby"}': "1x90"},
         "Ceph has been reporting a warning for an hour: SLOW_OPS.",
         {"name": "SLOW_OPS"},

@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
     failures,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import choose_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
 
 
@@ -72,6 +73,18 @@ def test_room_for_a_large_vm_is_not_cut_up(bound: list[VmGroup]) -> None:
     groups = vms("a", 10) + vms("b", *[1] * 14) + bound
     # With seven on each, neither could take the VM of node a.
     assert summary(balancing_moves(nodes(16, 16, 16), groups)) == [(1, "b", "c")] * 6
+
+
+def test_a_new_vm_leaves_the_gap_that_a_failover_needs() -> None:
+    running = vms("a", 10) + vms("b", 4, 4) + vms("c", 3, 3)
+    (chosen,) = choose_nodes(nodes(16, 16, 16), running, {vms("", 1)[0]: {}}).values()
+    assert chosen.node == "b"
+    assert "c is ruled out by the room that a failover needs" in chosen.why
+
+
+def test_the_first_vms_are_spread_by_the_size_of_the_nodes() -> None:
+    chosen = choose_nodes(nodes(16, 16, 32), [], {group: {} for group in vms("", 2, 2, 2, 2)})
+    assert sorted(one.node for one in chosen.values()) == list("abcc")
 
 
 def random_cluster(dice: random.Random) -> tuple[list[NodeSize], list[VmGroup]]:

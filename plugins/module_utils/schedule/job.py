@@ -1,0 +1,97 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The schedule of ha_sleep and ha_balance. A timer runs it on every node twice a minute.
+
+One node acts for the cluster. Settings and state are in the CIB, so that another one can take over at any moment.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator, Set
+from datetime import datetime
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import run, say, succeeds
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.schedule import move, need, switch
+from ansible_collections.cairn.hci.plugins.module_utils.schedule.hours import open_since
+
+
+def timekeeper(cib: Element, shown: Element) -> str | None:
+    """Return the node that acts for the cluster: the first full member that is in service and never sleeps."""
+    nodes, wakeful = cli.nodes(shown), need.voters(cib) - sleep.sleepers(cib).keys()
+    online = [name for name, node in nodes.items() if name in wakeful and node["online"]]
+    return min(online, key=lambda name: (not moves.takes_vms(nodes[name]), name), default=None)
+
+
+def reasons_to_wake(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
+    """Yield why the sleeping nodes are needed. In case of doubt, they are."""
+    try:
+        yield from need.absences(cib, shown)
+        yield from need.waiting_vms(shown)
+        yield from need.too_little_room(cib, shown, off)
+        yield from need.too_much_load(measure_load(balance.usable_nodes(shown), move.MEASURE), off, need.BUSY)
+    except ResourceError as error:
+        yield str(error).splitlines()[0]
+
+
+def watch_sleepers(cib: Element, shown: Element, now: datetime) -> None:
+    """Switch on the nodes whose hours are over, or all if they are needed."""
+    off, waking = sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP), sleep.in_stage(cib, sleep.WAKING)
+    if cli.is_ready(cib):
+        switch.stop_connecting(cib, {name for name in off if not cli.nodes(shown)[name]["online"]})
+    needed = next(reasons_to_wake(cib, shown, off), None) if off else None
+    # That took a while, in which nodes may have reported back.
+    for name, one in sleep.sleepers(cli.query() if off else cib).items():
+        if one.stage == sleep.WAKING and now.timestamp() - one.since > switch.BOOT:
+            switch.set_stage(name, sleep.WOKEN, switch.LATE)
+        elif one.stage in (sleep.EMPTY, sleep.ASLEEP) and (needed or not open_since(one.hours, now)):
+            why = needed or "Its hours are over."
+            say(f"Waking {name}. {why}")
+            switch.set_stage(name, sleep.WAKING, why)
+            waking.add(name)
+    # At every look, because a node may still have been shutting down.
+    switch.switch_on(cib, waking)
+
+
+def look_after_itself(name: str, own: sleep.Sleeper) -> None:
+    """Shut this node down if it has been emptied, or return it to service if it is back."""
+    if own.stage == sleep.EMPTY:
+        with move.unless_locked() as free:
+            if free:
+                switch.fall_asleep(name)
+    elif own.stage in sleep.OUT:
+        switch.set_stage(name, sleep.WOKEN, own.why or "It was switched on.")
+
+
+def look_at_clock() -> None:
+    """Do what is due, and doesn't take long."""
+    try:
+        cib, shown = cli.query(), cli.monitor()
+    except ResourceError:
+        # Pacemaker is stopped here, or just starting.
+        return
+    name, now = os.uname().nodename, datetime.now().astimezone()
+    if own := sleep.sleepers(cib).get(name):
+        if cli.is_ready(cib) and cli.nodes(shown)[name]["online"]:
+            look_after_itself(name, own)
+    # No node is switched on while the UPS runs low.
+    elif name == timekeeper(cib, shown) and not succeeds("systemctl", "is-active", "cairn-power.service"):
+        watch_sleepers(cib, shown, now)
+        due = move.due_to_sleep(cib, now) or move.balance_is_due(cib, now)
+        if due and cli.is_ready(cib) and not any(need.absences(cib, shown)):
+            run("systemctl", "start", "--no-block", "cairn-move.service")
+
+
+if __name__ == "__main__":
+    try:
+        {"look": look_at_clock, "move": move.move_vms}[sys.argv[1]]()
+    except ResourceError as problem:
+        raise SystemExit(problem) from problem

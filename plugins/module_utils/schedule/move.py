@@ -1,0 +1,208 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of the schedule that migrates VMs: it empties nodes that may sleep, and balances the cluster.
+
+That can take long, so it runs as cairn-move.service, beside the look at sleeping nodes. It holds the lock of playbooks.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+from threading import Event, Thread
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.command import run, say, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.node import lock
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, moves, progress, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, nvpairs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import BALANCE
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.schedule import need
+from ansible_collections.cairn.hci.plugins.module_utils.schedule.hours import open_since
+from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import run_agent, set_stage
+
+# The cluster's property with the time when the last balance began.
+BALANCED = "cairn-balanced"
+# Seconds to measure the load, until a node that was needed is considered again, and that migrations may take.
+MEASURE, AGAIN, LONGEST = 10, 900, 3600
+# Without ha_balance, the cluster is only balanced after a node has woken up.
+DEFAULTS: Object = {"hours": [], "most": None, "tolerance": TOLERANCE, "measure_seconds": MEASURE}
+OPTIONS: Object = {"timeout": 30, "leave_domains": False, "storage_vms": []}
+# Ceph's health checks with which disks may hang. A migration would fail, and its VM restart.
+STALLED = {"PG_AVAILABILITY", "SLOW_OPS", "OSD_FULL", "POOL_FULL"}
+
+
+class ComputeNodes(ClusterNodes):
+    """Nodes without OSDs or a monitor."""
+
+    def storage_blockers(self, down: set[str]) -> Iterator[str]:
+        """Ceph doesn't need them, and this node may have no key to ask it."""
+        return iter(())
+
+
+@contextmanager
+def unless_locked() -> Iterator[bool]:
+    """Hold this node's lock, which every playbook needs. Yield false if somebody else has it."""
+    own: Object = {"id": f"schedule-{os.getpid()}", "playbook": "the schedule (ha_sleep, ha_balance)", "user": "root"}
+    own |= {"host": os.uname().nodename, "process": os.getpid(), "since": time.time()}
+    if lock.try_lock(own)[0]:
+        yield False
+        return
+    done = Event()
+
+    def renew() -> None:
+        while not done.wait(lock.RENEW_SECONDS):
+            lock.try_lock(own)
+
+    thread = Thread(target=renew, daemon=True)
+    thread.start()
+    try:
+        yield True
+    finally:
+        done.set()
+        thread.join()
+        run("sh", "-c", lock.release(own), expected=(0, 1))
+
+
+def _property(cib: Element, name: str, default: str) -> str:
+    """Return a property of the cluster."""
+    pair = cib.find(f"configuration/crm_config/cluster_property_set/nvpair[@name='{name}']")
+    return default if pair is None else pair.get("value", default)
+
+
+def balance_settings(cib: Element) -> Object:
+    """Return ha_balance."""
+    return {**DEFAULTS, **json.loads(_property(cib, BALANCE, "{}"))}
+
+
+def due_to_sleep(cib: Element, now: datetime) -> list[str]:
+    """Return the nodes that should sleep if they aren't needed. Each is emptied only once in a window."""
+    return [
+        name
+        for name, one in sleep.sleepers(cib).items()
+        if one.stage not in sleep.OUT and (opened := open_since(one.hours, now))
+        if one.since < opened or (one.stage == sleep.NEEDED and now.timestamp() - one.since > AGAIN)
+    ]
+
+
+def balance_is_due(cib: Element, now: datetime) -> bool:
+    """Whether the hours of ha_balance have begun since the last balance, or a node is back and should get VMs."""
+    woken = [one for one in sleep.sleepers(cib).values() if one.stage == sleep.WOKEN]
+    back = any(one.why == need.LOAD or not open_since(one.hours, now) for one in woken)
+    begun = open_since(balance_settings(cib)["hours"], now) > float(_property(cib, BALANCED, "0"))
+    return (back or begun) and not sleep.in_stage(cib, sleep.WAKING)
+
+
+def finish_migrations() -> None:
+    """Wait until Pacemaker is idle. Only then clear the constraints, or a VM that is on its way would restart."""
+
+    def idle() -> bool:
+        time.sleep(2)
+        shown = cli.monitor()
+        return not any(one["pending"] for one in cli.resources(shown).values()) and cli.is_idle(shown)
+
+    # Pacemaker needs a moment to notice a change.
+    wait(lambda: all(idle() for _look in range(2)), LONGEST, "Pacemaker has not become idle")
+    cib = cli.query()
+    cli.patch(cib, merge(cib, [], [one for one, _vm, _node in moves.pulls(cib, moves.MOVED)]))
+
+
+def migrate_batches(batches: list[list[Object]]) -> None:
+    """Migrate VMs. Raise ResourceError after the first batch in which that fails, so that no more of them restart."""
+    for batch in batches:
+        since = int(time.time())
+        if why := next(unrest(cli.query(), cli.monitor()), None):
+            raise ResourceError(why)
+        say("Migrating " + ", ".join(f"{one['name']} to {one['to']}" for one in batch))
+        converge(Migrations(OPTIONS), [one | {"state": "present"} for one in batch], check_mode=False)
+        finish_migrations()
+        if failures := progress.failures_since(cli.query(), since):
+            raise ResourceError(f"{'. '.join(failures.values())}.")
+
+
+def unrest(cib: Element, shown: Element) -> Iterator[str]:
+    """Yield the reasons why no VM should migrate while nobody watches."""
+    yield from need.absences(cib, shown)
+    with Cluster(CONNECTION) as cluster:
+        checks = cluster.command({"prefix": "health"})["checks"]
+    yield from (f"Ceph reports {name}." for name in checks if name in STALLED)
+
+
+def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:
+    """Yield why a node can't sleep now; first what is quick to find out."""
+    off = sleep.in_stage(cib, *sleep.OUT) | {name}
+    try:
+        yield from unrest(cib, shown)
+        yield from need.waiting_vms(shown)
+        yield from need.too_few_votes(cib, off)
+        if run_agent(cib, name, "status") != "on":
+            yield "Its BMC does not answer, so nothing could switch it on again."
+        wanted = {"name": name, "state": "present", "availability": "drained", "attributes": None}
+        converge(ComputeNodes(OPTIONS), [wanted], check_mode=True)
+        yield from need.harm_of_leaving(cib, shown, name)
+        yield from need.too_much_load(measure_load(balance.usable_nodes(shown), MEASURE), off, need.QUIET)
+    except ResourceError as error:
+        yield str(error).splitlines()[0]
+
+
+def empty_node(name: str) -> None:
+    """Move the VMs off a node, unless it is needed. It then shuts itself down."""
+    cib, shown = cli.query(), cli.monitor()
+    if why := next(reasons_to_stay(cib, shown, name), None):
+        say(f"{name} stays on. {why}")
+        set_stage(name, sleep.NEEDED, why)
+        return
+    # First, so that a migration that fails is not repeated all night.
+    set_stage(name, sleep.WOKEN, f"It is not empty yet; see 'journalctl -u cairn-move' on {os.uname().nodename}.")
+    own = {vm: node for vm, node in balance.where_running(shown).items() if node == name}
+    then = balance.where_running(cli.simulate(drain.drained(cib, {name}, {})))
+    groups = balance.vm_groups(cib, own, {name: NodeLoad(0, {})})
+    migrate_batches(balance.batches({group: then[group.names[0]] for group in groups if group.names[0] in then}))
+    if name in balance.where_running(cli.monitor()).values():
+        raise ResourceError(f"{name} stays on, because it still has VMs; see 'crm_mon -1'.")
+    say(f"{name} is empty, and goes to sleep.")
+    set_stage(name, sleep.EMPTY)
+
+
+def balance_cluster() -> None:
+    """Do what balance.yml does, unless the cluster is in trouble."""
+    cib = cli.query()
+    if why := next(unrest(cib, cli.monitor()), None):
+        say(f"The balance waits. {why}")
+        return
+    # First, so that a migration that fails is not repeated.
+    record = nvpairs("cluster_property_set", "schedule", "cluster", {BALANCED: int(time.time())})
+    cli.patch(cib, merge(cib, [("crm_config", record)], ()))
+    for name in sleep.in_stage(cib, sleep.WOKEN):
+        set_stage(name, sleep.AWAKE, sleep.sleepers(cib)[name].why)
+    settings = balance_settings(cib)
+    found = balance.plan_balance(OPTIONS | settings | {"seconds": settings["measure_seconds"]})
+    migrate_batches(found["batches"])
+    say(f"The imbalance was {found['before']['imbalance']} points, and is {found['after']['imbalance']}.")
+
+
+def move_vms() -> None:
+    """Do what is due, unless a playbook runs."""
+    with unless_locked() as free:
+        if not free:
+            return
+        finish_migrations()
+        while cli.is_ready(cib := cli.query()) and (names := due_to_sleep(cib, datetime.now().astimezone())):
+            homes = list(balance.where_running(cli.monitor()).values())
+            empty_node(min(sorted(names), key=homes.count))
+        if cli.is_ready(cib) and balance_is_due(cib, datetime.now().astimezone()):
+            balance_cluster()

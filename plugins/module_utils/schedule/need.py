@@ -1,0 +1,103 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether the cluster can do without some nodes. Each function yields the reasons why not.
+
+Without them, it must survive every loss of a node or a failure domain that it would survive with them. Ceph is not
+concerned, because nodes with OSDs or a monitor never sleep.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Set
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, failures
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, moves, progress, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
+
+# The share of the remaining CPUs that VMs may keep busy when a node goes to sleep, and while it sleeps.
+QUIET, BUSY = 0.6, 0.8
+LOAD = "The other nodes are too busy."
+
+
+def voters(cib: Element) -> set[str]:
+    """Return the full members."""
+    return {one.get("uname", "") for one in cib.iterfind("configuration/nodes/node") if one.get("type") != "remote"}
+
+
+def absences(cib: Element, shown: Element) -> Iterator[str]:
+    """Nodes that are out of service, but not by schedule."""
+    out = sleep.in_stage(cib, *sleep.OUT)
+    for name, node in cli.nodes(shown).items():
+        away = not node["online"] or node["standby"] or node["maintenance"] or node["unclean"]
+        if away and name not in out:
+            yield f"{name} is {moves.why_unusable(node)}."
+
+
+def waiting_vms(shown: Element) -> Iterator[str]:
+    """VMs that Pacemaker can't start."""
+    missing = progress.missing_vms(moves.vms(cli.resources(shown)), {})
+    # Look again, because it may have just finished.
+    if missing and cli.is_idle(shown):
+        still = progress.missing_vms(moves.vms(cli.resources(cli.monitor())), {})
+        yield from (f"{name} should run, but doesn't." for name in missing if name in still)
+
+
+def too_few_votes(cib: Element, off: Set[str]) -> Iterator[str]:
+    """Losses that would cost the quorum."""
+    domains = {name: moves.attributes(cib, name).get(DOMAIN, name) for name in sorted(voters(cib))}
+    for lost in (*domains, *domains.values()):
+        left = {name for name, domain in domains.items() if lost not in (name, domain)}
+        if len(left - off) <= len(domains) // 2 < len(left):
+            yield f"The loss of {lost} would leave no quorum."
+
+
+def too_much_load(loads: Mapping[str, NodeLoad], off: Set[str], limit: float) -> Iterator[str]:
+    """More load than the other nodes should carry."""
+    busy = sum(sum(load.domains.values()) for load in loads.values())
+    if busy > limit * sum(load.cpus for name, load in loads.items() if name not in off):
+        yield LOAD
+
+
+def _unmeasured(shown: Element) -> dict[str, NodeLoad]:
+    """Return all nodes, for questions in which only sizes count."""
+    return dict.fromkeys(cli.nodes(shown), NodeLoad(0, {}))
+
+
+def too_little_room(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
+    """Losses after which VMs would find no room."""
+    at = {name: node for name, node in balance.where_running(shown).items() if node not in off}
+    nodes = list(balance.node_sizes(cib, at, _unmeasured(shown)))
+    groups = list(balance.vm_groups(cib, at, _unmeasured(shown)))
+    failover = Failover(nodes, groups, [group.node for group in groups])
+    for lost in failures(nodes, groups):
+        if failover.stranded(lost | off) > failover.stranded(lost):
+            yield f"The loss of {' and '.join(sorted(lost))} would leave VMs without room."
+
+
+def _compromises(cib: Element, shown: Element) -> int:
+    """Return a number that grows when VMs of a vm_apart share a place, or those of a vm_together are split."""
+    at = balance.where_running(shown)
+    nodes = {node.name: node for node in balance.node_sizes(cib, at, _unmeasured(shown))}
+    labels = balance.apart_labels(cib)
+    places = [label.place(nodes[node]) for name, node in at.items() for label in labels[name]]
+    return len(places) - len(set(places)) + sum(len({at[one] for one in own}) for own in balance.companions(cib, at))
+
+
+def harm_of_leaving(cib: Element, shown: Element, name: str) -> Iterator[str]:
+    """What would be wrong after Pacemaker has given the VMs of one more node to the others."""
+    off, drained = sleep.in_stage(cib, *sleep.OUT) | {name}, drain.drained(cib, {name}, {})
+    then = cli.simulate(drained)
+    if _compromises(cib, then) > _compromises(cib, shown):
+        yield "Its VMs can't leave without breaking vm_apart or vm_together."
+    yield from too_little_room(cib, then, off)
+    # Pacemaker has the last word.
+    at, others = balance.where_running(then), {node: one for node, one in _unmeasured(then).items() if node not in off}
+    nodes, groups = list(balance.node_sizes(cib, at, others)), list(balance.vm_groups(cib, at, others))
+    for lost, names in balance.stranded_vms(cli.transition(drained)[1], nodes, groups).items():
+        if names and names & balance.survivors(cib, lost):
+            yield f"The loss of {lost} would leave VMs without room."

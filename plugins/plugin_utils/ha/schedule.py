@@ -1,0 +1,76 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of ha_sleep and ha_balance: what could never work. The cluster decides the rest each night. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+
+# The fewest full members of which one can sleep, and another one fail.
+VOTES = 5
+
+
+def _invalid(texts: list[str]) -> Iterator[str]:
+    """What is wrong with hours."""
+    for text in texts:
+        try:
+            hours.parse(text)
+        except ResourceError as error:
+            yield str(error)
+
+
+def _indispensable(node: Machine, inventory: Inventory, members: Collection[str]) -> Iterator[str]:
+    """Why a node can never sleep."""
+    osds = ((node.facts or {}).get("ceph") or {}).get("osds")
+    if osds or node.get("ceph_osd_devices") or node.get("ceph_osd_filter"):
+        yield (
+            "it has OSDs, so if another node failed while it sleeps, disks would hang, and the night's data would "
+            "have a single copy; set ha_sleep only on nodes without OSDs."
+        )
+        return
+    if node.name in monitors(inventory):
+        yield "it has a monitor, which must stay on; set ceph_monitors to nodes without ha_sleep."
+    if not (node.get("ha_bmc") and inventory.cluster("ha_fencing")):
+        yield "nothing could switch it on again; set ha_bmc, and leave ha_fencing on."
+    if node.name in members and len(members) + len(inventory.absent) < VOTES:
+        yield (
+            f"without its vote, the loss of another node would leave no quorum; that takes {VOTES} full members, or "
+            "a node that has joined as a remote one (ha_members_max)."
+        )
+    if bound := [vm.name for vm in inventory.present() if vm.get("vm_node") == node.name]:
+        yield f"{some(bound)} can't leave it; remove vm_node or ha_sleep."
+    others = [one for one in inventory.nodes.values() if one is not node]
+    if any(ups["server"] == node.name for one in others for ups in one.get("ha_ups") or ()):
+        yield "other nodes ask it for the state of their UPS; connect that to a node without ha_sleep."
+
+
+def check(inventory: Inventory, problems: Problems) -> None:
+    """Check the schedule."""
+    balance = inventory.cluster("ha_balance") or {}
+    sleepers = {name: node for name, node in inventory.nodes.items() if node.get("ha_sleep")}
+    if not (balance or sleepers):
+        return
+    if not inventory.cluster("ha_enabled"):
+        problems.add("", "ha_sleep and ha_balance need Pacemaker to migrate VMs; remove them, or ha_enabled: false.")
+        return
+    for sentence in _invalid(balance.get("hours") or []):
+        problems.add("", f"ha_balance.hours: {sentence}")
+    for option in ("most", "tolerance", "measure_seconds"):
+        if (balance.get(option) or 0) < 0:
+            problems.add("", f"ha_balance.{option} can't be negative; correct it.")
+    members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
+    for name, node in sleepers.items():
+        for sentence in (*_invalid(node.get("ha_sleep")), *_indispensable(node, inventory, members)):
+            problems.add(name, f"ha_sleep: {sentence}")
+    if len(members) >= VOTES and len(members.keys() - sleepers.keys()) < 2:
+        problems.add("", "ha_sleep: two full members must always stay on, to wake the others; remove it from them.")
