@@ -88,6 +88,7 @@ class Node(BaseModel):
     osds: list[Osd] = []
     links: list[Link] = []
     seen: datetime | None = None  # its last answer
+    asleep: bool = False  # out of service because of ha_sleep
 
 
 class VmState(StrEnum):

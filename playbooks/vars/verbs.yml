@@ -255,8 +255,6 @@ verbs:
     help: Switches on the nodes that are off to save power. They stay on until their hours begin again.
     page: maintenance/sleep
     done: "All nodes: awake"
-    questions:
-      - *lock
 
   - name: rolling_update
     title: Update all nodes, one at a time

@@ -13,7 +13,7 @@ version_added: 0.2.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Has the cluster switch on nodes that sleep because of C(ha_sleep), and waits until they can take VMs, for about 15
-    minutes at most. They stay on until their hours begin again.
+    minutes at most. They stay on until their next window begins, and so do those that were about to sleep.
   - Nodes that are off for another reason are left alone.
 extends_documentation_fragment: cairn.hci._attributes
 options:
@@ -45,11 +45,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nodes:
-  description: The nodes, each with whether it was woken.
+  description: The nodes. One that is C(late) was switched on earlier, and has not come back.
   returned: success
   type: list
   elements: dict
-  sample: [{name: node5, state: present, asleep: false, changed: true}]
+  sample: [{name: node5, state: present, asleep: false, due: false, late: false, changed: true}]
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module

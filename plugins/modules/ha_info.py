@@ -48,6 +48,7 @@ ha:
   description:
     - State of the cluster, with its nodes, its resources and the latest failure of each resource.
     - C(sleepers) are the nodes with C(ha_sleep), each with its C(hours), its C(stage), C(since) when, and C(why).
+    - C(halted) says why C(ha_sleep) and C(ha_balance) migrate no more VMs, if that is so.
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.
   returned: success
   type: dict
@@ -87,6 +88,7 @@ def state() -> Object:
         "busy": any(one["pending"] for one in resources.values()),
         "nodes": cli.nodes(shown),
         "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
+        "halted": sleep.halted(cib),
         "resources": resources,
         "failures": cli.latest_failures(shown),
     }

@@ -174,6 +174,9 @@ def placement(inventory: Inventory, among: dict[str, frozenset[str]], devices: d
     """Place the VMs that should exist. Raise ResourceError if there is not enough room."""
     declared, homes = set(inventory.vms), vm_options.homes(inventory)
     free = {name for name in among if ha_plan.protected(inventory.vms[name], inventory)}
+    # A VM that can't move would keep its node from sleeping.
+    sleepers = {name for name, node in inventory.nodes.items() if node.get("ha_sleep")}
+    among = {name: nodes if name in free else nodes - sleepers for name, nodes in among.items()}
     needs = [
         vm_options.needs_of(inventory.vms[name], homes[name], nodes, name not in free) for name, nodes in among.items()
     ]

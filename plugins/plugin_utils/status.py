@@ -125,6 +125,7 @@ def ha_headline(ha: Object | None) -> list[str]:
         f"{name} failed: {failure}{'' if fails(ha['resources'].get(name)) else ' (works again)'}"
         for name, failure in sorted(ha["failures"].items())
     ]
+    failed += [ha["halted"]] if ha.get("halted") else []
     served = [f"{name}: {seen(one)}" for name, one in ha["resources"].items() if name.startswith(SERVICE)]
     return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *served, *failed, ""]
 

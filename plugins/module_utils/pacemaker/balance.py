@@ -232,8 +232,11 @@ def usable_nodes(shown: Element) -> list[str]:
     return found
 
 
-def plan_balance(params: Object) -> Object:
-    """Return the migrations that even out the nodes that can take VMs, and the usage before and after."""
+def plan_balance(params: Object, targets: set[str] | None = None) -> Object:
+    """Return the migrations that even out the nodes that can take VMs, and the usage before and after.
+
+    With `targets`, VMs only move to these nodes.
+    """
     cli.wait_ready(params["timeout"])
     loads = measure_load(usable_nodes(cli.monitor()), params["seconds"])
     cib, shown = cli.query(), cli.monitor()
@@ -244,6 +247,8 @@ def plan_balance(params: Object) -> Object:
         group if unmanaged.isdisjoint(group.names) else replace(group, avoid=frozenset(loads))
         for group in vm_groups(cib, at, loads)
     ]
+    if targets is not None:
+        groups = [replace(group, avoid=group.avoid | frozenset(loads.keys() - targets)) for group in groups]
     negotiation = Negotiation(cib, nodes, groups)
     planned, stranded = negotiation.agree(params["tolerance"], params["most"])
     return {

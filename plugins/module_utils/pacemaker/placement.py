@@ -15,8 +15,8 @@ from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode, choose_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, ident, merge
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, ident
 
 # The score of a suggestion. It only decides among nodes that are equal by all rules, and never moves a running VM.
 HINT = 10
@@ -47,14 +47,13 @@ def place_new(cib: Element, shown: Element, loads: Mapping[str, NodeLoad], names
     found = choose_nodes(list(balance.node_sizes(cib, at, loads)), running, new)
     chosen = {name: one for group, one in found.items() for name in group.names}
     # In a full cluster, an even spread may leave no gap for the last VMs.
-    then = balance.where_running(cli.simulate(merge(cib, hints(chosen), ())))
-    return chosen if names <= then.keys() else {}
+    return chosen if len(found) == len(new) else {}
 
 
 def explain_placement(name: str, node: str, chosen: ChosenNode | None) -> str:
     """Say why a new VM runs where it does."""
     if chosen is None:
-        return f"{name} starts on {node}, which Pacemaker chose, because the planner found no room within all rules."
+        return f"{name} starts on {node}, which Pacemaker chose, because the planner could not keep all rules."
     if chosen.node != node:
         return f"{name} starts on {node}, because Pacemaker overruled the planner's {chosen.node}; see 'crm_mon -1'."
     return f"{name} starts on {node}, {chosen.why}."

@@ -21,6 +21,10 @@ ATTRIBUTE = "cairn-sleep"
 # The stages of a night, in order. A node that is NEEDED is considered again soon; one that is WOKEN has yet to get its
 # share of the VMs; one that is AWAKE stays on until its hours begin again.
 NEEDED, EMPTY, ASLEEP, WAKING, WOKEN, AWAKE = "needed", "empty", "asleep", "waking", "woken", "awake"
+# It has not come back, and counts as lost.
+LATE = "late"
+# The cluster's property with the failed migration that has halted the schedule.
+HALTED = "cairn-halted"
 # In these, it is in standby, so that it gets no VMs and causes no alerts.
 OUT = (EMPTY, ASLEEP, WAKING)
 
@@ -39,7 +43,11 @@ def sleepers(cib: Element) -> dict[str, Sleeper]:
     found = {}
     for node in cib.iterfind("configuration/nodes/node"):
         own = {pair.get("name"): pair.get("value", "") for pair in node.iterfind("instance_attributes/nvpair")}
-        one = Sleeper(json.loads(own.get(SLEEP_HOURS, "[]")), *json.loads(own.get(ATTRIBUTE, "[]")))
+        try:
+            one = Sleeper(json.loads(own.get(SLEEP_HOURS, "[]")), *json.loads(own.get(ATTRIBUTE, "[]")))
+        except (ValueError, TypeError):
+            # Edited by hand. That must not keep the other nodes asleep.
+            continue
         if one.hours or one.stage in OUT:
             found[node.get("uname", "")] = one
     return found
@@ -57,6 +65,18 @@ def with_stage(cib: Element, name: str, stage: str, now: float, why: str) -> Ele
     if (stage in OUT) != (name in in_stage(cib, *OUT)):
         moves.set_attribute(made, name, STANDBY, "on" if stage in OUT else None)
     return made
+
+
+def cluster_property(cib: Element, name: str, default: str = "") -> str:
+    """Return a property of the cluster."""
+    pair = cib.find(f"configuration/crm_config/cluster_property_set/nvpair[@name='{name}']")
+    return default if pair is None else pair.get("value", default)
+
+
+def halted(cib: Element) -> str:
+    """Return why the schedule migrates no more VMs, and the remedy; empty if it works."""
+    why = cluster_property(cib, HALTED)
+    return why and f"The schedule is halted. {why} Fix the cause, then run 'crm_attribute -D -n {HALTED}' on a node."
 
 
 def wake_first(name: str) -> str:

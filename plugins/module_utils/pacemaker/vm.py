@@ -374,6 +374,7 @@ class Vms(Domains):
         """Change definitions first, then running domains, then Pacemaker, which starts and stops VMs."""
         gone = [wanted for _current, wanted, changes in work if any(c.action == "remove" for c in changes)]
         kept = [one for one in work if one[1] not in gone]
+        hints = self.place({w["name"] for current, w, _changes in kept if not current})
         cpus = {registry.CPU + node: cpu for node, cpu in self.wanted_cpus.items()}
         old = [registry.CPU + node for node in self.node_cpus.keys() - self.wanted_cpus.keys()]
         registry.write_definitions(self.cluster, self.params["pool"], self.compose(kept) | cpus, old)
@@ -384,7 +385,6 @@ class Vms(Domains):
         if off:
             self.tell(off)
             self.wait_for(dict.fromkeys(off, "stopped"))
-        hints = self.place({w["name"] for current, w, _changes in kept if not current})
         self.tell(frozenset(), hints)
         registry.write_definitions(self.cluster, self.params["pool"], {}, [wanted["name"] for wanted in gone])
         self.wait_for({w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)})
@@ -405,7 +405,11 @@ class Vms(Domains):
         nodes = [name for name, node in cli.nodes(shown).items() if name in self.remote and moves.takes_vms(node)]
         if not (names and nodes):
             return []
-        chosen = placement.place_new(cib, shown, measure_load(nodes, MEASURE), names)
+        try:
+            chosen = placement.place_new(cib, shown, measure_load(nodes, MEASURE), names)
+        except ResourceError as error:
+            warn(f"Pacemaker places the new VMs, because the load is unknown: {error}")
+            return []
         self.placed = {name: chosen.get(name) for name in names}
         return placement.hints(chosen)
 

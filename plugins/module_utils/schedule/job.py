@@ -23,12 +23,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import move, need, switch
 from ansible_collections.cairn.hci.plugins.module_utils.schedule.hours import open_since
 
+# Seconds for which a late node is still switched on. Not for ever, because somebody will open it.
+RETRY = 3600
 
-def timekeeper(cib: Element, shown: Element) -> str | None:
-    """Return the node that acts for the cluster: the first full member that is in service and never sleeps."""
+
+def timekeepers(cib: Element, shown: Element) -> list[str]:
+    """Return the node that acts for the cluster, and its deputy: the first full members that never sleep."""
     nodes, wakeful = cli.nodes(shown), need.voters(cib) - sleep.sleepers(cib).keys()
     online = [name for name, node in nodes.items() if name in wakeful and node["online"]]
-    return min(online, key=lambda name: (not moves.takes_vms(nodes[name]), name), default=None)
+    return sorted(online, key=lambda name: (not moves.takes_vms(nodes[name]), name))[:2]
 
 
 def reasons_to_wake(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
@@ -42,23 +45,29 @@ def reasons_to_wake(cib: Element, shown: Element, off: Set[str]) -> Iterator[str
         yield str(error).splitlines()[0]
 
 
-def watch_sleepers(cib: Element, shown: Element, now: datetime) -> None:
-    """Switch on the nodes whose hours are over, or all if they are needed."""
-    off, waking = sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP), sleep.in_stage(cib, sleep.WAKING)
-    if cli.is_ready(cib):
-        switch.stop_connecting(cib, {name for name in off if not cli.nodes(shown)[name]["online"]})
-    needed = next(reasons_to_wake(cib, shown, off), None) if off else None
-    # That took a while, in which nodes may have reported back.
-    for name, one in sleep.sleepers(cli.query() if off else cib).items():
-        if one.stage == sleep.WAKING and now.timestamp() - one.since > switch.BOOT:
-            switch.set_stage(name, sleep.WOKEN, switch.LATE)
-        elif one.stage in (sleep.EMPTY, sleep.ASLEEP) and (needed or not open_since(one.hours, now)):
+def wake_sleepers(cib: Element, now: datetime, needed: str | None = None) -> None:
+    """Switch on the nodes whose hours are over, or all if there is a reason why they are `needed`."""
+    waking = set()
+    for name, one in sleep.sleepers(cib).items():
+        seconds = now.timestamp() - one.since
+        if one.stage in (sleep.EMPTY, sleep.ASLEEP) and (needed or not open_since(one.hours, now)):
             why = needed or "Its hours are over."
             say(f"Waking {name}. {why}")
             switch.set_stage(name, sleep.WAKING, why)
             waking.add(name)
-    # At every look, because a node may still have been shutting down.
+        elif one.stage == sleep.WAKING and seconds > switch.BOOT:
+            switch.set_stage(name, sleep.LATE, "It did not come back in time.")
+        elif one.stage == sleep.WAKING or (one.stage == sleep.LATE and seconds < RETRY):
+            # Again, because it may still have been shutting down, or its BMC was away.
+            waking.add(name)
     switch.switch_on(cib, waking)
+
+
+def watch_sleepers(cib: Element, shown: Element, now: datetime) -> None:
+    """Wake the sleeping nodes if they are needed."""
+    off = sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP)
+    if off and (needed := next(reasons_to_wake(cib, shown, off), None)):
+        wake_sleepers(cli.query(), now, needed)
 
 
 def look_after_itself(name: str, own: sleep.Sleeper) -> None:
@@ -67,7 +76,7 @@ def look_after_itself(name: str, own: sleep.Sleeper) -> None:
         with move.unless_locked() as free:
             if free:
                 switch.fall_asleep(name)
-    elif own.stage in sleep.OUT:
+    elif own.stage in (*sleep.OUT, sleep.LATE):
         switch.set_stage(name, sleep.WOKEN, own.why or "It was switched on.")
 
 
@@ -83,11 +92,15 @@ def look_at_clock() -> None:
         if cli.is_ready(cib) and cli.nodes(shown)[name]["online"]:
             look_after_itself(name, own)
     # No node is switched on while the UPS runs low.
-    elif name == timekeeper(cib, shown) and not succeeds("systemctl", "is-active", "cairn-power.service"):
-        watch_sleepers(cib, shown, now)
-        due = move.due_to_sleep(cib, now) or move.balance_is_due(cib, now)
-        if due and cli.is_ready(cib) and not any(need.absences(cib, shown)):
-            run("systemctl", "start", "--no-block", "cairn-move.service")
+    elif name in timekeepers(cib, shown) and not succeeds("systemctl", "is-active", "cairn-power.service"):
+        # First, and on both, so that nothing else can keep a node asleep.
+        wake_sleepers(cib, now)
+        switch.ban_connections(cib, shown)
+        if name == timekeepers(cib, shown)[0]:
+            watch_sleepers(cib, shown, now)
+            due = move.due_to_sleep(cib, now) or move.balance_is_due(cib, now)
+            if due and not sleep.halted(cib) and not any(need.absences(cib, shown)):
+                run("systemctl", "start", "--no-block", "cairn-move.service")
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ import os
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from datetime import datetime
+from datetime import datetime, timedelta
 from threading import Event, Thread
 from xml.etree.ElementTree import Element
 
@@ -39,6 +39,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import r
 BALANCED = "cairn-balanced"
 # Seconds to measure the load, until a node that was needed is considered again, and that migrations may take.
 MEASURE, AGAIN, LONGEST = 10, 900, 3600
+# For how long a node that is back may still get its share. Later, nobody expects migrations.
+MORNING = timedelta(hours=1)
 # Without ha_balance, the cluster is only balanced after a node has woken up.
 DEFAULTS: Object = {"hours": [], "most": None, "tolerance": TOLERANCE, "measure_seconds": MEASURE}
 OPTIONS: Object = {"timeout": 30, "leave_domains": False, "storage_vms": []}
@@ -78,15 +80,15 @@ def unless_locked() -> Iterator[bool]:
         run("sh", "-c", lock.release(own), expected=(0, 1))
 
 
-def _property(cib: Element, name: str, default: str) -> str:
-    """Return a property of the cluster."""
-    pair = cib.find(f"configuration/crm_config/cluster_property_set/nvpair[@name='{name}']")
-    return default if pair is None else pair.get("value", default)
+def set_property(name: str, value: object) -> None:
+    """Set a property of the cluster, in a set of its own that site.yml leaves alone."""
+    cib = cli.query()
+    cli.patch(cib, merge(cib, [("crm_config", nvpairs("cluster_property_set", "schedule", name, {name: value}))], ()))
 
 
 def balance_settings(cib: Element) -> Object:
     """Return ha_balance."""
-    return {**DEFAULTS, **json.loads(_property(cib, BALANCE, "{}"))}
+    return {**DEFAULTS, **json.loads(sleep.cluster_property(cib, BALANCE, "{}"))}
 
 
 def due_to_sleep(cib: Element, now: datetime) -> list[str]:
@@ -99,12 +101,24 @@ def due_to_sleep(cib: Element, now: datetime) -> list[str]:
     ]
 
 
+def due_for_vms(cib: Element, now: datetime) -> set[str]:
+    """Return the nodes that are back and should get VMs: at once if others are too busy, else when their hours end."""
+    return {
+        name
+        for name, one in sleep.sleepers(cib).items()
+        if one.stage == sleep.WOKEN and (open_since(one.hours, now) or open_since(one.hours, now - MORNING))
+        if one.why == need.LOAD or not open_since(one.hours, now)
+    }
+
+
+def new_window(cib: Element, now: datetime) -> bool:
+    """Whether a window of ha_balance is open, and has had no balance yet."""
+    return open_since(balance_settings(cib)["hours"], now) > float(sleep.cluster_property(cib, BALANCED, "0"))
+
+
 def balance_is_due(cib: Element, now: datetime) -> bool:
-    """Whether the hours of ha_balance have begun since the last balance, or a node is back and should get VMs."""
-    woken = [one for one in sleep.sleepers(cib).values() if one.stage == sleep.WOKEN]
-    back = any(one.why == need.LOAD or not open_since(one.hours, now) for one in woken)
-    begun = open_since(balance_settings(cib)["hours"], now) > float(_property(cib, BALANCED, "0"))
-    return (back or begun) and not sleep.in_stage(cib, sleep.WAKING)
+    """Whether it is time for a balance. It waits for nodes that are booting."""
+    return bool(due_for_vms(cib, now) or new_window(cib, now)) and not sleep.in_stage(cib, sleep.WAKING)
 
 
 def finish_migrations() -> None:
@@ -122,7 +136,7 @@ def finish_migrations() -> None:
 
 
 def migrate_batches(batches: list[list[Object]]) -> None:
-    """Migrate VMs. Raise ResourceError after the first batch in which that fails, so that no more of them restart."""
+    """Migrate VMs. If that fails, halt the schedule and raise ResourceError, so that no more of them restart."""
     for batch in batches:
         since = int(time.time())
         if why := next(unrest(cli.query(), cli.monitor()), None):
@@ -130,12 +144,16 @@ def migrate_batches(batches: list[list[Object]]) -> None:
         say("Migrating " + ", ".join(f"{one['name']} to {one['to']}" for one in batch))
         converge(Migrations(OPTIONS), [one | {"state": "present"} for one in batch], check_mode=False)
         finish_migrations()
-        if failures := progress.failures_since(cli.query(), since):
-            raise ResourceError(f"{'. '.join(failures.values())}.")
+        for key, text in progress.failures_since(cli.query(), since).items():
+            if progress.is_migration(key):
+                set_property(sleep.HALTED, f"{text}.")
+                raise ResourceError(f"{text}.")
 
 
 def unrest(cib: Element, shown: Element) -> Iterator[str]:
     """Yield the reasons why no VM should migrate while nobody watches."""
+    if why := sleep.halted(cib):
+        yield why
     yield from need.absences(cib, shown)
     with Cluster(CONNECTION) as cluster:
         checks = cluster.command({"prefix": "health"})["checks"]
@@ -146,7 +164,6 @@ def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:
     """Yield why a node can't sleep now; first what is quick to find out."""
     off = sleep.in_stage(cib, *sleep.OUT) | {name}
     try:
-        yield from unrest(cib, shown)
         yield from need.waiting_vms(shown)
         yield from need.too_few_votes(cib, off)
         if run_agent(cib, name, "status") != "on":
@@ -166,7 +183,7 @@ def empty_node(name: str) -> None:
         say(f"{name} stays on. {why}")
         set_stage(name, sleep.NEEDED, why)
         return
-    # First, so that a migration that fails is not repeated all night.
+    # First, so that an attempt that fails is not repeated all night.
     set_stage(name, sleep.WOKEN, f"It is not empty yet; see 'journalctl -u cairn-move' on {os.uname().nodename}.")
     own = {vm: node for vm, node in balance.where_running(shown).items() if node == name}
     then = balance.where_running(cli.simulate(drain.drained(cib, {name}, {})))
@@ -178,31 +195,31 @@ def empty_node(name: str) -> None:
     set_stage(name, sleep.EMPTY)
 
 
-def balance_cluster() -> None:
-    """Do what balance.yml does, unless the cluster is in trouble."""
-    cib = cli.query()
-    if why := next(unrest(cib, cli.monitor()), None):
-        say(f"The balance waits. {why}")
-        return
-    # First, so that a migration that fails is not repeated.
-    record = nvpairs("cluster_property_set", "schedule", "cluster", {BALANCED: int(time.time())})
-    cli.patch(cib, merge(cib, [("crm_config", record)], ()))
-    for name in sleep.in_stage(cib, sleep.WOKEN):
+def balance_cluster(cib: Element, now: datetime) -> None:
+    """Do what balance.yml does. Outside the hours of ha_balance, VMs only move to nodes that have woken up."""
+    back, whole, settings = due_for_vms(cib, now), new_window(cib, now), balance_settings(cib)
+    # First, so that an attempt that fails is not repeated.
+    if whole:
+        set_property(BALANCED, int(now.timestamp()))
+    for name in back:
         set_stage(name, sleep.AWAKE, sleep.sleepers(cib)[name].why)
-    settings = balance_settings(cib)
-    found = balance.plan_balance(OPTIONS | settings | {"seconds": settings["measure_seconds"]})
+    found = balance.plan_balance(OPTIONS | settings | {"seconds": settings["measure_seconds"]}, None if whole else back)
     migrate_batches(found["batches"])
     say(f"The imbalance was {found['before']['imbalance']} points, and is {found['after']['imbalance']}.")
 
 
 def move_vms() -> None:
-    """Do what is due, unless a playbook runs."""
+    """Do one thing that is due, so that playbooks get their turn; nothing if one runs, or the cluster is in trouble."""
+    if why := next(unrest(cli.query(), cli.monitor()), None):
+        say(f"No VM moves now. {why}")
+        return
     with unless_locked() as free:
         if not free:
             return
         finish_migrations()
-        while cli.is_ready(cib := cli.query()) and (names := due_to_sleep(cib, datetime.now().astimezone())):
+        cib, now = cli.query(), datetime.now().astimezone()
+        if names := due_to_sleep(cib, now):
             homes = list(balance.where_running(cli.monitor()).values())
             empty_node(min(sorted(names), key=homes.count))
-        if cli.is_ready(cib) and balance_is_due(cib, datetime.now().astimezone()):
-            balance_cluster()
+        elif balance_is_due(cib, now):
+            balance_cluster(cib, now)

@@ -11,18 +11,28 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+import socket
 import subprocess
 import time
 from collections.abc import Set
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from datetime import datetime
+from itertools import compress
 from pathlib import Path
-from xml.etree.ElementTree import Element
+from xml.etree.ElementTree import Element, SubElement
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, start, wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.schedule.need import voters
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, output, run, start, wait
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ident, merge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import (
+    Change,
+    Object,
+    Resource,
+    ResourceError,
+    differences,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.schedule.hours import open_since
 
 AGENT = "/usr/sbin/fence_cairn_bmc"
 # Its exit status for each state of a node.
@@ -31,8 +41,8 @@ POWER = {0: "on", 2: "off"}
 SWITCH, BOOT = 30, 900
 PROCESSES = Path("/run/libvirt/qemu")
 # The prefix of the IDs of constraints that keep Pacemaker from connecting to a remote node.
-BANNED = "asleep-"
-LATE = "It did not come back; look at its BMC."
+BANNED = "cairn-asleep-"
+REMOTE_PORT = 3121
 
 
 def set_stage(name: str, stage: str, why: str = "") -> None:
@@ -40,7 +50,7 @@ def set_stage(name: str, stage: str, why: str = "") -> None:
     cib = cli.query()
     # Without a quorum, a change could later replace the CIB of the majority.
     if cli.is_ready(cib):
-        cli.patch(cib, merge(sleep.with_stage(cib, name, stage, time.time(), why), [], [BANNED + name]))
+        cli.patch(cib, sleep.with_stage(cib, name, stage, time.time(), why))
 
 
 def run_agent(cib: Element, name: str, action: str) -> str | None:
@@ -65,14 +75,27 @@ def switch_on(cib: Element, names: Set[str]) -> None:
         list(pool.map(press, names))
 
 
-def stop_connecting(cib: Element, names: Set[str]) -> None:
-    """Keep Pacemaker from connecting to remote nodes that are off: each attempt could delay a failover."""
-    for name in names - voters(cib):
-        if cib.find(f"configuration/constraints/*[@id='{BANNED}{name}']") is None:
+def ban_connections(cib: Element, shown: Element) -> None:
+    """Keep Pacemaker from connecting to remote nodes that are off or boot: each attempt could delay a failover."""
+
+    def is_off(name: str) -> bool:
+        server = cib.find(f"configuration/resources/primitive[@id='{name}']/*/nvpair[@name='server']")
+        if server is None or cli.nodes(shown)[name]["online"]:
+            return False
+        with suppress(OSError), socket.create_connection((server.get("value"), REMOTE_PORT), timeout=1):
+            return False
+        return True
+
+    names, bans = sorted(sleep.in_stage(cib, *sleep.OUT)), []
+    with ThreadPoolExecutor() as pool:
+        for name in compress(names, pool.map(is_off, names)):
             ban = Element("rsc_location", id=BANNED + name, rsc=name)
-            ban.append(Element("rule", id=f"rule-{BANNED}{name}", score="-INFINITY"))
-            ban[0].append(Element("expression", id=f"all-{BANNED}{name}", attribute="#uname", operation="defined"))
-            cli.patch(cib, merge(cib, [("constraints", ban)], ()))
+            rule = SubElement(ban, "rule", id=ident("asleep.rule", name), score="-INFINITY")
+            SubElement(rule, "expression", id=ident("asleep.all", name), attribute="#uname", operation="defined")
+            bans.append(("constraints", ban))
+    there = {one for one, _vm, _node in moves.pulls(cib, BANNED)}
+    if cli.is_ready(cib) and there != {ban.get("id") for _section, ban in bans}:
+        cli.patch(cib, merge(cib, bans, there))
 
 
 def fall_asleep(name: str) -> None:
@@ -99,24 +122,37 @@ class AwakeNodes(Resource):
         cli.wait_ready(self.params["timeout"])
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
-        """Return the nodes, each with whether it is asleep."""
-        out = sleep.in_stage(cli.query(), *sleep.OUT)
-        return {item["name"]: {"name": item["name"], "asleep": item["name"] in out} for item in wanted or ()}
+        """Return the nodes, each with whether it is asleep, may still go to sleep now, or has not come back."""
+        known, now, found = sleep.sleepers(cli.query()), datetime.now().astimezone(), {}
+        for name in (item["name"] for item in wanted or ()):
+            one = known.get(name, sleep.Sleeper([]))
+            opened, late = open_since(one.hours, now), one.stage == sleep.LATE
+            due = bool(opened) and not late and (one.since < opened or one.stage == sleep.NEEDED)
+            found[name] = {"name": name, "asleep": one.stage in sleep.OUT, "due": due, "late": late}
+        return found
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
-        """Plan nothing for a node that is on, or off for another reason."""
-        return [Change("asleep", before=True, after=False)] if current and current["asleep"] else []
+        """Plan nothing for a node that stays on anyway, or is off for another reason."""
+        return differences(current, {"asleep": False, "due": False}) if current else []
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
-        """Have the schedule wake the nodes, and wait until they are in service."""
-        names = {wanted["name"] for _current, wanted, _changes in work}
+        """Switch the nodes on, and wait until they are in service."""
+        everyone, why = {wanted["name"] for _current, wanted, _changes in work}, "A playbook needed it."
+        names = everyone & sleep.in_stage(cli.query(), *sleep.OUT)
+        for name in everyone - names:
+            set_stage(name, sleep.AWAKE, why)
 
         def done() -> bool:
-            time.sleep(2)
             cib = cli.query()
-            for name in names & sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP):
-                set_stage(name, sleep.WAKING, "A playbook needed it.")
-            return names.isdisjoint(sleep.in_stage(cib, *sleep.OUT))
+            # The timer may be making the same change.
+            with suppress(CommandFailed):
+                for name in names & sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP):
+                    set_stage(name, sleep.WAKING, why)
+                ban_connections(cli.query(), cli.monitor())
+            out = names & sleep.in_stage(cib, *sleep.OUT)
+            switch_on(cib, out)
+            time.sleep(10 if out else 0)
+            return not out
 
         wait(done, BOOT + 4 * SWITCH)
         nodes = cli.nodes(cli.monitor())

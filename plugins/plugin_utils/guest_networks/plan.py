@@ -137,6 +137,7 @@ def _router(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
     addresses = list(router_addresses(name, inventory, networks))
     nodes = [node.name for node in inventory.having(options["uplink"]) if not node.get("ha_witness")]
     nodes.sort(key=lambda node: hashlib.sha256(f"{name}/{node}".encode()).digest())
+    nodes.sort(key=lambda node: bool(inventory.nodes[node].get("ha_sleep")))
     return {
         "uplink": options["uplink"],
         "mtu": narrowest(inventory, options["uplink"])[0] or DEFAULT_MTU,

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
@@ -47,8 +47,14 @@ def _indispensable(node: Machine, inventory: Inventory, members: Collection[str]
             f"without its vote, the loss of another node would leave no quorum; that takes {VOTES} full members, or "
             "a node that has joined as a remote one (ha_members_max)."
         )
-    if bound := [vm.name for vm in inventory.present() if vm.get("vm_node") == node.name]:
-        yield f"{some(bound)} can't leave it; remove vm_node or ha_sleep."
+    here = {domain["name"] for domain in (node.facts or {}).get("domains") or ()}
+    fixed = [vm for vm in inventory.present() if not protected(vm, inventory)]
+    if bound := [vm.name for vm in fixed if vm.get("vm_node") == node.name or vm.name in here]:
+        yield f"{some(bound)} can't leave it (vm_node, or vm_ha: false); change that, or remove ha_sleep."
+    for name, router in (inventory.cluster("network_routers") or {}).items():
+        having = inventory.having((router or {}).get("uplink", ""))
+        if node in having and sum(not one.get("ha_sleep") for one in having) < 2:
+            yield f"the router {name} needs two nodes with its uplink that stay on; remove ha_sleep from them."
     others = [one for one in inventory.nodes.values() if one is not node]
     if any(ups["server"] == node.name for one in others for ups in one.get("ha_ups") or ()):
         yield "other nodes ask it for the state of their UPS; connect that to a node without ha_sleep."

@@ -86,7 +86,9 @@ ha_guard_files:
     content: "{{ lookup('ansible.builtin.template', 'cairn-guard.service.j2') }}"
     unit: cairn-guard.service
 
-ha_scheduled: "{{ cairn_plan.ha.balance is truthy or cairn_plan.ha.sleep is truthy }}"
+# A sleeping node that the inventory leaves out must wake up, too.
+ha_scheduled: >-
+  {{ cairn_plan.ha.balance is truthy or cairn_plan.ha.sleep is truthy or cairn_node.ha.peers.values() | selectattr('asleep', 'defined') | length > 0 }}
 ha_schedule_files:
   - path: /etc/systemd/system/cairn-move.service
     content: "{{ lookup('ansible.builtin.file', 'cairn-move.service', rstrip=false) }}"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 
 from cairn.models import Link, Node, NodeState
@@ -17,6 +18,7 @@ STORAGE = "storage"  # the name of the network between OSDs
 def nodes(known: Known) -> Iterator[Node]:
     """Yield all nodes of the inventory and of the cluster."""
     others = known.pacemaker.nodes if known.pacemaker else {}
+    asleep = sleep.in_stage(known.pacemaker.cib, *sleep.OUT) if known.pacemaker else set()
     fences = list(fenced_by(known))
     for name in sorted({*known.nodes, *others}, key=natural):
         machine, settings = known.machines.get(name) or Machine(name), known.nodes.get(name, {})
@@ -35,6 +37,7 @@ def nodes(known: Known) -> Iterator[Node]:
             osds=osds,
             links=list(links(machine, settings)),
             seen=machine.seen,
+            asleep=name in asleep,
         )
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 
 from cairn.models import Level, Loss, NodeState, Problem, State, VmState
@@ -48,6 +49,8 @@ def _cluster(known: Known, state: State) -> Iterator[Problem]:
     elif known.pacemaker is not None and not state.quorum:
         text = "The cluster has no quorum: VMs keep running, but none can be started. Bring back the missing nodes."
         yield _problem("quorum", text, page="recovery/availability#when-all-nodes-lose-each-other")
+    if known.pacemaker and (text := sleep.halted(known.pacemaker.cib)):
+        yield _problem("schedule", text, page="maintenance/sleep#when-a-migration-fails", soon=True)
     if answering and not state.storage.answers:
         text = "Ceph does not answer. VMs can't write while most of its monitors are away."
         yield _problem("ceph", text, page="recovery/power-cut#if-it-doesnt-come-back")

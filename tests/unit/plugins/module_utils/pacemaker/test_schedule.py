@@ -14,6 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import Node
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, placement, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import SLEEP_HOURS
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours, job, move, need, switch
 
 from .conftest import Build
@@ -87,12 +88,22 @@ def test_votes(racks: str, off: str, enough: bool) -> None:
         (("needed", "mon 22:00"), "mon 22:16", (True, False)),
         (("woken", "mon 23:00"), "tue 05:00", (False, False)),
         (("woken", "mon 23:00"), "tue 06:00", (False, True)),
+        (("woken", "tue 06:05"), "tue 14:00", (False, False)),
         (("woken", "mon 23:00", need.LOAD), "mon 23:01", (False, True)),
     ],
 )
 def test_when_sleep_and_balance_are_due(record: tuple[str, ...], now: str, due: tuple[bool, bool]) -> None:
     cib = night(members("abc"), *record)
     assert (bool(move.due_to_sleep(cib, at(now))), move.balance_is_due(cib, at(now))) == due
+
+
+def test_a_halted_schedule_migrates_nothing_until_that_is_cleared(build: Build, show: Show) -> None:
+    show(build({"a": {}}))
+    move.set_property(sleep.HALTED, "a: migrate_to failed.")
+    with pytest.raises(ResourceError, match="migrate_to failed") as error:
+        move.migrate_batches([[{"name": "a", "to": "node2"}]])
+    cli.ask_pacemaker(*str(error.value).split("'")[1].split())
+    assert not sleep.halted(cli.query())
 
 
 def test_the_schedule_does_not_end_a_drain() -> None:
@@ -117,7 +128,7 @@ def test_what_keeps_a_node_on(build: Build, show: Show, variables: dict[str, Any
         ({"now": "tue 06:00"}, ("waking", "Its hours are over.")),
         ({"busy": 3.5}, ("waking", need.LOAD)),
         ({"size": 5}, ("waking", "The loss of node1 would leave VMs without room.")),
-        ({"stage": "waking"}, ("woken", switch.LATE)),
+        ({"stage": "waking"}, ("late", "It did not come back in time.")),
     ],
 )
 def test_what_wakes_a_node(
@@ -129,7 +140,9 @@ def test_what_wakes_a_node(
     load = NodeLoad(4, {"vm": case.get("busy", 3)})
     monkeypatch.setattr(job, "measure_load", lambda nodes, _seconds: dict.fromkeys(nodes, load))
     monkeypatch.setattr(switch, "AGENT", "true")
-    job.watch_sleepers(cluster.cib, show(cluster), at(case.get("now", "tue 03:00")))
+    shown, now = show(cluster), at(case.get("now", "tue 03:00"))
+    job.wake_sleepers(cluster.cib, now)
+    job.watch_sleepers(cluster.cib, shown, now)
     cib = cli.query()
     assert (sleep.sleepers(cib)["node3"].stage, sleep.sleepers(cib)["node3"].why) == then
     assert (drain.availability(cib, "node3") == "drained") == (then[0] in sleep.OUT)
