@@ -23,9 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, ident, merge, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import ALWAYS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ATTEMPTS = 20

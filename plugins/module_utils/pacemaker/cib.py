@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 Wanted = list[tuple[str, Element]]
 # The prefix of the IDs of VMs' resources.
 VM = "vm-"
+ALWAYS = "INFINITY"
 TEMPLATE = "cairn-vm"
 PROPERTIES = "cairn-properties"
 # Left by an interrupted destroy.yml; Pacemaker would no longer move or restart anything.

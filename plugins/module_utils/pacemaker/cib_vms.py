@@ -16,6 +16,7 @@ from xml.etree.ElementTree import Element, SubElement
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
+    ALWAYS,
     TEMPLATE,
     Wanted,
     ident,
@@ -38,7 +39,6 @@ PREFERENCE = 1_000
 # More than a preference: a running VM goes to a node that lacks features of its CPU only if no other can take it,
 # because it would restart there. Less than the stickiness, so that it then stays.
 CLOSED = 8_000
-ALWAYS = "INFINITY"
 
 
 def primitive(spec: Object) -> Element:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path
@@ -104,6 +106,11 @@ def test_a_halted_schedule_migrates_nothing_until_that_is_cleared(build: Build, 
         move.migrate_batches([[{"name": "a", "to": "node2"}]])
     cli.ask_pacemaker(*str(error.value).split("'")[1].split())
     assert not sleep.halted(cli.query())
+
+
+def test_the_nodes_need_no_ansible() -> None:
+    collections = Path(__file__).resolve().parents[5] / "collections"
+    subprocess.run((sys.executable, "-S", "-c", f"import {job.__name__}"), cwd=collections, check=True)
 
 
 def test_the_schedule_does_not_end_a_drain() -> None:
