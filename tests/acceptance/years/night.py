@@ -1,6 +1,6 @@
 """Test the balance, the placement of a new VM, and nodes that sleep.
 
-    python tests/acceptance/years/power.py INVENTORY built|balanced|placed|scheduled|asleep|morning|needed|wanted
+    python tests/acceptance/years/night.py INVENTORY built|balanced|placed|scheduled|asleep|morning|needed|wanted
 
 Each test continues with the lab of the one before; the first one recreates it.
 """
