@@ -16,6 +16,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power as powers
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
@@ -134,6 +135,7 @@ def site(
     monkeypatch.setattr(os, "uname", lambda: os.uname_result(("Linux", "node1", "6.12", "#1", "x86_64")))
     for module in (vms, powers):
         monkeypatch.setattr(module, "connect_to", connections.__getitem__)
+    monkeypatch.setattr(vms, "measure_load", lambda nodes, _seconds: dict.fromkeys(nodes, NodeLoad(4, {})))
     monkeypatch.setattr(outcome, "CALM", 0)
     monkeypatch.setattr(cli, "SETTINGS", str(agent.SETTINGS))
     monkeypatch.setattr(cli, "patch", found.patch)
