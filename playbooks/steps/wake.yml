@@ -12,10 +12,10 @@
       cairn.hci.awake_node:
         nodes: "{{ groups['nodes'] | cairn.hci.named }}"
         timeout: 0
-      delegate_to: "{{ item }}"
-      # Two, because one may be lost.
-      loop: "{{ (groups['nodes'] | reject('in', wake_names) | list)[:2] if wake_names else [] }}"
-      run_once: true
+      throttle: 1
       ignore_unreachable: true
       failed_when: false
-      when: need_awake | default(true)
+      when:
+        # Several, because some may be lost or asleep.
+        - inventory_hostname in groups['nodes'][:3] + groups['nodes'][-1:]
+        - need_awake | default(true) and wake_names | length > 0 and inventory_hostname not in wake_names
