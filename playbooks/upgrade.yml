@@ -5,12 +5,17 @@
   gather_facts: false
   max_fail_percentage: 0
   ignore_unreachable: true # The next play reports it.
-  become: "{{ inventory_hostname not in groups['nodes'] }}"
   tasks:
     # Ansible would keep using python3.11, which it finds at the start.
     - name: Use the Python that stays
       ansible.builtin.set_fact:
         ansible_python_interpreter: /usr/bin/python3
+
+    # Not the keyword, which would override --become on the nodes.
+    - name: Become root on storage VMs
+      ansible.builtin.set_fact:
+        ansible_become: true
+      when: inventory_hostname not in groups['nodes']
 
     - name: Wait for the installation of Debian 13
       ansible.builtin.raw: sh -c '[ ! -e /var/lib/cairn/upgrade/unfinished ] || /usr/local/sbin/cairn-upgrade finish'
@@ -28,7 +33,6 @@
   hosts: "{{ groups['nodes'] + groups['storage_vms'] | default([]) }}"
   gather_facts: false
   any_errors_fatal: true
-  become: "{{ inventory_hostname not in groups['nodes'] }}"
   tasks:
     - name: Skip a VM that is absent
       ansible.builtin.meta: end_host

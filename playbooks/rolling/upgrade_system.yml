@@ -1,7 +1,6 @@
 ---
 - name: Upgrade Debian
   delegate_to: "{{ upgrade_system }}"
-  become: "{{ upgrade_system != inventory_hostname }}"
   block:
     - name: Announce the longest task
       ansible.builtin.debug:
@@ -15,8 +14,20 @@
       when: upgrade_system in upgrade_old
 
     - name: Reboot into Debian 13
-      ansible.builtin.import_tasks: reboot.yml
       when: upgrade_system in upgrade_old + upgrade_rebooting
+      block:
+        # After an interruption, days may have passed since the node was drained.
+        - name: Check that the OSDs can be stopped
+          ansible.builtin.import_tasks: can_stop_osds.yml
+
+        - name: Fail if the other monitors would have no quorum
+          ansible.builtin.assert:
+            that: 2 * rolling_osds.ceph.quorum | difference([upgrade_system]) | length > rolling_osds.ceph.monitors | length
+            fail_msg: "{{ upgrade_system }} was not rebooted, because Ceph needs its monitor. Start the other monitors, and run this again."
+            quiet: true
+
+        - name: Reboot into Debian 13
+          ansible.builtin.import_tasks: reboot.yml
 
     - name: Clean up after the upgrade
       ansible.builtin.import_role:

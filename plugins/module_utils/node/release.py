@@ -25,7 +25,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Resource,
     ResourceError,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
 # For each release, the one that it follows and its number.
 RELEASES = {"trixie": ("bookworm", "13")}
@@ -35,6 +34,8 @@ REHEARSAL = "var/cache/cairn-upgrade"
 ARCHIVES = "var/cache/apt/archives"
 # Free bytes for the downloads, the new files and another kernel.
 ROOM = {"var": 3 << 30, "usr": 2 << 30, "boot": 300 << 20}
+# With a smaller part of its file system free, a monitor raises MON_DISK_LOW, which would stop the upgrade halfway.
+MONITOR_RESERVE = 0.3
 SOURCES = ("sources.list", "sources.list.d/*.list", "sources.list.d/*.sources")
 
 
@@ -56,11 +57,38 @@ def upgrade_obstacles(root: Path) -> Iterator[str]:
         yield f"Packages are on hold; run 'apt-mark unhold {' '.join(held)}'."
     if has_entries(root / "etc/sysctl.conf"):
         yield "Debian 13 does not read /etc/sysctl.conf; move its settings to base_sysctl or /etc/sysctl.d."
+    if cards := unpinned_cards(root):
+        yield (
+            f"The new kernel may rename {', '.join(cards)}; run site.yml, and give cards that the inventory doesn't "
+            "mention a .link file, see docs/handbook/setup/networks.md."
+        )
+    yield from full_file_systems(root)
+
+
+def unpinned_cards(root: Path) -> list[str]:
+    """The network cards in use whose names depend on their driver."""
+    links = "\n".join(map(read_text, root.glob("etc/systemd/network/*.link")))
+    cards = [path.parent for path in root.glob("sys/class/net/en[!x]*/device")]
+    used = {card.name for card in cards if read_text(card / "operstate").strip() == "up"}
+    return sorted(used - set(re.findall(r"^Name *= *(\S+)", links, re.MULTILINE)))
+
+
+def full_file_systems(root: Path) -> Iterator[str]:
+    """Find the file systems without room for the upgrade."""
     downloaded = sum(path.stat().st_size for path in (root / ARCHIVES).glob("*.deb"))
-    for name, needed in ROOM.items():
-        free = shutil.disk_usage(root / name).free + (downloaded if name == "var" else 0)
-        if free < needed:
-            yield f"/{name} has only {free >> 20}MiB free; the upgrade needs {format_size(needed)}."
+    monitors = {path.stat().st_dev for path in root.glob("var/lib/ceph/mon/*")}
+    shared: dict[int, list[str]] = {}
+    for name in ROOM:
+        shared.setdefault((root / name).stat().st_dev, []).append(name)
+    for device, names in shared.items():
+        usage = shutil.disk_usage(root / names[0])
+        needed = sum(ROOM[name] for name in names) - (downloaded if "var" in names else 0)
+        needed += int(MONITOR_RESERVE * usage.total) if device in monitors else 0
+        if usage.free < needed:
+            yield (
+                f"The file system of /{', /'.join(names)} has only {usage.free >> 20}MiB free; the upgrade needs "
+                f"{needed >> 20}MiB."
+            )
 
 
 def apt_refusal(reason: str) -> ResourceError:
@@ -75,14 +103,15 @@ class DebianRelease(Resource):
     root = ROOT
 
     def files(self, wanted: Object) -> dict[str, str]:
-        """Return the files that cairn-upgrade needs: the new package sources, and the packages to add."""
+        """Return the files that cairn-upgrade needs: the new package sources, and the packages to have."""
         directory, new = self.root / "etc/apt", wanted["name"]
         sources = {
             f"apt/{path.relative_to(directory)}": with_release(read_text(path), RELEASES[new][0], new)
             for pattern in SOURCES
             for path in directory.glob(pattern)
         }
-        return sources | {"packages": " ".join(self.added(wanted))}
+        kept = sorted(installed_packages(self.root).intersection(wanted["keep"]))
+        return sources | {"packages": " ".join([*self.added(wanted), *kept])}
 
     def added(self, wanted: Object) -> list[str]:
         """Return the packages to add. Without systemd-cryptsetup, which is new, encrypted file systems stay locked."""
@@ -140,12 +169,13 @@ class DebianRelease(Resource):
                 cache[name].mark_install()
         except (KeyError, SystemError) as error:
             raise apt_refusal(f"{error.args[0]}.") from error
-        prepared = all(read_text(self.root / PREPARED / name) == text for name, text in self.files(wanted).items())
+        folder = self.root / PREPARED
+        prepared = {str(path.relative_to(folder)): read_text(path) for path in folder.rglob("*") if path.is_file()}
         return {
             "leads_to": cache["base-files"].candidate.version.partition(".")[0],
             "upgraded": cache.install_count,
             "removed": sorted(package.name for package in cache.get_changes() if package.marked_delete),
-            "downloaded": prepared and not cache.required_download,
+            "downloaded": prepared == self.files(wanted) and not cache.required_download,
         }
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:

@@ -63,7 +63,7 @@ base_release_packages:
   trixie: [ceph-volume, fence-agents-redfish]
 
 # They must not start while their packages are being replaced, nor before the reboot that follows.
-base_upgrade_held: [ceph-mgr@, ceph-mon@, ceph-osd@, ceph-volume@, corosync, pacemaker, pacemaker_remote]
+base_upgrade_held: [ceph-mgr@, ceph-mon@, ceph-osd@, ceph-volume@, corosync, pacemaker, pacemaker_remote, sbd, sbd_remote]
 base_upgrade_hold: |
   # Written by cairn.hci for the time of an upgrade.
   [Unit]

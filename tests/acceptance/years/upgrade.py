@@ -36,7 +36,7 @@ def released(inventory: Path) -> None:
     """The last release builds a cluster on Debian 12, and this one takes it over."""
     for words in ("down", "up", "guest-image"):
         lab(inventory, words)
-    tags = subprocess.run(("git", "tag", "--merged", "--sort=-v:refname"), cwd=ROOT, capture_output=True, check=True)
+    tags = subprocess.run(("git", "tag", "--sort=-v:refname", "--merged"), cwd=ROOT, capture_output=True, check=True)
     release = next(iter(tags.stdout.decode().split()), RELEASED)
     with tempfile.TemporaryDirectory() as clone:
         subprocess.run(f"git archive {release} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)

@@ -117,3 +117,34 @@ def test_a_full_file_system(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_sources(before: str, after: str | None) -> None:
     assert release.with_release(before, "bookworm", "trixie") == (after or before)
+
+
+def test_a_source_that_was_deleted_does_not_come_back(root: Path) -> None:
+    write(root / "etc/apt/sources.list.d/vendor.list", "# vendor")
+    prepare()
+    (root / "etc/apt/sources.list.d/vendor.list").unlink()
+    prepare()
+    assert not list((root / release.PREPARED).rglob("vendor.list"))
+
+
+def test_what_apt_removes_after_a_power_cut_is_installed_again(root: Path) -> None:
+    prepare()
+    assert (root / release.PREPARED / "packages").read_text() == "corosync"
+
+
+def test_a_network_card_must_keep_its_name(root: Path) -> None:
+    for name, state in (("eno1", "up"), ("eno2", "down")):
+        write(root / f"sys/class/net/{name}/operstate", f"{state}\n")
+        (root / f"sys/class/net/{name}/device").mkdir()
+    with pytest.raises(ResourceError, match="may rename eno1;"):
+        prepare()
+    write(root / "etc/systemd/network/10-mine.link", "[Link]\nName=eno1\n")
+    assert prepare()["changed"]
+
+
+def test_a_monitor_needs_more_room(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(release, "MONITOR_RESERVE", 2)
+    assert prepare()["changed"]
+    (root / "var/lib/ceph/mon/ceph-node1").mkdir(parents=True)
+    with pytest.raises(ResourceError, match="has only"):
+        prepare()
