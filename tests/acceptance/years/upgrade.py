@@ -1,6 +1,6 @@
 """Test upgrades while the guests write records: from our last release, and from Debian 12 to 13.
 
-    python tests/acceptance/years/upgrade.py INVENTORY released|refused|trial|back|finished
+    python tests/acceptance/years/upgrade.py INVENTORY released|adopted|refused|trial|back|finished
 
 Each test continues with the lab of the one before; the first one recreates it. SEED repeats the moments of `finished`.
 """
@@ -20,8 +20,8 @@ from _path import ROOT
 from cluster import Cluster, Failure, wait
 from years import expect, expect_no_change, lab, main, play, start, witnessed
 
-# 0.1.0 has no tag.
-RELEASED = "bb8b4368"
+from tests.unit.last_release import last_release
+
 LONG = 1800
 # About the seconds that a node takes, so that the moments are spread over the whole upgrade.
 LATEST = 200
@@ -32,22 +32,30 @@ def releases(cluster: Cluster) -> list[str]:
     return [cluster.on(node, "cut -d. -f1 /etc/debian_version").stdout.decode().strip() for node in cluster.nodes]
 
 
+def old_variables() -> str:
+    """Return what 0.1.0 needed in a lab."""
+    key = (ROOT / "build/lab/id_ed25519.pub").read_text().strip()
+    return json.dumps({"vm_ssh_keys": [key], "ha_storage_fencing": "alone"})
+
+
 def released(inventory: Path) -> None:
-    """The last release builds a cluster on Debian 12, and this one takes it over."""
+    """The last release builds a cluster on Debian 12."""
     for words in ("down", "up", "guest-image"):
         lab(inventory, words)
-    tags = subprocess.run(("git", "tag", "--sort=-v:refname", "--merged"), cwd=ROOT, capture_output=True, check=True)
-    release = next(iter(tags.stdout.decode().split()), RELEASED)
+    release, then = last_release(), old_variables()
     with tempfile.TemporaryDirectory() as clone:
         subprocess.run(f"git archive {release} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
-        # It needed these in a lab.
-        keys = {"vm_ssh_keys": [(ROOT / "build/lab/id_ed25519.pub").read_text().strip()]}
-        then = json.dumps(keys | {"ha_storage_fencing": "alone"})
         expect(not start(inventory, "site", "-e", then, clone=Path(clone)).wait(), f"site.yml of {release} fails")
+    print(f"built by {release}")
+
+
+def adopted(inventory: Path) -> None:
+    """This release takes the cluster over."""
+    then = old_variables()
     with witnessed(inventory) as (_cluster, figures):
         since = time.monotonic()
         expect(not start(inventory, "site", "-e", then).wait(), "site.yml fails")
-        figures.append(f"from {release} in {time.monotonic() - since:.0f} s")
+        figures.append(f"{time.monotonic() - since:.0f} s")
         expect_no_change(inventory, "site", "-e", then)
         expect(not start(inventory, "site").wait(), "site.yml fails with today's inventory")
 
@@ -130,4 +138,4 @@ def finished(inventory: Path) -> None:
 
 if __name__ == "__main__":
     os.environ["LAB_RELEASE"] = "bookworm"
-    main(released, refused, trial, back, finished)
+    main(released, adopted, refused, trial, back, finished)

@@ -1,20 +1,25 @@
-"""The inventory that new users copy."""
+"""The inventory that new users copy, and those of our last release."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-EXAMPLE = Path(__file__).resolve().parents[4] / "inventories/example/hosts"
+from ...last_release import git, last_release
+
+ROOT = Path(__file__).resolve().parents[4]
+EXAMPLE = "inventories/example/hosts"
 
 
-@pytest.fixture
-def example(world: Any) -> Any:
+@pytest.fixture(params=["today", "released"])
+def example(world: Any, request: pytest.FixtureRequest) -> Any:
     """The example on three bare nodes, with an existing image."""
-    tree = yaml.safe_load(EXAMPLE.read_text())
+    text = (ROOT / EXAMPLE).read_text() if request.param == "today" else git("show", f"{last_release()}:{EXAMPLE}")
+    tree = yaml.safe_load(text)
     found = {name: world.vms[name] for name in ("vm_images", "vm_ssh_keys")}
     world.groups = {group: list(tree[group]["hosts"]) for group in ("nodes", "vms")}
     world.hosts = tree["nodes"]["hosts"] | tree["vms"]["hosts"]
@@ -34,3 +39,22 @@ def test_the_example_needs_no_bmc(example: Any) -> None:
     sentences, plan = example.judge()
     assert sentences == []
     assert plan["ha"]["levels"]["node1"] == [["fence-storage"]]
+
+
+def options(spec: Any, prefix: str) -> Iterator[str]:
+    for name, option in (spec.get("options") or {}).items():
+        yield f"{prefix}.{name}"
+        yield from (f"{prefix}.{name}={choice}" for choice in option.get("choices", []))
+        yield from options(option, f"{prefix}.{name}")
+
+
+def variables(texts: Iterable[str]) -> set[str]:
+    entries = [entry for text in texts for entry in yaml.safe_load(text)["argument_specs"].items()]
+    return {one for name, spec in entries for one in options(spec, name)}
+
+
+def test_every_variable_and_choice_of_the_last_release_is_understood() -> None:
+    files = git("grep", "-l", "^argument_specs:", last_release(), "roles").split()
+    then = variables(git("show", file) for file in files)
+    assert len(then) > 100
+    assert then - variables(path.read_text() for path in ROOT.glob("roles/*/meta/argument_specs.yml")) == set()
