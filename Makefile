@@ -13,7 +13,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := balance failover manager storage
+APART := balance failover growth manager scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installer/files tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -237,6 +237,10 @@ bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's
 
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
+
+bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 100"; takes an hour and 20 GiB
+
+bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
 
 bench-manager: ## measure the manager, which stops and starts a VM
 

@@ -24,7 +24,7 @@ ROOT = Path(__file__).resolve().parents[1]
 INVENTORY = ROOT / os.environ.get("INVENTORY", "inventories/lab/hosts")
 OUTPUT = ROOT / "build/bench"
 # Some benchmarks import these, but a script only finds modules in its own directory.
-sys.path += [str(ROOT / folder) for folder in ("collections", "lab", "tests/faults")]
+sys.path += [str(ROOT / folder) for folder in (".", "collections", "lab", "tests/faults")]
 # On the nodes: the interpreter that measures modules, and its log.
 MEASURE = "/var/tmp/cairn-bench-python"
 MODULE_LOG = "/var/tmp/cairn-bench-modules"

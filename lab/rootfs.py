@@ -30,10 +30,10 @@ GRUB_MODULES = "usr/lib/grub/i386-pc"
 # In LAB_PACKAGES and LAB_GUEST_PACKAGES, this word stands for all packages that the role base installs.
 ROLES = "roles"
 ROLES_FILE = host.REPOSITORY / "roles/base/vars/main.yml"
-# It conflicts with pacemaker, which most nodes need.
-EXCLUDED = "pacemaker-remote"
+# These conflict. Most nodes need the first.
+MEMBER, REMOTE = {"corosync", "pacemaker"}, {"pacemaker-remote"}
 # Otherwise they would start with Debian's default configuration when the node boots.
-DISABLED = ("corosync.service", "pacemaker.service")
+DISABLED = ("corosync.service", "pacemaker.service", "pacemaker_remote.service")
 
 # Nodes live for minutes, so they need no documentation, translations or syncs.
 DPKG_OPTIONS = ["force-unsafe-io", *(f"path-exclude=/usr/share/{name}/*" for name in ("doc", "locale", "man"))]
@@ -59,13 +59,14 @@ def certificates() -> dict[str, bytes]:
 def further(variable: str, release: str) -> list[str]:
     """Return the packages in an environment variable, separated by spaces or commas."""
     names = os.environ.get(variable, "").replace(",", " ").split()
-    return sorted({package for name in names for package in (_of_roles(release) if name == ROLES else [name])})
+    packages = {package for name in names for package in (_of_roles(release) if name == ROLES else [name])}
+    return sorted(packages - MEMBER if packages & REMOTE else packages)
 
 
 def _of_roles(release: str) -> set[str]:
     known = host.read_variables(ROLES_FILE)
     packages = known["base_required_packages"] + known["base_ha_packages"] + known["base_release_packages"][release]
-    return set(packages) - {EXCLUDED}
+    return set(packages) - REMOTE
 
 
 def _recipe(release: str, packages: list[str]) -> str:

@@ -8,6 +8,7 @@ minor_changes:
   - The artifact contains ``inventories/example``.
   - The execution environment is built on CentOS Stream 10; Fedora 42 is no longer maintained.
 breaking_changes:
+  - preflight - ``cairn_plan`` is a variable that the role sets, and no longer in ``ansible_facts``, which Ansible copies for each host and task.
   - >-
     Removed thirteen modules that nothing used: ``ceph_config_info``, ``ceph_flag_info``, ``ceph_mgr_info``, ``ceph_mon_info``,
     ``ceph_osd_info``, ``ceph_pool_info``, ``cib_info``, ``cloud_init_seed_info``, ``config_file_info``, ``image_file_info``,

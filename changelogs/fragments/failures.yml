@@ -43,6 +43,8 @@ security_fixes:
     The password of a BMC was on the command line of ``ipmitool`` once a minute, where every user of a node could read it. Change the
     passwords of your BMCs.
 bugfixes:
+  - ha - The connections to remote nodes are spread over the members. ``ha_remote_timeout`` sets how long a remote node may be silent.
+  - replace_node.yml - A remote node is drained before its address changes.
   - Ceph's monitors elected for ever if their disks or processors were slow. They get longer timeouts for a while now.
   - systemd cut the shutdown of a node short after 30 minutes, even if VMs were still migrating.
   - Drains and migrations check the CPU of each running VM. One that had started since the last ``site.yml`` could be restarted by them.

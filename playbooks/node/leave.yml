@@ -17,16 +17,16 @@
   vars:
     leave_running: "{{ cairn_node.domains | selectattr('active') | map(attribute='name') }}"
     leave_storage: "{{ leave_running | intersect(groups['storage_vms'] | default([])) }}"
-    leave_bound: "{{ cairn_node.ha.running | ternary(leave_storage, leave_running) }}"
+    leave_bound: "{{ (cairn_node.ha.running or cairn_node.ha.remote) | ternary(leave_storage, leave_running) }}"
 
 - name: Take the node out of service
   ansible.builtin.include_tasks: ../rolling/leave.yml
   # An interrupted run may have stopped it already.
-  when: cairn_node.ha.running
+  when: cairn_node.ha.running or cairn_node.ha.remote
 
 - name: Wait until the storage is healthy (without high availability)
   ansible.builtin.include_tasks: ../rolling/healthy.yml
-  when: not cairn_node.ha.running and cairn_node.ceph.osds_run
+  when: not (cairn_node.ha.running or cairn_node.ha.remote) and cairn_node.ceph.osds_run
 
 - name: Remove its manager and its monitor
   ansible.builtin.include_role:

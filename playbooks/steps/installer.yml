@@ -23,5 +23,5 @@
         apply: {tags: always}
       when:
         - not ansible_check_mode
-        - groups['nodes'] | map('extract', hostvars) | map(attribute='cairn_node.in_memory', default=false) is any
+        - cairn_plan.in_memory | length > 0
       tags: always

@@ -56,7 +56,7 @@ class ActionModule(ActionBase):
     _VALID_ARGS = frozenset(("leaving", "moving", "installing", "upgrading", "others"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Return the fact cairn_plan, or fail with a sentence for each error."""
+        """Return the plan, or fail with a sentence for each error."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         if refused := self.refused(variables):
@@ -70,7 +70,7 @@ class ActionModule(ActionBase):
         # The VMs of nodes that leave would look new, and site.yml shows the plan after a move.
         if not inventory.leaving | inventory.moving:
             Display().display("\n".join(text))
-        return result | {"changed": False, "plan": text, "ansible_facts": {"cairn_plan": plan}}
+        return result | {"changed": False, "plan": text, "cairn_plan": plan}
 
     def refused(self, variables: dict[str, Any]) -> str | None:
         """Return the message of a node that another run has locked. Other problems may be the work of that run."""

@@ -58,6 +58,7 @@ EXAMPLES = r"""
 
 - name: Validate the inventory and plan the cluster
   cairn.hci.preflight:
+  register: planned
 """
 
 RETURN = r"""
@@ -67,23 +68,18 @@ plan:
   type: list
   elements: str
   sample: ["Ceph cluster 6f0c... (new), storage network 10.10.0.0/24"]
-ansible_facts:
-  description: The fact C(cairn_plan).
+cairn_plan:
+  description:
+    - C(fsid), C(ceph) and C(monitors) describe the Ceph cluster, and C(storage_cidr) its network.
+    - C(speaker) is the node that runs the commands for the whole cluster.
+    - C(nodes) contains the location, addresses, links, OSD devices and guest type of each node.
+    - C(images), C(uploads), C(disks), C(disks_absent), C(seeds) and C(seeds_absent) are lists of options for
+      M(cairn.hci.rbd_image) and M(cairn.hci.cloud_init_seed). C(domains) contains options for M(cairn.hci.domain)
+      by node.
+    - C(vms) contains the node and state of each VM, C(certificates) options for M(cairn.hci.tls_certificate), and
+      C(vm_pool) the name of the pool with the disks of the VMs.
   returned: success
   type: dict
-  contains:
-    cairn_plan:
-      description:
-        - C(fsid), C(ceph) and C(monitors) describe the Ceph cluster, and C(storage_cidr) its network.
-        - C(speaker) is the node that runs the commands for the whole cluster.
-        - C(nodes) contains the location, addresses, links, OSD devices and guest type of each node.
-        - C(images), C(uploads), C(disks), C(disks_absent), C(seeds) and C(seeds_absent) are lists of options for
-          M(cairn.hci.rbd_image) and M(cairn.hci.cloud_init_seed). C(domains) contains options for M(cairn.hci.domain)
-          by node.
-        - C(vms) contains the node and state of each VM, C(certificates) options for M(cairn.hci.tls_certificate), and
-          C(vm_pool) the name of the pool with the disks of the VMs.
-      returned: success
-      type: dict
 """
 
 # Implemented by the action plugin of the same name.

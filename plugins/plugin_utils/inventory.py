@@ -45,6 +45,7 @@ CLUSTER_WIDE = (
     "ha_watchdog_timeout",
     "ha_token",
     "ha_storage_timeout",
+    "ha_remote_timeout",
     "ha_members_max",
     "ha_spare",
     "ha_survive",

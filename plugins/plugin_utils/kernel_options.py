@@ -24,7 +24,7 @@ def why_not_rebooted(facts: Object) -> str | None:
     active = [domain["name"] for domain in facts["domains"] if domain["active"]]
     if active:
         return f"it runs {some(active)}"
-    if facts["ceph"]["mon_running"] or facts["ceph"]["osds"] or facts["ha"].get("running"):
+    if facts["ceph"]["mon_running"] or facts["ceph"]["osds"] or facts["ha"].get("running") or facts["ha"].get("remote"):
         return "it is part of a running cluster"
     return None
 

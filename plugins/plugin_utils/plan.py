@@ -273,6 +273,7 @@ def build(
         "domain_notes": domain_notes(inventory),
         "nodes": nodes,
         "absent": inventory.absent,
+        "in_memory": [name for name, node in inventory.nodes.items() if (node.facts or {}).get("in_memory")],
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],

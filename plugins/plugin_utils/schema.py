@@ -56,6 +56,7 @@ LIMITS: dict[str, tuple[float, float]] = {
     "ha_watchdog_timeout": (2, 300),
     "ha_token": (300, 60000),
     "ha_storage_timeout": (1, 60),
+    "ha_remote_timeout": (5, 900),
     "ha_members_max": (3, 32),
     "ha_migrations": (1, 100),
     "ha_node_id": (1, 2**31 - 1),

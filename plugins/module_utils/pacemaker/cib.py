@@ -28,7 +28,7 @@ REMOTE = "cairn-remote"
 # The attribute of a node that runs no VMs.
 WITNESS = "cairn-witness"
 # The last kind is left over from a power failure, see power.py in the role ha, and has long expired.
-CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-")
+CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-", "cairn-connection-")
 VM_CONSTRAINTS = tuple(
     f"cairn-{kind}-" for kind in ("nodes", "prefer", "apart", "domain", "together", "order", "cpu", "place")
 )

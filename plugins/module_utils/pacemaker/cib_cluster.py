@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from itertools import cycle
 from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
@@ -117,16 +118,25 @@ def node(member: Object, ha: Object) -> Element:
     return found
 
 
-def remote_connection(member: Object) -> Element:
+def remote_connection(member: Object, timeout: int) -> Element:
     """Return the connection to a remote node; Pacemaker requires the node's name as its ID."""
     name = member["name"]
     found = Element("primitive", {"id": name, "class": "ocf", "provider": "pacemaker", "type": "remote"})
     parameters = {"server": member["addresses"][0], "reconnect_interval": "15s"}
     found.append(nvpairs("instance_attributes", "remote", name, parameters))
+    # Less than the score of its home.
+    found.append(nvpairs("meta_attributes", "connection.meta", name, {"resource-stickiness": 1}))
     # Pacemaker's controller does both itself, over the connection.
-    ops = ({"name": "monitor", "interval": "5s", "timeout": "10s"}, {"name": "start", "timeout": "60s"})
+    ops = ({"name": "monitor", "interval": "5s", "timeout": f"{timeout}s"}, {"name": "start", "timeout": "60s"})
     found.append(operations(name, *ops))
     return found
+
+
+def connection_homes(ha: Object) -> Iterator[Element]:
+    """Spread the connections to remote nodes over the members. Otherwise, all would follow the most free memory."""
+    homes = cycle(member["name"] for member in ha["members"] if not member["remote"])
+    for name, home in zip((member["name"] for member in ha["members"] if member["remote"]), homes, strict=False):
+        yield Element("rsc_location", id=ident("connection", name), rsc=name, node=home, score="2")
 
 
 def topology(ha: Object) -> Iterator[Element]:
@@ -169,8 +179,9 @@ def cluster_elements(ha: Object) -> Wanted:
     found += [("nodes", node(member, ha)) for member in ha["members"]]
     found.append(("resources", template()))
     found += [("resources", fence_device(device)) for device in ha["devices"]]
-    found += [("resources", remote_connection(member)) for member in ha["members"] if member["remote"]]
+    found += [("resources", remote_connection(one, ha["remote_timeout"])) for one in ha["members"] if one["remote"]]
     found.append(("constraints", there()))
+    found += [("constraints", one) for one in connection_homes(ha)]
     found += [("constraints", one) for device in ha["devices"] for one in not_there(device)]
     found += [("fencing-topology", level) for level in topology(ha)]
     return found

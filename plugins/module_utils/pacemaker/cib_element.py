@@ -61,8 +61,7 @@ class CibElements(Resource):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the elements, with one query."""
-        self.cib = cli.query()
-        found = by_id(self.cib)
+        found = by_id(cli.query())
         names = found if wanted is None else [item["name"] for item in wanted if item["name"] in found]
         return {name: {"name": name, "section": found[name][0], "xml": element_text(found[name][1])} for name in names}
 
@@ -72,8 +71,11 @@ class CibElements(Resource):
             return wanted
         element = self.element(wanted)
         if current is not None:
-            element = by_id(merge(self.cib, [(wanted["section"], element)], ()))[wanted["name"]][1]
-            if same_element(element, by_id(self.cib)[wanted["name"]][1]):
+            # Not the whole CIB, which would be copied for each element.
+            tag = current["section"]
+            alone = ET.fromstring(f"<cib><configuration><{tag}>{current['xml']}</{tag}></configuration></cib>")
+            element = by_id(merge(alone, [(wanted["section"], element)], ()))[wanted["name"]][1]
+            if same_element(element, by_id(alone)[wanted["name"]][1]):
                 return wanted | {"xml": current["xml"]}
         return wanted | {"xml": element_text(element)}
 

@@ -19,13 +19,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import WIT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
 SECONDS = 60
+# The time of a simulation grows with VMs times nodes; see `make bench-scheduler`.
+SIMULATION_SECONDS = 1800
 # Written by the role ha on every node before it starts Pacemaker.
 SETTINGS = "/usr/local/lib/cairn/ha.json"
 
 
 def ask_pacemaker(*command: str, expected: tuple[int, ...] = (0,)) -> str:
     """Run one of Pacemaker's tools, and return its output."""
-    return run(*command, seconds=SECONDS, expected=expected)
+    return run(*command, seconds=SIMULATION_SECONDS if command[0] == "crm_simulate" else SECONDS, expected=expected)
 
 
 def query() -> ET.Element:

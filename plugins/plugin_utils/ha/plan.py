@@ -304,6 +304,7 @@ def plan(
     return {
         "members": own,
         "remotes": [name for name in nodes if name not in ids],
+        "remote_timeout": inventory.cluster("ha_remote_timeout"),
         "token": token(inventory.cluster("ha_token"), votes),
         "fencing": inventory.cluster("ha_fencing"),
         "levels": chains,

@@ -1,10 +1,9 @@
 ---
-# Facts set by the role preflight (read from ansible_facts, in case inject_facts_as_vars is off). Without them, a role fails with this hint.
+# The role preflight sets it on the nodes. The manager is not a node, and uses the plan of one.
 cairn_plan: >-
-  {{ ansible_facts.cairn_plan if ansible_facts.cairn_plan is defined
-     else cairn_plans | first | default(undef(hint='There is no plan yet: run the role cairn.hci.preflight first, on the group nodes.')) }}
-# The manager is not a node, and uses the plan of one.
-cairn_plans: "{{ groups['nodes'] | default([]) | map('extract', hostvars) | map(attribute='ansible_facts.cairn_plan') | select('defined') }}"
+  {{ groups['nodes'] | default([]) | map('extract', hostvars) | map(attribute='cairn_plan') | select('defined') | first
+     | default(undef(hint='There is no plan yet: run the role cairn.hci.preflight first, on the group nodes.')) }}
+# In case inject_facts_as_vars is off.
 cairn_node: "{{ ansible_facts.cairn_node }}"
 
 # Whether the nodes run exporters.

@@ -6,6 +6,7 @@ ha_watchdog_timeout: 5
 ha_storage_fencing: alone
 ha_token: 1000
 ha_storage_timeout: 1
+ha_remote_timeout: 10
 ha_members_max: 16
 ha_spare: true
 ha_survive: node

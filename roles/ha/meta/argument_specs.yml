@@ -131,6 +131,12 @@ argument_specs:
         description:
           - Milliseconds of silence after which a node is considered lost, in a cluster of up to three nodes. Each further full member adds 200.
           - Increase it for slow or overloaded nodes. The VMs of a lost node then start later, by 2.2 times the increase.
+      ha_remote_timeout:
+        type: int
+        default: 10
+        description:
+          - Seconds that a remote node may be silent on the storage network before it is fenced. If that network has no second switch,
+            set more than the switch needs to restart. The VMs of a lost remote node wait this long, too.
       ha_storage_timeout:
         type: int
         default: 1

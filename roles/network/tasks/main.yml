@@ -21,8 +21,8 @@
 # One node goes first, so that a mistake can't cut off all of them.
 - name: Change the network of the first node
   ansible.builtin.import_tasks: change.yml
-  when: not ansible_check_mode and inventory_hostname == __network_differ | first | default
+  when: not ansible_check_mode and __network_compared.diff.after | length > 0 and inventory_hostname == __network_differ | first | default
 
 - name: Change the network of the other nodes
   ansible.builtin.import_tasks: change.yml
-  when: not ansible_check_mode and inventory_hostname in __network_differ[1:]
+  when: not ansible_check_mode and __network_compared.diff.after | length > 0 and inventory_hostname in __network_differ[1:]

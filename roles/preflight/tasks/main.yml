@@ -55,6 +55,13 @@
     upgrading: "{{ _preflight_upgrading | default(false) }}"
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
+  register: _preflight_planned
+
+# Not a fact of the module: Ansible copies those several times for each host and task, and the plan grows with the cluster.
+- name: Give the plan to all nodes
+  ansible.builtin.set_fact:
+    cairn_plan: "{{ _preflight_planned.cairn_plan }}"
+  run_once: true
 
 - name: Fail if VMs to remove have clones
   ansible.builtin.include_tasks: clones.yml

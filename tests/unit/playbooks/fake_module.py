@@ -44,7 +44,7 @@ class World:
             return {"failed": True, "msg": "It runs from memory."}
         if not self.state.get("valid"):
             return {"failed": True, "msg": "The inventory has a mistake."}
-        return {"ansible_facts": {"cairn_plan": {"disks_absent": []}}}
+        return {"cairn_plan": {"disks_absent": []}}
 
     def installation(self, name: str, **_options: Any) -> Object:
         return dict(self.state["systems"][name])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
+from ipaddress import ip_address
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -19,6 +20,7 @@ from hypothesis import settings
 settings.register_profile("cairn", deadline=None)
 settings.load_profile("cairn")
 
+BMCS = ip_address("192.0.2.200")
 GIB = 1024**3
 REPORT: dict[str, Any] = {
     "fsid": None,
@@ -161,7 +163,7 @@ class World:
         self.nodes["ha_enabled"] = True
         for place, name in enumerate(self.groups["nodes"], 1):
             self.facts[name]["ha"]["watchdogs"] = ["/dev/watchdog0"]
-            self.hosts[name]["ha_bmc"] = {"address": f"192.0.2.{200 + place}", "user": "admin", "password": "S3cret"}
+            self.hosts[name]["ha_bmc"] = {"address": str(BMCS + place), "user": "admin", "password": "S3cret"}
 
     def variables(self) -> dict[str, Any]:
         """The variables that Ansible passes to the plugin."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -12,8 +13,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_vms, cli, migration, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import node as pacemaker_node
 
-from ...plugin_utils.conftest import GIB, World
-from .simulator import Cluster, gib
+from .simulator import Cluster, simulated
 
 Build = Callable[..., Cluster]
 NODES = ("node1", "node2", "node3")
@@ -117,29 +117,5 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> Pacemaker:
 
 @pytest.fixture
 def build(tmp_path: Path) -> Build:
-    """Build a cluster: `build({"web1": {"vm_memory": gib(2)}}, nodes=3, room=8)`, with `room` GiB on each node.
-
-    By default, a VM takes 1 GiB.
-    """
-
-    def made(
-        vms: dict[str, dict[str, Any]], *, nodes: int = 3, room: int = 64, racks: dict[str, str] | None = None
-    ) -> Cluster:
-        world = World(tmp_path / "no-image")
-        for place in range(4, nodes + 1):
-            world.add_node(f"node{place}")
-        world.available()
-        world.nodes |= {"ceph_osd_memory": "1GiB", "libvirt_reserved_memory": "1GiB", "ha_spare": False}
-        for name, rack in (racks or {}).items():
-            world.hosts[name]["ha_domain"] = rack
-        for one in world.facts.values():
-            one |= {"memory": (room + 2) * GIB, "cpus": 64}
-        world.groups["vms"] = list(vms)
-        world.vms = {"vm_nics": [{"network": "lan"}], "vm_wait": 0, "vm_memory": gib(1)}
-        world.hosts |= vms
-        sentences, plan = world.judge()
-        assert sentences == []
-        assert plan is not None
-        return Cluster(plan, tmp_path)
-
-    return made
+    """Build a cluster: `build({"web1": {"vm_memory": gib(2)}}, nodes=3, room=8)`."""
+    return partial(simulated, tmp_path)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import bz2
 import copy
 import hashlib
+import itertools
 import shutil
 import subprocess
 from collections.abc import Mapping
@@ -19,6 +20,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
+
+from ...plugin_utils.conftest import GIB, World
 
 # A schema that Pacemaker supports on both Debian 12 and Debian 13.
 EMPTY = """
@@ -52,14 +55,17 @@ def empty(members: list[dict[str, Any]]) -> Element:
     """Return the CIB of nodes that are all online and run nothing."""
     cib = ElementTree.fromstring(EMPTY)
     for member in members:
-        identity = {"id": str(member["id"]), "uname": member["name"]}
+        identity = {"id": str(member["id"] or member["name"]), "uname": member["name"]}
         nodes, status = cib.find("configuration/nodes"), cib.find("status")
         assert nodes is not None
         assert status is not None
-        SubElement(nodes, "node", identity)
-        up = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
-        state = SubElement(status, "node_state", {**identity, **up})
-        state.append(transient(identity["id"]))
+        if member["id"]:
+            SubElement(nodes, "node", identity)
+            up = {"in_ccm": "true", "crmd": "online", "join": "member", "expected": "member"}
+            state = SubElement(status, "node_state", {**identity, **up})
+            state.append(transient(identity["id"]))
+        else:
+            state = SubElement(status, "node_state", {**identity, "remote_node": "true", "in_ccm": "true"})
         SubElement(SubElement(state, "lrm", id=identity["id"]), "lrm_resources")
     return cib
 
@@ -89,8 +95,10 @@ def history(cib: Element, at: dict[str, str | None]) -> None:
         resources.clear()
         for call, primitive in enumerate(cib.iterfind("configuration/resources/primitive"), 10):
             name = primitive.get("id", "")
+            if node.get("remote_node") and not primitive.get("template"):
+                continue
             entry = SubElement(
-                resources, "lrm_resource", {"id": name, **vm} if primitive.get("template") else fence(primitive)
+                resources, "lrm_resource", {"id": name, **vm} if primitive.get("template") else agent(primitive)
             )
             there = at.get(name.removeprefix("vm-")) == node.get("uname")
             task, code = ("start", 0) if there else ("monitor", 7)
@@ -112,9 +120,9 @@ def digest(primitive: Element) -> str:
     return hashlib.md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()
 
 
-def fence(primitive: Element) -> dict[str, str]:
-    """Return the history entry of a fence device."""
-    return {"id": primitive.get("id", ""), "class": "stonith", "type": primitive.get("type", "")}
+def agent(primitive: Element) -> dict[str, str]:
+    """Return the history entry of a fence device or a remote node's connection."""
+    return dict(primitive.attrib)
 
 
 def moves(answer: Element) -> Moves:
@@ -141,14 +149,17 @@ class Cluster:
         self.cib = cib.merge(self.cib, vm_elements(plan["ha_vms"]), cib.vm_ids(self.cib))
         names = [spec["name"] for spec in plan["ha_vms"]]
         self.at: dict[str, str | None] = dict.fromkeys(names)
-        history(self.cib, self.at)
+        full = [one["name"] for one in plan["ha"]["members"] if one["id"]]
+        # The member that has the connection to each remote node.
+        self.connected: dict[str, str | None] = dict(zip(plan["ha"]["remotes"], itertools.cycle(full)))
+        self.place({})
         self.moves: Moves = self.decide()
         self.place({name: to for name, (_action, _from, to) in self.moves.items()})
 
     def place(self, at: Mapping[str, str | None]) -> None:
         """Set where VMs run."""
         self.at |= at
-        history(self.cib, self.at)
+        history(self.cib, self.at | self.connected)
 
     def ask(self, *options: str) -> Element:
         """Run crm_simulate on the CIB."""
@@ -193,7 +204,8 @@ class Cluster:
         """Return what the cluster would do if a node were lost."""
         before = copy.deepcopy(self.cib)
         self.forget(node)
-        decided = self.decide(f"--node-fail={node}")
+        member = self.connected.get(node)
+        decided = self.decide(f"--op-inject={node}_monitor_5000@{member}=1" if member else f"--node-fail={node}")
         self.cib = before
         return decided
 
@@ -230,3 +242,25 @@ class Cluster:
         command = [tool("crm_verify"), "--verbose", f"--xml-file={self.file}"]
         done = subprocess.run(command, check=False, capture_output=True, text=True)
         return done.stdout + done.stderr
+
+
+def simulated(
+    folder: Path, vms: dict[str, dict[str, Any]], *, nodes: int = 3, room: int = 64, racks: dict[str, str] | None = None
+) -> Cluster:
+    """Return a cluster with `room` GiB on each node. By default, a VM takes 1 GiB."""
+    world = World(folder / "no-image")
+    for place in range(4, nodes + 1):
+        world.add_node(f"node{place}")
+    world.available()
+    world.nodes |= {"ceph_osd_memory": "1GiB", "libvirt_reserved_memory": "1GiB", "ha_spare": False}
+    for name, rack in (racks or {}).items():
+        world.hosts[name]["ha_domain"] = rack
+    for one in world.facts.values():
+        one |= {"memory": (room + 2) * GIB, "cpus": 64}
+    world.groups["vms"] = list(vms)
+    world.vms = {"vm_nics": [{"network": "lan"}], "vm_wait": 0, "vm_memory": gib(1)}
+    world.hosts |= vms
+    sentences, plan = world.judge()
+    assert sentences == []
+    assert plan is not None
+    return Cluster(plan, folder)

@@ -221,3 +221,19 @@ def test_many_vms(build: Build, nodes: int, count: int) -> None:
     assert resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before < 60, "seconds of a processor"
     assert moves.keys() == cluster.on("node1")
     assert {action for action, _from, _to in moves.values()} == {"move"}
+
+
+@pytest.mark.parametrize("node", ["node1", "node20"])
+def test_with_remote_nodes_only_the_vms_of_the_lost_node_restart(build: Build, node: str) -> None:
+    cluster = build(many(40), nodes=20)
+    assert "node1" in cluster.connected.values()
+    assert cluster.loss(node).keys() == cluster.on(node) != set()
+
+
+def test_connections_to_remote_nodes_are_spread_and_do_not_follow_free_memory(build: Build) -> None:
+    cluster = build(many(3), nodes=20)
+    room = cluster.cib.find("configuration/nodes/node[@uname='node9']/utilization/nvpair[@name='memory']")
+    assert room is not None
+    room.set("value", "999999")
+    assert {one.get("resource") for one in cluster.ask("--run").iter("rsc_action")}.isdisjoint(cluster.connected)
+    assert len(set(cluster.connected.values())) == 4

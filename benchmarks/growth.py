@@ -1,0 +1,85 @@
+"""Measure site.yml while a lab of its own grows from 3 to 16 to 100 nodes, or to the sizes in NODES.
+
+So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs have
+no operating system. The lab stays, with the inventory build/growth/hosts.
+"""
+
+from __future__ import annotations
+
+import os
+import resource
+import subprocess
+import sys
+import time
+
+import yaml
+from _bench import ROOT, Bench, Object
+
+HOSTS = ROOT / "build/growth/hosts"
+MEMBERS = 16
+FIRST = ["node1", "node2", "node3"]
+SHARED: Object = {
+    "ansible_user": "root",
+    "ansible_ssh_private_key_file": str(ROOT / "build/lab/id_ed25519"),
+    "ansible_ssh_common_args": "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR",
+    "network_bridges": {"lan": {"ports": ["eno1"]}},
+    "network_storage": {"interface": "eno2", "cidr": "10.116.1.0/24"},
+    "ceph_monitors": FIRST,
+    "ceph_osd_memory": "1GiB",
+    # All nodes share a few processors.
+    "ha_token": 20000,
+    "ha_remote_timeout": 60,
+    "ha_storage_timeout": 10,
+    "network_rollback_timeout": 300,
+    "verify_timeout": 900,
+}
+VMS = {"hosts": {"vm[1:10]": None}, "vars": {"vm_memory": "64MiB", "vm_disks": [{"size": "16MiB"}], "vm_wait": 0}}
+
+
+def node(number: int) -> Object:
+    """Return the variables of a node."""
+    return {
+        "ansible_host": f"10.116.0.{10 + number}",
+        "ha_bmc": {"address": "10.116.0.1", "port": 6230 + number, "user": "admin", "password": f"Power-of-{number}"},
+        "ceph_osd_devices": ["/dev/disk/by-id/nvme-*"] if number <= len(FIRST) else [],
+    }
+
+
+def lab(verb: str, count: int) -> None:
+    """Write the inventory, and run a command of lab.py."""
+    hosts = {f"node{number}": node(number) for number in range(1, count + 1)}
+    HOSTS.parent.mkdir(parents=True, exist_ok=True)
+    HOSTS.write_text(yaml.safe_dump({"nodes": {"hosts": hosts, "vars": SHARED}, "vms": VMS}, sort_keys=False))
+    packages = {"LAB_PACKAGES": "roles,pacemaker-remote" if count > MEMBERS else "roles"}
+    subprocess.run((sys.executable, "lab/lab.py", verb, "-i", HOSTS), cwd=ROOT, env=os.environ | packages, check=True)
+
+
+def measure(*command: str) -> tuple[float, float]:
+    """Run Ansible; return its seconds, and those that it kept a processor of the controller busy."""
+    start, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    patient = os.environ | {"ANSIBLE_TIMEOUT": "60", "ANSIBLE_FORKS": str(5 * (os.cpu_count() or 1))}
+    subprocess.run((*command, "-i", HOSTS), cwd=ROOT, env=patient, stdin=subprocess.DEVNULL, check=True)
+    return time.monotonic() - start, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used
+
+
+def grow(bench: Bench, count: int) -> None:
+    """Measure one size."""
+    for size in sorted({min(count, MEMBERS), count}):
+        lab("up", size)
+    bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml")[0]], "s")
+    floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
+    seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
+    bench.add(f"{count} nodes, second run", [seconds], "s", against=floor, note=f"the controller: {busy:.0f} s of CPU")
+
+
+def main() -> None:
+    """Run the benchmark."""
+    bench = Bench("growth")
+    lab("down", len(FIRST))
+    for count in os.environ.get("NODES", "3 16 100").split():
+        grow(bench, int(count))
+    bench.finish()
+
+
+if __name__ == "__main__":
+    main()
