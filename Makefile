@@ -19,7 +19,7 @@ OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installe
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager test-years bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -226,6 +226,9 @@ test-manager: venv console ## test the console in a browser, its API, and a mana
 	ansible-playbook -i $(FAULTS) playbooks/site.yml
 	python tests/acceptance/field.py --manager $(FAULTS)
 	$(MAKE) clean INVENTORY=$(FAULTS)
+
+test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes, or only the lines in ONLY; takes hours
+	python tests/acceptance/field.py --years tests/acceptance/years/labs $(ONLY)
 
 ##### Upkeep
 

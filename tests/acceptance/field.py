@@ -6,6 +6,7 @@ With --work, test what administrators do: edits, the operator's playbooks, mista
 come and go. With --manager, test the console and its API. With --data, test snapshots, backups and
 restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, and
 with --installer, the same on empty machines. With --fourth, test PXE from the manager. These three make their own lab.
+So does --years, for which INVENTORY is the folder of its labs.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -146,6 +147,22 @@ FOURTH: Lines = {
     102: ("confirmed in the console as the fourth node", (f"{ACCEPTANCE}/bootstrap/fourth.py", "added")),
     103: ("replaced in the same way", (f"{ACCEPTANCE}/bootstrap/fourth.py", "replaced")),
 }
+# Each of these programs has a lab of its own, which its first test creates.
+YEARS_FOLDER = f"{ACCEPTANCE}/years"
+YEARS_TESTS = {
+    "upgrade": "released adopted refused trial back finished",
+    "night": "built balanced placed scheduled asleep morning needed wanted",
+    "external": "foreign refused used failover cut_off operated saved left",
+    "services": "built handed block s3 files killed crashed fenced changed paused",
+    "rooms": "pair each_lost grown room_lost pools",
+    "reports": "built usage full healthy slowed blocked unfit",
+    "hundred": "grown remote spread scheduled planned",
+}
+YEARS: Lines = {
+    20 * place + number: (f"{name}, {test}", (f"{YEARS_FOLDER}/{name}.py", test))
+    for place, (name, tests) in enumerate(YEARS_TESTS.items(), 10)
+    for number, test in enumerate(tests.split(), 1)
+}
 KINDS = {
     "work": ("what administrators do", WORK),
     "nodes": ("servers that come and go", NODES),
@@ -155,8 +172,17 @@ KINDS = {
     "bootstrap": ("the way from three addresses to a cluster", BOOTSTRAP),
     "installer": ("servers without an operating system", METAL),
     "fourth": ("a server that boots the installer from the manager", FOURTH),
+    "years": ("upgrades, balance, growth and other storage", YEARS),
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
+
+
+def labs_of(number: int, inventory: Path) -> list[Path]:
+    """Return the inventory of a line, and those of further labs that it uses."""
+    if number not in YEARS:
+        return [inventory]
+    name = Path(YEARS[number][1][0]).stem
+    return [ROOT / "build/growth/hosts"] if name == "hundred" else sorted(inventory.glob(f"{name}*"))
 
 
 def attempt(number: int, inventory: Path) -> tuple[bool, str]:
@@ -188,8 +214,12 @@ def main() -> int:
     rows = []
     chosen = next((lines for name, (_title, lines) in KINDS.items() if getattr(options, name)), ROOM)
     for number in options.numbers or chosen:
-        rows.append(attempt(number, options.inventory.resolve()))
+        labs = labs_of(number, options.inventory.resolve())
+        rows.append(attempt(number, labs[0]))
         print(rows[-1][1], flush=True)
+        # Labs that run side by side starve each other.
+        for lab in labs if number in YEARS and number + 1 not in YEARS else ():
+            subprocess.run((sys.executable, "lab/lab.py", "down", "-i", lab), cwd=ROOT, check=False)
     print("\n".join(["", "line", *(row for _good, row in rows)]))
     return int(not all(good for good, _row in rows))
 

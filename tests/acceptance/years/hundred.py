@@ -1,6 +1,6 @@
 """Test clusters of up to a hundred nodes, in containers and with the simulators of Pacemaker and Ceph.
 
-    python tests/acceptance/years/hundred.py build/growth/hosts grown|remote|spread|scheduled
+    python tests/acceptance/years/hundred.py build/growth/hosts grown|remote|spread|scheduled|planned
 
 The first test creates the lab and its inventory; NODES sets other sizes than "3 16 100".
 """
@@ -8,9 +8,11 @@ The first test creates the lab and its inventory; NODES sets other sizes than "3
 from __future__ import annotations
 
 import re
+import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
+from _path import ROOT
 from cluster import benchmark, wait
 from host import run, ssh_command
 from years import expect, lab, main, play
@@ -72,5 +74,10 @@ def scheduled(inventory: Path) -> None:
     print("; ".join(f"{name}: {seconds:.1f} s" for name, seconds in list(figures.items())[1:]))
 
 
+def planned(_inventory: Path) -> None:
+    """The planner is no worse than hbal, and plans 100 nodes in time. The benchmark ends with its figure."""
+    print(run(sys.executable, ROOT / "benchmarks/balance.py"))
+
+
 if __name__ == "__main__":
-    main(grown, remote, spread, scheduled)
+    main(grown, remote, spread, scheduled, planned)
