@@ -90,7 +90,7 @@ options:
       - Whether this run of Ansible must be the only one that changes the cluster. It then has the server's lock until
         C(ansible-playbook) ends or is killed.
       - If another run has the lock, the module waits until it is clear whether that run is alive, and fails if it is.
-      - Check mode ignores the lock, and so do Pacemaker's remote nodes.
+      - Check mode ignores the lock, and so do Pacemaker's remote nodes, unless the cluster has a schedule.
     type: bool
     default: false
   run:
@@ -280,7 +280,6 @@ node:
     clock_error: 0.01
 """
 
-import os
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
@@ -440,9 +439,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    # Only root can take the lock. The role preflight refuses other users.
-    # A remote node needs none, because every run also asks the members.
-    run = module.params["run"] if os.geteuid() == 0 and not os.path.exists("/usr/sbin/pacemaker-remoted") else None
+    run = module.params["run"] if node_lock.is_lockable() else None
     ensure_lock(module, run)
     clock = time.time()
     node = {**facts(module.params), "clock": clock}

@@ -29,6 +29,15 @@ LOOK = 0.25
 TAKEN = 9
 
 
+def is_lockable() -> bool:
+    """Whether runs lock this node. Only root can; the role preflight refuses other users.
+
+    Every run also asks the members, so a remote node only needs the lock to keep the schedule from switching it off.
+    """
+    remote, scheduled = map(os.path.exists, ("/usr/sbin/pacemaker-remoted", "/etc/systemd/system/cairn-move.service"))
+    return os.geteuid() == 0 and (scheduled or not remote)
+
+
 def take_lock(run: Object) -> Object | None:
     """Take or renew the lock of this node for a run. Return another run instead if that has the lock and is alive.
 

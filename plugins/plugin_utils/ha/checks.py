@@ -15,7 +15,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, spare_capacity, ups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PORTS, levels, node_ids, protected, watchdog
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+    Inventory,
+    Machine,
+    attempt,
+    check_once,
+    monitors,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
 
@@ -105,6 +111,16 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
     if not inventory.cluster("ha_fencing"):
         return
     members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
+    near = monitors(inventory)
+    outside = [name for name in near if name in inventory.nodes and name not in members]
+    if outside and len(near) - len(
+        outside
+    ) < 2:
+        problems.add(
+            "",
+            f"ceph_monitors: fencing needs monitors on two full members of Pacemaker, but {some(outside)} would be "
+            f"remote; choose among {some(list(members))}.",
+        )
     # Each node has tested the BMC of another one.
     asked = [((node.facts or {}).get("ha") or {}).get("bmc") or {} for node in inventory.nodes.values()]
     errors = {one["name"]: one["error"] for one in asked if one.get("error")}

@@ -326,3 +326,12 @@ def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any, plan: Plan) -> None:
     text = [" ".join(line.split()) for line in plan_text.plan_lines(plan())]
     assert "web1 node3 changes memory 2 2GiB 192.0.2.101" in text
     assert any(line.startswith("db1 - new ") for line in text)
+
+
+def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
+    for name in ("node4", "node5"):
+        world.add_node(name)
+    world.available()
+    world.nodes |= {"ha_members_max": 3, "ceph_monitors": ["node1", "node4", "node5"]}
+    (sentence,), _plan = world.judge()
+    assert "fencing needs monitors on two full members" in sentence
