@@ -24,9 +24,8 @@ PAST = frozenset(
 )
 # Checks that an unfinished upgrade raises. They endanger no data, and must not keep it from being finished.
 MIXED = frozenset({"DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"})
-# Checks that a client can cause, with which it must not hold up maintenance. POOL_FULL alone is a quota; without room,
-# there is also OSD_FULL.
-OF_CLIENTS = frozenset({"POOL_FULL", "MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_RECALL", "MDS_CLIENT_OLDEST_TID"})
+# Checks that a client can cause, with which it must not hold up maintenance.
+OF_CLIENTS = frozenset({"MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_RECALL", "MDS_CLIENT_OLDEST_TID"})
 
 
 def checks(health: Object) -> list[str]:
