@@ -71,10 +71,6 @@ class Rooms(Cluster):
         super().__init__(inventory, group="ungrouped", slow=2)
         self.writes: list[float] = []
 
-    def __enter__(self) -> Rooms:
-        """Return the lab."""
-        return self
-
     def home(self) -> str:
         """Return the node that runs the VM."""
         wait(lambda: [] if len(self.sampler.nodes(VM)) == 1 else [f"{VM} does not run once"], LONG)
