@@ -38,7 +38,7 @@
       ansible.builtin.pause:
         prompt: >-
           This erases every VM and every disk of cluster {{ destroy_id }} (inventory {{ inventory_dir | basename }}).
-          {{- ' Its pools in the external Ceph cluster stay as they are.' if cairn_node.ceph.external else '' }}
+          {{ 'Its pools in the external Ceph cluster stay as they are.' if cairn_node.ceph.external else '' }}
           Type {{ destroy_id }} to continue
       run_once: true
       register: destroy_answer

@@ -133,7 +133,7 @@
         msg: >-
           {{ node_names | join(', ') }} has left the cluster. Delete it from the inventory, because site.yml would add it again, and switch it
           off, because new nodes may get its address.
-          {{- ' If it was fenced, that address is still blocklisted; see docs/handbook/setup/external-ceph.md.' if cairn_node.ceph.external else '' }}
+          {{ 'If it was fenced, that address is still blocklisted; see docs/handbook/setup/external-ceph.md.' if cairn_node.ceph.external else '' }}
       run_once: true
       when: not ansible_check_mode
 
