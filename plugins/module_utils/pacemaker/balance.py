@@ -120,8 +120,8 @@ def moved_groups(groups: list[VmGroup], planned: Mapping[VmGroup, str]) -> list[
     return [replace(group, node=targets.get(group.names, group.node)) for group in groups]
 
 
-def survivors(cib: Element, lost: str) -> set[str]:
-    """Return the VMs that would run after the loss of a node."""
+def survivors(cib: Element, lost: str) -> dict[str, str]:
+    """Return the VMs that would run after the loss of a node, and where."""
     # A remote node is no member of Corosync, so a ban stands in for its failure.
     ban = Element("rsc_location", {"id": "lost", "rsc-pattern": f"^{VM}", "node": lost, "score": f"-{ALWAYS}"})
     remote = cib.find(f"configuration/nodes/node[@uname='{lost}'][@type='remote']") is not None
@@ -129,7 +129,7 @@ def survivors(cib: Element, lost: str) -> set[str]:
     for state in cib.iterfind(f"status/node_state[@uname='{lost}']"):
         # They vanish with the node, which decides the order of the VMs; see cib_cluster.there.
         state[:] = [one for one in state if one.tag != "transient_attributes"]
-    return set(where_running(cli.simulate(cib, *(() if remote else (f"--node-fail={lost}",)))))
+    return where_running(cli.simulate(cib, *(() if remote else (f"--node-fail={lost}",))))
 
 
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
@@ -139,7 +139,7 @@ def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> 
     ours = ("cairn-", moves.MOVED, moves.DRAINED)
     known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
     tight = [node.name for node in nodes if not (known and failover.is_ample(node.name))]
-    return {node.name: set[str]() for node in nodes} | {node: running - survivors(cib, node) for node in tight}
+    return {node.name: set[str]() for node in nodes} | {node: running - survivors(cib, node).keys() for node in tight}
 
 
 def usage_summary(nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
@@ -180,11 +180,14 @@ class Negotiation:
             bans, after = self.propose(planned)
             if not bans:
                 stranded = stranded_vms(after, self.nodes, moved_groups(groups, planned))
-                if all(len(stranded[node]) <= len(self.stranded[node]) for node in stranded):
+                worse = next((node for node in stranded if len(stranded[node]) > len(self.stranded[node])), None)
+                if worse is None:
                     return planned, stranded
-                # The largest migration is the likeliest cause. If other plans don't help, a shorter one must.
-                largest = max(planned, key=lambda group: group.memory)
+                # The likeliest cause is the largest migration to a node on which these VMs would have restarted.
+                refuges = {node for name, node in survivors(self.cib, worse).items() if name in stranded[worse]}
+                largest = max(planned, key=lambda group: (planned[group] in refuges, group.memory))
                 bans = {largest: {planned[largest]}}
+                # If other plans don't help, a shorter one must.
                 most = most if attempt < ATTEMPTS // 2 else len(planned) // 2
             groups = [replace(group, avoid=group.avoid | bans.get(group, set())) for group in groups]
         raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")

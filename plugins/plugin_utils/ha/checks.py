@@ -113,9 +113,7 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
     members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
     near = monitors(inventory)
     outside = [name for name in near if name in inventory.nodes and name not in members]
-    if outside and len(near) - len(
-        outside
-    ) < 2:
+    if outside and len(near) - len(outside) < 2:
         problems.add(
             "",
             f"ceph_monitors: fencing needs monitors on two full members of Pacemaker, but {some(outside)} would be "
