@@ -26,7 +26,7 @@
     - name: Fail if something will be full soon
       ansible.builtin.assert:
         that: report_soon | length == 0
-        fail_msg: "Full within {{ warn_days | default(0) }} days: {{ report_soon | map(attribute='name') | join(', ') }}."
+        fail_msg: "Full within {{ warn_days }} days: {{ report_soon | map(attribute='name') | join(', ') }}."
         quiet: true
       vars:
         report_soon: "{{ report_found.usage.limits | selectattr('full_on') | selectattr('days_left', 'le', warn_days | default(0) | int) }}"

@@ -44,7 +44,7 @@ class World:
             return {"failed": True, "msg": "It runs from memory."}
         if not self.state.get("valid"):
             return {"failed": True, "msg": "The inventory has a mistake."}
-        return {"cairn_plan": {"disks_absent": []}}
+        return {"cairn_plan": {"disks_absent": [], "in_memory": self.state.get("in_memory", [])}}
 
     def installation(self, name: str, **_options: Any) -> Object:
         return dict(self.state["systems"][name])

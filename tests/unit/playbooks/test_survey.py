@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
 
@@ -21,6 +22,8 @@ JINJA = Environment(autoescape=True)
 JINJA.filters |= {
     "bool": to_bool,
     "ternary": ternary,
+    "expanduser": os.path.expanduser,
+    "realpath": os.path.realpath,
     "cairn.hci.comma_separated": comma_separated,
     "cairn.hci.named": named,
 }
