@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Self, Self
+from typing import Any, Self
 from xml.etree import ElementTree
 
 import witness

@@ -99,5 +99,5 @@ def harm_of_leaving(cib: Element, shown: Element, name: str) -> Iterator[str]:
     at, others = balance.where_running(then), {node: one for node, one in _unmeasured(then).items() if node not in off}
     nodes, groups = list(balance.node_sizes(cib, at, others)), list(balance.vm_groups(cib, at, others))
     for lost, names in balance.stranded_vms(cli.transition(drained)[1], nodes, groups).items():
-        if names and names & balance.survivors(cib, lost):
+        if names and names & balance.survivors(cib, lost).keys():
             yield f"The loss of {lost} would leave VMs without room."
