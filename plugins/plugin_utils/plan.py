@@ -255,6 +255,14 @@ def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str
     )
 
 
+def _certificates(nodes: dict[str, Object]) -> list[Object]:
+    """The certificates of the nodes."""
+    return [
+        {"name": name, "dns": [name], "addresses": list(dict.fromkeys([node["address"], node["storage_ip"]]))}
+        for name, node in nodes.items()
+    ]
+
+
 def build(
     inventory: Inventory,
     ceph: Object,
@@ -280,11 +288,7 @@ def build(
         "speaker": choose_speaker(inventory, mons, ceph["new_monitors"]),
         "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
-        "certificates": [
-            {"name": name, "dns": [name], "addresses": list(dict.fromkeys([node["address"], node["storage_ip"]]))}
-            for name, node in nodes.items()
-        ]
-        + manager.certificates(inventory),
+        "certificates": _certificates(nodes) + manager.certificates(inventory),
         "vm_pool": first_pool(inventory),
         "ssh_keys": inventory.ssh_keys,
         "ha": plan_ha(inventory, nodes, where),
