@@ -57,11 +57,10 @@
   run_once: true
   register: _preflight_planned
 
-# Not a fact of the module: Ansible copies those several times for each host and task, and the plan grows with the cluster.
 - name: Give the plan to all nodes
-  ansible.builtin.set_fact:
-    cairn_plan: "{{ _preflight_planned.cairn_plan }}"
-  run_once: true
+  ansible.builtin.import_role:
+    name: cairn.hci.cairn
+    tasks_from: plan
 
 - name: Fail if VMs to remove have clones
   ansible.builtin.include_tasks: clones.yml
