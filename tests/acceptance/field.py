@@ -152,7 +152,7 @@ YEARS_FOLDER = f"{ACCEPTANCE}/years"
 YEARS_TESTS = {
     "upgrade": "released adopted refused trial back finished",
     "night": "built balanced placed scheduled asleep morning needed wanted",
-    "external": "foreign refused used failover cut_off operated saved left",
+    "external": "foreign refused used taken failover cut_off operated saved left",
     "services": "built handed block s3 files killed crashed fenced changed paused",
     "rooms": "pair each_lost grown room_lost pools",
     "reports": "built usage full healthy slowed blocked unfit",

@@ -9,11 +9,13 @@ Private to the collection.
 from __future__ import annotations
 
 import errno
+import importlib
 import ipaddress
 import re
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     PRIVATE,
@@ -48,6 +50,16 @@ def address_problems(own: str, seen: set[str], daemons: set[str]) -> Iterator[st
         )
     if own in daemons:
         yield f"{own} is the address of one of Ceph's servers, which fencing would cut off; use another server."
+
+
+def _writers(ioctx: Any) -> set[str]:
+    """Return the addresses of the clients that have an image of a pool open for writing."""
+    rbd = importlib.import_module("rbd")
+    found: set[str] = set()
+    for name in rbd.RBD().list(ioctx):
+        with suppress(rbd.ImageNotFound), rbd.Image(ioctx, name, read_only=True) as image:
+            found |= hosts_in(" ".join(one["addr"] for one in image.watchers_list()))
+    return found
 
 
 class Visitor(Cluster):
@@ -165,8 +177,14 @@ class ExternalPool(Resource):
                     owners = ioctx.read(OWNERS, 2**16).decode().split()
                 ioctx.set_namespace("")
                 used = bool(read_omap(ioctx, "rbd_directory", "name_"))
+                replacing = self.params["new_cluster"] or not set(owners) & set(self.params["addresses"])
+                lost = owners if replacing and self.params["replaces"] in owners else []
+                if alive := ", ".join(sorted(_writers(ioctx) if lost else ())):
+                    raise ResourceError(
+                        f"Disks in the pool {name} are still in use at {alive}, so their VMs would run twice; switch "
+                        "the old nodes off, and try again in a minute."
+                    )
             # Their locks are still on the disks.
-            lost = owners if self.params["new_cluster"] and self.params["replaces"] in owners else []
             if denied := [one for one in lost if not self.guests.may_blocklist("add", one)]:
                 raise ResourceError(f"{self.guests.client} may not break the locks of {', '.join(denied)}; {RIGHTS}")
             found[name] = {"name": name, "addresses": owners, "used": used}

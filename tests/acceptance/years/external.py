@@ -1,6 +1,6 @@
 """Test a cluster whose storage is somebody else's Ceph, which is deployed by hand in a second lab.
 
-    python tests/acceptance/years/external.py INVENTORY foreign|refused|used|failover|cut_off|operated|saved|left
+    python tests/acceptance/years/external.py INVENTORY foreign|refused|used|taken|failover|cut_off|operated|saved|left
 
 Each test continues with the labs of the one before; the first one recreates both, and the last one removes the second.
 """
@@ -153,6 +153,17 @@ def used(inventory: Path) -> None:
     print(f"a second site.yml changes nothing; Ceph denies {len(harm)} of {len(harm)} commands that could do harm")
 
 
+def taken(inventory: Path) -> None:
+    """A new cluster can't take the pool over while the old one runs a VM, not even with consent."""
+    given = {"name": "cairn", "fsid": shell(THEIRS, "ceph fsid").strip(), "monitors": [THEIRS], "address": NODE}
+    given |= {"keyring": "{{ ceph_external.keyring }}", "client": "client.cairn", "guest_client": "client.cairn-guests"}
+    options = json.dumps(given | {"addresses": [NODE], "replaces": NODE, "new_cluster": "true"})
+    line = ("ansible", "node1", "-i", inventory, "--check", "-m", "cairn.hci.ceph_external_pool", "-a", options)
+    done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    expect(done.returncode and "still in use at" in done.stdout, f"it is not refused: {done.stdout}{done.stderr}")
+    print("a takeover is refused while a disk is in use")
+
+
 def lose(inventory: Path, fault: Callable[[Cluster, str], None]) -> None:
     """The guest's node is lost, fenced at the storage, and returns."""
     with Tenant(inventory) as cluster:
@@ -241,4 +252,4 @@ def left(inventory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(foreign, refused, used, failover, cut_off, operated, saved, left)
+    main(foreign, refused, used, taken, failover, cut_off, operated, saved, left)
