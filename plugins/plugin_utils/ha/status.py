@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import bmc_id
 
 CLEAN = "see 'crm_mon -1'; 'crm_resource --cleanup' clears it"
 
@@ -23,8 +24,11 @@ def ha_problems(ha: Object, found: Object, vms: Mapping[str, Object]) -> Iterato
         yield "Pacemaker has no quorum; see 'corosync-quorumtool'."
     yield from node_problems(ha, found["nodes"])
     yield from fence_problems(ha, found["resources"])
+    # Nodes that are down and left out of the inventory may have lost their BMCs, too.
+    down = {name for name, node in found["nodes"].items() if not node["online"] and not node["unclean"]}
+    excused = set(map(bmc_id, down - {member["name"] for member in ha["members"]}))
     for name, failure in sorted(found["failures"].items()):
-        if fails(found["resources"].get(name)):
+        if name not in excused and fails(found["resources"].get(name)):
             yield f"{name} failed: {failure}; {CLEAN}."
     yield from resource_problems(found["resources"], vms)
     for lock in found["stale_locks"]:

@@ -85,6 +85,13 @@ def test_only_what_does_not_work_now_has_failed(name: str, changes: dict[str, An
     assert not any("vm-gone" in sentence for sentence in found)
 
 
+@pytest.mark.parametrize(("node", "counts"), [("node2", True), ("omitted", False)])
+def test_the_bmc_of_a_node_that_is_left_out_may_be_lost_with_it(node: str, counts: bool) -> None:
+    resources = WELL["resources"] | {f"fence-bmc-{node}": {"role": "Stopped", "nodes": []}}
+    nodes = WELL["nodes"] | {"omitted": {"online": False, "unclean": False}}
+    assert bool(problems(nodes=nodes, resources=resources, failures={f"fence-bmc-{node}": "start"})) is counts
+
+
 def test_stale_locks() -> None:
     held = {"web1.disk0": "10.0.0.1", "web2.disk0": "10.0.0.1", "off.disk0": "10.0.0.3"}
     disks = {image: image.partition(".")[0] for image in held}
