@@ -19,7 +19,7 @@ OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installe
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager test-years bench docs changelog pins clean
+.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule last-release passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager test-years bench docs changelog pins clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -57,6 +57,7 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
 	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console
 	$(MAKE) molecule
+	$(MAKE) last-release
 
 lint: venv ## run ruff and ansible-lint, and check the documentation
 	ruff check
@@ -127,6 +128,10 @@ sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest 
 
 molecule: venv ## install a cluster on a separate lab, check idempotence, and verify it
 	molecule test
+
+last-release: export LAB_PACKAGES ?= roles
+last-release: venv ## let the last release build a cluster, and this one take it over
+	python tests/acceptance/field.py --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 	molecule test --scenario-name passthrough_smoke

@@ -157,6 +157,7 @@ YEARS_TESTS = {
     "rooms": "pair each_lost grown room_lost pools",
     "reports": "built usage full healthy slowed blocked unfit",
     "hundred": "grown remote spread scheduled planned",
+    "release": "inherited",
 }
 YEARS: Lines = {
     20 * place + number: (f"{name}, {test}", (f"{YEARS_FOLDER}/{name}.py", test))

@@ -12,12 +12,12 @@ import os
 import random
 import signal
 import subprocess
-import tempfile
 import time
 from pathlib import Path
 
 from _path import ROOT
 from cluster import Cluster, Failure, wait
+from release import build_with_last_release
 from years import expect, expect_no_change, lab, main, play, start, witnessed
 
 from tests.unit.last_release import last_release
@@ -40,13 +40,9 @@ def old_variables() -> str:
 
 def released(inventory: Path) -> None:
     """The last release builds a cluster on Debian 12."""
-    for words in ("down", "up", "guest-image"):
-        lab(inventory, words)
-    release, then = last_release(), old_variables()
-    with tempfile.TemporaryDirectory() as clone:
-        subprocess.run(f"git archive {release} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
-        expect(not start(inventory, "site", "-e", then, clone=Path(clone)).wait(), f"site.yml of {release} fails")
-    print(f"built by {release}")
+    lab(inventory, "guest-image")
+    build_with_last_release(inventory, "-e", old_variables())
+    print(f"built by {last_release()}")
 
 
 def adopted(inventory: Path) -> None:

@@ -1,0 +1,48 @@
+"""Test that this release takes over a cluster of the last one. Its VMs have no system, so it is quick enough for CI.
+
+    python tests/acceptance/years/release.py INVENTORY inherited
+
+upgrade.py does the same on Debian 12, with guests that write.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import tempfile
+from pathlib import Path
+
+from _path import ROOT
+from cluster import Cluster, wait
+from years import expect, expect_no_change, lab, main, start
+
+from tests.unit.last_release import last_release
+
+VMS = ("vm1", "vm2")
+
+
+def build_with_last_release(inventory: Path, *words: str) -> None:
+    """Recreate the lab, and run the last release's site.yml."""
+    for verb in ("down", "up"):
+        lab(inventory, verb)
+    with tempfile.TemporaryDirectory() as clone:
+        subprocess.run(f"git archive {last_release()} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
+        expect(not start(inventory, "site", *words, clone=Path(clone)).wait(), "site.yml of the last release fails")
+
+
+def inherited(inventory: Path) -> None:
+    """The same inventory works with both releases. The VMs keep running, and can still migrate."""
+    build_with_last_release(inventory)
+    with Cluster(inventory, group="none") as cluster:
+        wait(lambda: [f"{vm} does not run" for vm in VMS if not cluster.sampler.pids(vm)], 60)
+        before = list(map(cluster.sampler.pids, VMS))
+        expect(not start(inventory, "site").wait(), "site.yml fails")
+        expect_no_change(inventory, "site")
+        expect(list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted")
+        other = min(cluster.nodes.keys() - cluster.sampler.nodes("vm1"))
+        expect(not start(inventory, "vm/migrate", "-e", f"vms=vm1 to={other}").wait(), "migrate.yml fails")
+        expect(other in cluster.sampler.nodes("vm1"), "vm1 has not moved")
+    print(f"built by {last_release()}; no VM stopped, a second run changes nothing, and a VM migrates")
+
+
+if __name__ == "__main__":
+    main(inherited)
