@@ -116,7 +116,8 @@ def report(root: Path = ROOT) -> Object:
         "pool": written.get("pool"),
         "peers": peers(root),
         "running": alive("run/corosync.pid", root),
-        "remote": remote_runs(root),
+        # Debian's package starts the daemon on a node that is in no cluster, too.
+        "remote": bool(written) and remote_runs(root),
         "services": [unit for unit in SERVICES if any((root / place / unit).exists() for place in UNITS)],
         "watchdogs": [device["path"] for device in watchdogs(root)],
         "softdog": softdog(root),

@@ -15,6 +15,12 @@
   ansible.builtin.include_tasks: forget.yml
   when: ha_moved | length > 0 and cairn_node.ha.running
 
+- name: Stop a pacemaker_remote that was started without this cluster's settings
+  ansible.builtin.systemd_service:
+    name: "{{ ha_service }}"
+    state: stopped
+  when: ha_remote and cairn_node.services[ha_service].running and not cairn_node.ha.settings
+
 - name: Configure Corosync and Pacemaker, and install the agents and BMC passwords
   cairn.hci.config_file:
     files: >-

@@ -90,7 +90,7 @@ def built(inventory: Path) -> None:
         lab(inventory, words)
     with Cluster(inventory, group="none", slow=4) as cluster:
         # With LAB_PACKAGES, it has the packages of a full member. apt installs and starts the other kind instead.
-        cluster.on("node6", "apt-get remove -y corosync pacemaker; systemctl stop pacemaker_remote", seconds=LONG)
+        cluster.on("node6", "apt-get remove -y corosync pacemaker", seconds=LONG)
     expect(not start(inventory, "site").wait(), "site.yml fails")
     print("6 nodes, of which 3 have no disks and 1 has no vote")
 

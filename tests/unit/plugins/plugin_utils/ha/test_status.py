@@ -170,6 +170,9 @@ def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
     assert report(tmp_path)["remote"] is False
     (tmp_path / "proc/12").mkdir(parents=True)
     (tmp_path / "proc/12/comm").write_text("pacemaker-remot\n")
+    assert report(tmp_path)["remote"] is False, "apt has started it, and the node is in no cluster"
+    (tmp_path / "usr/local/lib/cairn").mkdir(parents=True)
+    (tmp_path / "usr/local/lib/cairn/ha.json").write_text('{"pool": "vms"}')
     assert report(tmp_path)["remote"] is True
 
 
