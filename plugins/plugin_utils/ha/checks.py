@@ -20,6 +20,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Machine,
     attempt,
     check_once,
+    is_remote,
+    known,
     monitors,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
@@ -208,6 +210,20 @@ def check_majority(inventory: Inventory, problems: Problems) -> None:
         )
 
 
+def check_voters(inventory: Inventory, problems: Problems) -> None:
+    """Check that the removal of members leaves three of them, if there are remote nodes."""
+    before = known(inventory, "nodes").keys()
+    voters = [name for name in before if name not in inventory.leaving]
+    remotes = any(map(is_remote, inventory.nodes.values()))
+    if remotes and len(voters) < 3 and inventory.leaving & before:
+        problems.add(
+            "",
+            f"Without {some(sorted(inventory.leaving))}, only {some(voters)} would have a vote, and the loss of one "
+            "node would cost the quorum; raise ha_members_max and add a new node first, or replace the server with "
+            "playbooks/replace_node.yml.",
+        )
+
+
 def managed(inventory: Inventory) -> list[str]:
     """Return the nodes that Pacemaker has already."""
     return [name for name, node in inventory.nodes.items() if ((node.facts or {}).get("ha") or {}).get("nodes")]
@@ -235,5 +251,6 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
         check_given_up(inventory, problems)
     if inventory.cluster("ha_enabled"):
         check_majority(inventory, problems)
+        check_voters(inventory, problems)
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

@@ -335,3 +335,18 @@ def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
     world.nodes |= {"ha_members_max": 3, "ceph_monitors": ["node1", "node4", "node5"]}
     (sentence,), _plan = world.judge()
     assert "fencing needs monitors on two full members" in sentence
+
+
+@pytest.mark.parametrize(
+    ("members", "leaving", "refused"),
+    [(3, ["node1"], True), (3, ["node6"], False), (4, ["node1"], False), (4, ["node1", "node2"], True)],
+)
+def test_remote_nodes_keep_three_voters(world: Any, members: int, leaving: list[str], refused: bool) -> None:
+    for name in ("node4", "node5", "node6"):
+        world.add_node(name)
+    world.available()
+    ids = {f"node{number}": number for number in range(1, members + 1)}
+    for name, facts in world.facts.items():
+        facts["ha"] |= {"nodes": ids} if name in ids else {"services": ["pacemaker_remote.service"]}
+    world.leaving = leaving
+    assert ["would have a vote" in sentence for sentence in world.judge()[0]] == [True] * refused
