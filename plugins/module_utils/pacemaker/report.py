@@ -17,6 +17,7 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text, softdog, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
@@ -55,10 +56,14 @@ def settings(root: Path) -> Object:
     return json.loads(text) if text else {}
 
 
-def peers(root: Path) -> Object:
-    """Return all nodes as Pacemaker sees them: whether each is online, and its permanent attributes."""
+def status(root: Path) -> ET.Element:
+    """Return what crm_mon shows on a member; an empty element on other nodes."""
     text = output("crm_mon", "--one-shot", "--output-as=xml") if alive("run/corosync.pid", root) else ""
-    shown = ET.fromstring(text or "<none/>")
+    return ET.fromstring(text or "<none/>")
+
+
+def peers(shown: ET.Element) -> Object:
+    """Return all nodes as Pacemaker sees them: whether each is online, and its permanent attributes."""
     attributes = {
         node.get("name"): {one.get("name"): one.get("value") for one in node.iterfind("attribute")}
         for node in shown.iterfind("node_attributes/node")
@@ -103,18 +108,28 @@ def remote_runs(root: Path) -> bool:
     return any(read_text(path).strip() == "pacemaker-remot" for path in root.glob("proc/[0-9]*/comm"))
 
 
+def ipc_buffer(root: Path) -> int | None:
+    """Return the size of the largest message that this member's Pacemaker was started with; None if it is unknown."""
+    for process in read_text(root / "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs").split():
+        if found := re.search(r"PCMK_ipc_buffer=(\d+)", read_text(root / "proc" / process / "environ")):
+            return int(found[1])
+    return None
+
+
 def report(root: Path = ROOT) -> Object:
     """Return the nodes known here, the daemons running here, the installed services, and the watchdogs.
 
     `running` is Corosync, `remote` the daemon that a remote node has instead. `watchdog_timeout` is the one in effect.
     """
-    text, written = read_text(root / "etc/corosync/corosync.conf"), settings(root)
+    text, written, shown = read_text(root / "etc/corosync/corosync.conf"), settings(root), status(root)
     return {
         "nodes": corosync(text),
         "links": corosync_links(text),
         "settings": written.get("nodes", {}),
         "pool": written.get("pool"),
-        "peers": peers(root),
+        "peers": peers(shown),
+        "vm_count": sum(one.get("id", "").startswith(VM) for one in shown.iterfind("resources/resource")),
+        "ipc_buffer": ipc_buffer(root),
         "running": alive("run/corosync.pid", root),
         # Debian's package starts the daemon on a node that is in no cluster, too.
         "remote": bool(written) and remote_runs(root),

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
+    answers,
     attempt,
     check_once,
     is_remote,
@@ -29,6 +30,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import Node
 
 # A label is part of the IDs of the CIB.
 _LABEL = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
+
+# Bytes per VM and node in a large compressed CIB. Unlike the plan's CIB_ENTRY, it has no margin.
+USUAL_CIB_ENTRY = 40
 
 # For a full member, and for a remote node.
 NO_FENCE = (
@@ -224,6 +228,25 @@ def check_voters(inventory: Inventory, problems: Problems) -> None:
         )
 
 
+def check_growth(inventory: Inventory, problems: Problems) -> None:
+    """Check that the CIB still fits into the messages of the running members.
+
+    A plan that adds nothing always passes, because only site.yml writes a larger size for the next start.
+    """
+    reports = [facts["ha"] for facts in answers(inventory) if facts["ha"].get("ipc_buffer")]
+    before = max((one["vm_count"] * len(one["peers"]) for one in reports if one["peers"]), default=None)
+    if before is None:
+        return
+    most = max(before, min(one["ipc_buffer"] for one in reports) // USUAL_CIB_ENTRY)
+    vms, nodes = sum(protected(vm, inventory) for vm in inventory.present()), len(inventory.everyone())
+    if vms * nodes > most:
+        problems.add(
+            "",
+            f"{vms} VMs on {nodes} nodes exceed the message size that Pacemaker was started with; run site.yml with "
+            f"as many as fit (VMs times nodes up to {most}), then playbooks/rolling_reboot.yml, then add the rest.",
+        )
+
+
 def managed(inventory: Inventory) -> list[str]:
     """Return the nodes that Pacemaker has already."""
     return [name for name, node in inventory.nodes.items() if ((node.facts or {}).get("ha") or {}).get("nodes")]
@@ -252,5 +275,6 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     if inventory.cluster("ha_enabled"):
         check_majority(inventory, problems)
         check_voters(inventory, problems)
+        check_growth(inventory, problems)
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

@@ -350,3 +350,23 @@ def test_remote_nodes_keep_three_voters(world: Any, members: int, leaving: list[
         facts["ha"] |= {"nodes": ids} if name in ids else {"services": ["pacemaker_remote.service"]}
     world.leaving = leaving
     assert ["would have a vote" in sentence for sentence in world.judge()[0]] == [True] * refused
+
+
+@pytest.mark.parametrize(
+    ("buffers", "vms_before", "nodes_before", "refused"),
+    [
+        ((None, None), 0, 0, False),
+        ((240, None), 1, 3, False),
+        ((239, 1000), 1, 3, True),
+        ((239, 1000), 2, 2, True),
+        # Only site.yml can raise the size, so it must run if the cluster doesn't grow.
+        ((239, 1000), 2, 3, False),
+    ],
+)
+def test_growth_beyond_the_buffer_in_effect(
+    cluster: Any, buffers: tuple[int | None, ...], vms_before: int, nodes_before: int, refused: bool
+) -> None:
+    peers = {f"node{number + 1}": {"online": False, "attributes": {}} for number in range(nodes_before)}
+    for facts, size in zip(cluster.facts.values(), buffers, strict=False):
+        facts["ha"] |= {"ipc_buffer": size, "vm_count": vms_before, "peers": peers}
+    assert ["rolling_reboot.yml" in sentence for sentence in cluster.judge()[0]] == [True] * refused

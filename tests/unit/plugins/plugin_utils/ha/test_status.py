@@ -166,6 +166,18 @@ def test_softdog_is_not_a_watchdog(tmp_path: Path) -> None:
     assert watchdogs(tmp_path) == [{"path": f"{tmp_path}/dev/watchdog1", "identity": "iTCO_wdt"}]
 
 
+def test_the_buffer_that_pacemaker_was_started_with(tmp_path: Path) -> None:
+    assert report(tmp_path)["ipc_buffer"] is None
+    texts = {
+        "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs": "11\n12\n",
+        "proc/12/environ": "LANG=C\0PCMK_ipc_buffer=2097152\0",
+    }
+    for name, text in texts.items():
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(text)
+    assert report(tmp_path)["ipc_buffer"] == 2097152
+
+
 def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
     assert report(tmp_path)["remote"] is False
     (tmp_path / "proc/12").mkdir(parents=True)
