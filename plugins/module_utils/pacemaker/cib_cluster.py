@@ -160,6 +160,9 @@ def there() -> Element:
     Pacemaker places resources in the order of their scores on the node where they last ran, so VMs of a lost node could
     otherwise displace running ones. Each member has the transient attribute #feature-set while it is up
     (daemons/controld/controld_join_client.c); remote nodes have none.
+
+    A lost remote node keeps the score. Its VMs lose the tie, unless vm_prefer adds to theirs. An attribute of our own
+    would not help: it is only erased when the connection has stopped (controld_remote_ra.c), after the decision.
     """
     found = Element("rsc_location", {"id": ident("there", "vm"), "rsc-pattern": f"^{VM}"})
     rule = SubElement(found, "rule", {"id": ident("there", "rule"), "score": str(THERE), "boolean-op": "or"})

@@ -230,6 +230,13 @@ def test_with_remote_nodes_only_the_vms_of_the_lost_node_restart(build: Build, n
     assert cluster.loss(node).keys() == cluster.on(node) != set()
 
 
+def test_the_vms_of_a_lost_remote_node_displace_none_in_a_tight_cluster(build: Build) -> None:
+    sizes = {f"vm{size}-node{place}": size for place in range(1, 19) for size in (1, 8)}
+    cluster = build({name: {"vm_memory": gib(size)} for name, size in sizes.items()}, nodes=18, room=10)
+    cluster.place({name: name.partition("-")[2] for name in sizes})
+    assert cluster.loss("node17").keys() == cluster.on("node17")
+
+
 def test_connections_to_remote_nodes_are_spread_and_do_not_follow_free_memory(build: Build) -> None:
     cluster = build(many(3), nodes=20)
     room = cluster.cib.find("configuration/nodes/node[@uname='node9']/utilization/nvpair[@name='memory']")
