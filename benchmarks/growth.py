@@ -11,12 +11,15 @@ import resource
 import subprocess
 import sys
 import time
+from itertools import pairwise
 
 import yaml
 from _bench import ROOT, Bench, Object
 
 HOSTS = ROOT / "build/growth/hosts"
 MEMBERS = 16
+# Nodes that boot at once; more would exceed the lab's timeouts. MEMBERS is a multiple of it.
+BATCH = 8
 FIRST = ["node1", "node2", "node3"]
 SHARED: Object = {
     "ansible_user": "root",
@@ -27,6 +30,9 @@ SHARED: Object = {
     "ceph_monitors": FIRST,
     "ceph_osd_memory": "1GiB",
     # All nodes share a few processors.
+    "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60",
+    "ansible_ssh_timeout": 60,
+    "ceph_timeout": 300,
     "ha_token": 20000,
     "ha_remote_timeout": 60,
     "ha_storage_timeout": 10,
@@ -57,14 +63,14 @@ def lab(verb: str, count: int) -> None:
 def measure(*command: str) -> tuple[float, float]:
     """Run Ansible; return its seconds, and those that it kept a processor of the controller busy."""
     start, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    patient = os.environ | {"ANSIBLE_TIMEOUT": "60", "ANSIBLE_FORKS": str(5 * (os.cpu_count() or 1))}
-    subprocess.run((*command, "-i", HOSTS), cwd=ROOT, env=patient, stdin=subprocess.DEVNULL, check=True)
+    forks = os.environ | {"ANSIBLE_FORKS": str(5 * (os.cpu_count() or 1))}
+    subprocess.run((*command, "-i", HOSTS), cwd=ROOT, env=forks, stdin=subprocess.DEVNULL, check=True)
     return time.monotonic() - start, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used
 
 
-def grow(bench: Bench, count: int) -> None:
-    """Measure one size."""
-    for size in sorted({min(count, MEMBERS), count}):
+def grow(bench: Bench, before: int, count: int) -> None:
+    """Grow the lab from one size to the next, and measure it."""
+    for size in (*range(before - before % BATCH + BATCH, count, BATCH), count):
         lab("up", size)
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml")[0]], "s")
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
@@ -75,9 +81,10 @@ def grow(bench: Bench, count: int) -> None:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("growth")
+    os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
     lab("down", len(FIRST))
-    for count in os.environ.get("NODES", "3 16 100").split():
-        grow(bench, int(count))
+    for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 100").split())]):
+        grow(bench, before, count)
     bench.finish()
 
 

@@ -26,6 +26,8 @@ ENVIRONMENT = {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1", "SYSTEMD_SECCOMP": "0"}
 # These limits are per user, and root runs systemd, libvirt and Ceph of all nodes.
 INOTIFY_INSTANCES = 4096
 AIO_REQUESTS = 1048576
+# All nodes share one ARP table, which by default is full when 32 of them talk to each other.
+NEIGHBOURS = 32768
 
 MANAGER_RELEASE = "trixie"
 MANAGER = host.REPOSITORY / "roles/manager/vars/main.yml"
@@ -65,7 +67,8 @@ def _packages() -> dict[str, str]:
 
 def _raise_limit(name: str, least: int) -> None:
     path = Path("/proc/sys", name)
-    if int(path.read_text()) < least:
+    # Only the host's own network namespace has the limits of the ARP table.
+    if path.exists() and int(path.read_text()) < least:
         path.write_text(str(least))
 
 
@@ -76,6 +79,8 @@ class ContainerDriver(Driver):
         """Create the disks and root file systems of machines, without starting them."""
         _raise_limit("fs/inotify/max_user_instances", INOTIFY_INSTANCES)
         _raise_limit("fs/aio-max-nr", AIO_REQUESTS)
+        for name in ("gc_thresh2", "gc_thresh3"):
+            _raise_limit(f"net/ipv4/neigh/default/{name}", NEIGHBOURS)
         super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:

@@ -156,7 +156,7 @@ YEARS_TESTS = {
     "services": "built handed block s3 files killed crashed fenced changed paused",
     "rooms": "pair each_lost grown room_lost pools",
     "reports": "built usage full healthy slowed blocked unfit",
-    "hundred": "grown remote spread scheduled planned",
+    "hundred": "scheduled planned grown remote spread",
 }
 YEARS: Lines = {
     20 * place + number: (f"{name}, {test}", (f"{YEARS_FOLDER}/{name}.py", test))

@@ -1,12 +1,14 @@
 """Test clusters of up to a hundred nodes, in containers and with the simulators of Pacemaker and Ceph.
 
-    python tests/acceptance/years/hundred.py build/growth/hosts grown|remote|spread|scheduled|planned
+    python tests/acceptance/years/hundred.py build/growth/hosts scheduled|planned|grown|remote|spread
 
-The first test creates the lab and its inventory; NODES sets other sizes than "3 16 100".
+`grown` creates the lab and its inventory, after the tests whose times it would spoil.
+NODES sets other sizes than "3 16 100".
 """
 
 from __future__ import annotations
 
+import os
 import re
 import sys
 from pathlib import Path
@@ -80,4 +82,5 @@ def planned(_inventory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(grown, remote, spread, scheduled, planned)
+    os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
+    main(scheduled, planned, grown, remote, spread)
