@@ -16,13 +16,13 @@ from statistics import median
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
-# The only figure of which less is better, in seconds. All others are bytes per second.
+# The only figure for which lower is better, in seconds. All others are bytes per second.
 LATENCY = "latency"
-# A busy processor adds as much.
+# A busy CPU alone can add this much latency.
 JITTER = {"path": 0.001, "disk": 0.002, "pool": 0.01}
 # Only the first good runs are kept. With the latest ones, a slow decline would never show.
 NORMAL_RUNS = 5
-VERBS = {"rate": "carries", "write": "writes", "read": "reads", LATENCY: "has a latency of"}
+VERBS = {"rate": "reaches", "write": "writes at", "read": "reads at", LATENCY: "has a latency of"}
 
 
 @dataclass
@@ -91,7 +91,7 @@ def subject_labels(about: Object) -> set[str]:
 
 
 def next_normal(known: Object, result: Object, *, accept: bool) -> Object:
-    """Return what to remember of a subject. With `accept`, it starts anew, and may stay slower than its peers."""
+    """Return what to remember of a subject. With `accept`, it starts over, and may stay slower than its peers."""
     figures = result["figures"]
     if accept and figures:
         accepted = [name for name, one in figures.items() if one["slow"]]
@@ -136,7 +136,7 @@ def slow_findings(results: Sequence[Object]) -> list[str]:
             explained |= {path["name"] for path in own}
     for one in results:
         if one["error"]:
-            found.append(f"The {one['name']} can't be measured: {one['error']}.")
+            found.append(f"The {one['name']} could not be measured: {one['error']}.")
         elif one["slow"] and one["name"] not in explained:
             found.append(f"The {one['name']} is slow: it {shortfall(one)}.")
     return found
