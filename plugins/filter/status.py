@@ -175,8 +175,9 @@ def balance_table(balance: Object) -> list[str]:
         lines.append(f"{count} the imbalance from {before['imbalance']} to {after['imbalance']} points.")
     else:
         lines.append(f"No migration is worthwhile; the imbalance is {before['imbalance']} points.")
-    stranded = {node: one["stranded"] for node, one in after["nodes"].items() if one["stranded"]}
-    return lines + [f"If {node} fails, no other node can take {some(vms)}." for node, vms in stranded.items()]
+    losses = after["nodes"] | {f"all of {domain}": one for domain, one in after["domains"].items()}
+    stranded = {lost: one["stranded"] for lost, one in losses.items() if one["stranded"]}
+    return lines + [f"If {lost} fails, no other node can take {some(vms)}." for lost, vms in stranded.items()]
 
 
 class FilterModule:

@@ -56,14 +56,15 @@ balance:
     - C(batches) are lists for M(cairn.hci.migration). The first has the smallest migration to each node, to try that
       node out. C(sources) has the present node of each of these VMs.
     - C(before) and C(after) have the imbalance, and the usage of each node in percent. C(stranded) are the VMs for
-      which the others have no room if that node fails.
+      which the others have no room if that node fails. With C(ha_survive=domain), C(domains) lists them for each
+      failure domain of several nodes.
   returned: success
   type: dict
   sample:
     batches: [[{name: web1, to: node3}]]
     sources: {web1: node1}
-    before: {imbalance: 31.5, nodes: {node1: {vms: 2, memory: 50, vcpus: 25, load: 12, stranded: []}}}
-    after: {imbalance: 2.5, nodes: {node1: {vms: 1, memory: 25, vcpus: 12, load: 7, stranded: []}}}
+    before: {imbalance: 31.5, nodes: {node1: {vms: 2, memory: 50, vcpus: 25, load: 12, stranded: []}}, domains: {}}
+    after: {imbalance: 2.5, nodes: {node1: {vms: 1, memory: 25, vcpus: 12, load: 7, stranded: []}}, domains: {}}
 """
 
 from ansible.module_utils.basic import AnsibleModule

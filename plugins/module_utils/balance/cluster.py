@@ -18,7 +18,7 @@ from dataclasses import dataclass
 class NodeSize:
     """A node that can take VMs. `memory` and `vcpus` are what it has for them.
 
-    `load` is the number of its `cpus` that VMs outside the plan keep busy.
+    `load` is the number of its `cpus` that VMs outside the plan keep busy. `fails_with_domain` is ha_survive: domain.
     """
 
     name: str
@@ -27,6 +27,7 @@ class NodeSize:
     cpus: int
     domain: str
     load: float = 0.0
+    fails_with_domain: bool = False
 
 
 @dataclass(frozen=True)
@@ -62,12 +63,29 @@ class VmGroup:
         """Whether the VMs can start on a node."""
         return self.among is None or node in self.among
 
+    def may_stay_down(self, lost: frozenset[str]) -> bool:
+        """Whether rules may keep the VMs from restarting after the loss of these nodes."""
+        limited = self.among is not None and self.among <= lost
+        return self.node in lost and (limited or any(label.strict for label in self.apart))
+
+
+def domains_to_survive(nodes: Sequence[NodeSize]) -> dict[str, frozenset[str]]:
+    """Return the failure domains of several nodes whose loss ha_survive covers, with these nodes."""
+    counts = Counter(node.domain for node in nodes if node.fails_with_domain)
+    return {one: frozenset(node.name for node in nodes if node.domain == one) for one in counts if counts[one] > 1}
+
 
 def failures(nodes: Sequence[NodeSize], groups: Sequence[VmGroup]) -> list[frozenset[str]]:
-    """Return the losses to prepare for: each node, and each failure domain without which there is enough memory."""
+    """Return the losses to prepare for: each node, and each failure domain without which there is enough memory.
+
+    No plan can make up for missing memory, and trying is slow. Like preflight, ha_survive needs none for VMs that their
+    rules keep down.
+    """
     found, needed = [frozenset([node.name]) for node in nodes], sum(group.memory for group in groups)
+    covered = domains_to_survive(nodes)
     for domain, count in Counter(node.domain for node in nodes).items():
-        if count > 1 and needed <= sum(node.memory for node in nodes if node.domain != domain):
+        down = sum(group.memory for group in groups if group.may_stay_down(covered[domain])) if domain in covered else 0
+        if count > 1 and needed - down <= sum(node.memory for node in nodes if node.domain != domain):
             found.append(frozenset(node.name for node in nodes if node.domain == domain))
     return found
 
@@ -102,15 +120,20 @@ class Failover:
         groups.sort(key=lambda group: (-group.memory, -group.vcpus))
         return sum(len(group.names) for group in groups if not self._restart(group, free, taken))
 
-    def is_ample(self, lost: str) -> bool:
-        """Whether the VMs of a node would find room in any order, even if each were as large as the largest."""
-        groups = self.on[lost]
+    def is_ample(self, lost: frozenset[str]) -> bool:
+        """Whether the VMs of lost nodes would find room in any order, even if each were as large as the largest."""
+        groups = [group for node in lost for group in self.on[node]]
+        strict = [label for group in groups for label in group.apart if label.strict]
+        # These VMs would close nodes to each other.
+        if len(set(strict)) < len(strict):
+            return False
         memory, vcpus = max([1, *(one.memory for one in groups)]), max([1, *(one.vcpus for one in groups)])
-        slots = {name: max(min(-left // memory, -cpus // vcpus), 0) for left, cpus, name in self.free if name != lost}
+        free = (entry for entry in self.free if entry[2] not in lost)
+        slots = {name: max(min(-left // memory, -cpus // vcpus), 0) for left, cpus, name in free}
 
         def admits(name: str, group: VmGroup) -> bool:
             places = (label.place(self.nodes[name]) for label in group.apart)
-            return group.runs_on(name) and all(self.taken.get(place, lost) == lost for place in places)
+            return group.runs_on(name) and all(self.taken[place] in lost for place in places if place in self.taken)
 
         return all(sum(slots[name] for name in slots if admits(name, group)) >= len(groups) for group in groups)
 

@@ -18,13 +18,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
     Failover,
     NodeSize,
     VmGroup,
+    domains_to_survive,
+    failures,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN, SURVIVE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ATTEMPTS = 20
@@ -102,11 +104,12 @@ def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]
 
 def node_sizes(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]) -> Iterator[NodeSize]:
     """Yield the nodes whose load was measured."""
+    with_domain = sleep.cluster_property(cib, SURVIVE) == "domain"
     for name, load in loads.items():
         room = moves.room(cib, name, {})
         others = sum(busy for domain, busy in load.domains.items() if domain not in at)
         domain = moves.attributes(cib, name).get(DOMAIN, name)
-        yield NodeSize(name, room.get("memory", 0), room.get("vcpus", 0), load.cpus, domain, others)
+        yield NodeSize(name, room.get("memory", 0), room.get("vcpus", 0), load.cpus, domain, others, with_domain)
 
 
 def where_running(shown: Element) -> dict[str, str]:
@@ -121,25 +124,29 @@ def moved_groups(groups: list[VmGroup], planned: Mapping[VmGroup, str]) -> list[
 
 
 def survivors(cib: Element, lost: str) -> dict[str, str]:
-    """Return the VMs that would run after the loss of a node, and where."""
-    # A remote node is no member of Corosync, so a ban stands in for its failure.
-    ban = Element("rsc_location", {"id": "lost", "rsc-pattern": f"^{VM}", "node": lost, "score": f"-{ALWAYS}"})
-    remote = cib.find(f"configuration/nodes/node[@uname='{lost}'][@type='remote']") is not None
-    cib = merge(cib, [("constraints", ban)] if remote else [], ())
-    for state in cib.iterfind(f"status/node_state[@uname='{lost}']"):
-        # They vanish with the node, which decides the order of the VMs; see cib_cluster.there.
-        state[:] = [one for one in state if one.tag != "transient_attributes"]
-    return where_running(cli.simulate(cib, *(() if remote else (f"--node-fail={lost}",))))
+    """Return the VMs that would run after the loss of a node or a failure domain, and where."""
+    kinds = {one.get("uname", ""): one.get("type") for one in cib.iterfind("configuration/nodes/node")}
+    names = [lost] if lost in kinds else [name for name in kinds if moves.attributes(cib, name).get(DOMAIN) == lost]
+    # A remote node is not a member of Corosync, so a ban stands in for its failure.
+    ban = {"rsc-pattern": f"^{VM}", "score": f"-{ALWAYS}"}
+    bans = [Element("rsc_location", ban, id=f"lost-{name}", node=name) for name in names if kinds[name] == "remote"]
+    cib = merge(cib, [("constraints", one) for one in bans], ())
+    for state in cib.iterfind("status/node_state"):
+        if state.get("uname") in names:
+            # They vanish with the node, which decides the order of the VMs; see cib_cluster.there.
+            state[:] = [one for one in state if one.tag != "transient_attributes"]
+    return where_running(cli.simulate(cib, *(f"--node-fail={name}" for name in names if kinds[name] != "remote")))
 
 
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
-    """Return for each node the VMs that Pacemaker would not run without it; it is only asked in case of doubt."""
+    """Return the VMs that would not run without each node, or domain to survive. Pacemaker is asked if in doubt."""
     failover = Failover(nodes, groups, [group.node for group in groups])
     running = {name for group in groups for name in group.names}
     ours = ("cairn-", moves.MOVED, moves.DRAINED)
     known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
-    tight = [node.name for node in nodes if not (known and failover.is_ample(node.name))]
-    return {node.name: set[str]() for node in nodes} | {node: running - survivors(cib, node).keys() for node in tight}
+    losses = {node.name: frozenset([node.name]) for node in nodes} | domains_to_survive(nodes)
+    tight = [lost for lost, names in losses.items() if not (known and failover.is_ample(names))]
+    return {lost: running - survivors(cib, lost).keys() if lost in tight else set() for lost in losses}
 
 
 def usage_summary(nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
@@ -156,6 +163,7 @@ def usage_summary(nodes: list[NodeSize], groups: list[VmGroup], stranded: Mappin
             }
             for node in nodes
         },
+        "domains": {domain: {"stranded": sorted(stranded[domain])} for domain in domains_to_survive(nodes)},
     }
 
 
@@ -169,6 +177,9 @@ class Negotiation:
         """Find out which failovers work now."""
         self.cib, self.nodes, self.groups = cib, nodes, groups
         self.stranded = stranded_vms(cib, nodes, groups)
+        # A domain that the others lack the memory to replace is only reported.
+        domains, planned_for = domains_to_survive(nodes), failures(nodes, groups)
+        self.losses = [lost for lost in self.stranded if lost not in domains or domains[lost] in planned_for]
 
     def agree(self, tolerance: float, most: int | None) -> tuple[dict[VmGroup, str], dict[str, set[str]]]:
         """Return the VMs to migrate with their targets, and the result of `stranded_vms` for the state after that."""
@@ -180,7 +191,7 @@ class Negotiation:
             bans, after = self.propose(planned)
             if not bans:
                 stranded = stranded_vms(after, self.nodes, moved_groups(groups, planned))
-                worse = next((node for node in stranded if len(stranded[node]) > len(self.stranded[node])), None)
+                worse = next((lost for lost in self.losses if len(stranded[lost]) > len(self.stranded[lost])), None)
                 if worse is None:
                     return planned, stranded
                 # The likeliest cause is the largest migration to a node on which these VMs would have restarted.

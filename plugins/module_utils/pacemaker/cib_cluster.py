@@ -37,6 +37,8 @@ FAILURE_TIMEOUT = "10min"
 DOMAIN = "cairn-domain"
 # The attribute of a node with its ha_sleep, and the cluster's property with ha_balance; both in JSON.
 SLEEP_HOURS, BALANCE = "cairn-sleep-hours", "cairn-balance"
+# The cluster's property with ha_survive, unless that is node.
+SURVIVE = "cairn-survive"
 # Seconds for one attempt with all devices of a level, without the wait for a watchdog.
 FENCING_TIMEOUT = 60
 
@@ -60,6 +62,8 @@ def properties(ha: Object) -> dict[str, object]:
         # From a load of 80 % on, Pacemaker would start the VMs of a lost node one by one, just when nodes are busiest.
         "load-threshold": "1000%",
     }
+    if ha.get("survive") == "domain":
+        found[SURVIVE] = "domain"
     if ha.get("balance"):
         found[BALANCE] = json.dumps(ha["balance"], sort_keys=True)
     if ha["fencing"]:

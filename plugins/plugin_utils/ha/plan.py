@@ -316,6 +316,7 @@ def plan(
             one.name: {"memory": max(int(one.memory // MIB), 0), "vcpus": max(int(one.vcpus), 0)} for one in room
         },
         "domains": inventory.domains,
+        "survive": inventory.cluster("ha_survive"),
         "witnesses": inventory.witnesses,
         "migration_network": inventory.cluster("ha_migration_network"),
         "migrations": migrations,

@@ -105,6 +105,15 @@ def random_cluster(dice: random.Random) -> tuple[list[NodeSize], list[VmGroup]]:
     return cluster, groups
 
 
+@pytest.mark.parametrize(
+    ("among", "strict", "planned"), [(None, False, False), (frozenset("ab"), False, True), (None, True, True)]
+)
+def test_only_vms_that_can_leave_a_domain_must_fit(among: frozenset[str] | None, strict: bool, planned: bool) -> None:
+    cluster = [NodeSize(name, 8, 8, 8, rack, fails_with_domain=True) for name, rack in zip("abc", "xxy", strict=True)]
+    groups = [VmGroup((node,), node, 5, 1, among=among, apart=(ApartLabel("web", strict=strict),)) for node in "ab"]
+    assert (frozenset("ab") in failures(cluster, groups)) == planned
+
+
 def stranded(cluster: list[NodeSize], groups: list[VmGroup]) -> list[int]:
     """How many VMs find no room after each failure."""
     failover = Failover(cluster, groups, [group.node for group in groups])

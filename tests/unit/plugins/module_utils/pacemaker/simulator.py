@@ -38,6 +38,7 @@ EMPTY = """
   <status/>
 </cib>
 """
+ROOMS = {"node1": "east", "node2": "east", "node3": "west", "node4": "west"}
 
 
 def gib(size: int) -> str:
@@ -155,6 +156,10 @@ class Cluster:
         self.place({})
         self.moves: Moves = self.decide()
         self.place({name: to for name, (_action, _from, to) in self.moves.items()})
+
+    def survive(self, what: str) -> None:
+        """Set ha_survive, without the disks and votes that preflight would ask for."""
+        self.cib = cib.merge(self.cib, cluster_elements(self.plan["ha"] | {"survive": what}), [])
 
     def place(self, at: Mapping[str, str | None]) -> None:
         """Set where VMs run."""

@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import mer
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import closed
 
 from .conftest import Build
-from .simulator import Cluster, gib
+from .simulator import ROOMS, Cluster, gib
 
 Plan = Callable[..., dict[str, Any]]
 
@@ -181,6 +181,25 @@ def test_the_only_node_for_a_failover_keeps_its_room(build: Build, plan: Plan) -
 def test_missing_room_for_a_failover_is_reported(build: Build, plan: Plan) -> None:
     cluster = build({f"vm{number}": {"vm_memory": gib(3)} for number in (1, 2, 3)}, room=4)
     assert f"If {cluster.at['vm1']} fails, no other node can take vm1." in balance_table(plan(cluster))
+
+
+@pytest.mark.parametrize(("survive", "used"), [("node", True), ("domain", False)])
+def test_the_room_for_a_lost_domain_is_kept(build: Build, plan: Plan, survive: str, used: bool) -> None:
+    small = {name: {"vm_memory": gib(2), "vm_nodes": ["node3", "node4"]} for name in "ab"}
+    cluster = build(small | {"large": {"vm_memory": gib(8)}}, nodes=4, room=16, racks=ROOMS)
+    cluster.survive(survive)
+    cluster.place({"a": "node3", "b": "node3", "large": "node1"})
+    (memory,) = cluster.cib.iterfind(".//node[@uname='node4']/utilization/nvpair[@name='memory']")
+    memory.set("value", "9216")
+    constrain(cluster, moves.pull("own", "large", "node3", -1_000_000))
+    assert ("node4" in targets(plan(cluster))) == used
+
+
+def test_vms_that_a_lost_domain_would_strand_are_reported(build: Build, plan: Plan) -> None:
+    cluster = build({name: {"vm_apart": ["x"], "vm_affinity_strict": True} for name in "abc"}, nodes=4, racks=ROOMS)
+    cluster.survive("domain")
+    cluster.place({"a": "node1", "b": "node2", "c": "node3"})
+    assert balance_table(plan(cluster))[-2].startswith("If all of east fails, no other node can take ")
 
 
 def fatal_losses(cluster: Cluster) -> set[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Callable
@@ -20,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours, job, move, need, switch
 
 from .conftest import Build
-from .simulator import Cluster, gib
+from .simulator import ROOMS, Cluster, gib
 
 Show = Callable[[Cluster], ET.Element]
 
@@ -126,6 +127,23 @@ def test_what_keeps_a_node_on(build: Build, show: Show, variables: dict[str, Any
     cluster = build({name: dict(variables) for name in "abc"}, room=8)
     found = list(need.harm_of_leaving(cluster.cib, show(cluster), "node3"))
     assert harm in found[0] if harm else not found
+
+
+@pytest.mark.parametrize(
+    ("survive", "node", "losses"),
+    [("node", "node4", []), ("domain", "node4", ["node1 and node2 and node5", "east"]), ("domain", "node5", [])],
+)
+def test_a_node_stays_on_for_the_other_domain(
+    build: Build, show: Show, survive: str, node: str, losses: list[str]
+) -> None:
+    # West has room for all VMs but those that are meant to go down with east.
+    local = {name: {"vm_memory": gib(4), "vm_nodes": ["node1", "node2"]} for name in "xy"}
+    vms = {name: {"vm_memory": gib(3)} for name in "abc"} | local
+    cluster = build(vms, nodes=5, room=8, racks=ROOMS | {"node5": "east"})
+    cluster.survive(survive)
+    cluster.place({"a": "node1", "b": "node3", "c": "node3", "x": "node2", "y": "node2"})
+    found = [one for one in need.harm_of_leaving(cluster.cib, show(cluster), node) if re.search("node5|east", one)]
+    assert found == [f"The loss of {lost} would leave VMs without room." for lost in losses]
 
 
 @pytest.mark.parametrize(
