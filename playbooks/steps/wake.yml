@@ -1,5 +1,5 @@
 ---
-# Imported by the playbooks that need all nodes, before they ask for their state. They also report it if this doesn't succeed.
+# Imported by the playbooks that need all nodes, before they ask for their state. They decide whether they can do without one.
 - name: Wake the sleeping nodes
   hosts: "{{ groups['nodes'] | default([]) or 'all:!all' }}"
   gather_facts: false
@@ -12,6 +12,7 @@
       cairn.hci.awake_node:
         nodes: "{{ groups['nodes'] | cairn.hci.named }}"
         timeout: 0
+      register: wake_tried
       throttle: 1
       ignore_unreachable: true
       failed_when: false
@@ -19,3 +20,16 @@
         # Several, because some may be lost or asleep.
         - inventory_hostname in groups['nodes'][:3] + groups['nodes'][-1:]
         - need_awake | default(true) and wake_names | length > 0 and inventory_hostname not in wake_names
+
+    - name: Say why nodes did not wake up
+      ansible.builtin.debug:
+        msg: "{{ wake_errors | join('\n') or wake_late | join(', ') ~ ' did not wake up earlier; check the BMC and the console.' }}"
+      vars:
+        wake_results: "{{ ansible_play_hosts | map('extract', hostvars, 'wake_tried') | rejectattr('unreachable', 'defined') }}"
+        # A node that is new or stopped can't wake others, which is not a fault.
+        wake_errors: >-
+          {{ wake_results | rejectattr('nodes', 'defined') | map(attribute='msg', default='') | select
+             | reject('search', 'not in a cluster yet|cibadmin is not installed|has no quorum') | unique }}
+        wake_late: "{{ wake_results | map(attribute='nodes', default=[]) | flatten | selectattr('late') | map(attribute='name') | unique }}"
+      run_once: true
+      when: wake_errors | length > 0 or wake_late | length > 0

@@ -37,6 +37,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.schedule.hours import op
 AGENT = "/usr/sbin/fence_cairn_bmc"
 # Its exit status for each state of a node.
 POWER = {0: "on", 2: "off"}
+# Why a node is not back, by the state that its BMC reports.
+WHY_LATE = {
+    None: "its BMC does not answer; check the BMC's network and the login in ha_bmc, or switch the node on by hand",
+    "off": "its BMC does not switch it on; check the power supply and the BMC's event log",
+    "on": "it is on, but not back in service; see its console, and 'journalctl -u cairn-schedule' there",
+}
 # Seconds that a BMC may take to switch a node on, and that the node may take to join. Then it counts as lost.
 SWITCH, BOOT = 30, 900
 PROCESSES = Path("/run/libvirt/qemu")
@@ -157,4 +163,6 @@ class AwakeNodes(Resource):
         wait(done, BOOT + 4 * SWITCH)
         nodes = cli.nodes(cli.monitor())
         if late := sorted(name for name in names if nodes[name]["standby"] or not nodes[name]["online"]):
-            raise ResourceError(f"{', '.join(late)} did not wake up; see its BMC, and 'journalctl -u cairn-schedule'.")
+            cib = cli.query()
+            reasons = (f"{name} did not wake up: {WHY_LATE[run_agent(cib, name, 'status')]}." for name in late)
+            raise ResourceError("\n".join(reasons))

@@ -90,6 +90,9 @@ class World:
     def cluster_node(self, **_options: Any) -> Object:
         return {"changed": True}
 
+    def awake_node(self, **_options: Any) -> Object:
+        return dict(self.state["trouble"][self.host])
+
     def vm_snapshot(self, **_options: Any) -> Object:
         return {"changed": True}
 

@@ -147,6 +147,21 @@ def test_a_node_stays_on_for_the_other_domain(
 
 
 @pytest.mark.parametrize(
+    ("status", "reason"), [(1, "its BMC does not answer"), (2, "its BMC does not switch it on"), (0, "it is on, but")]
+)
+def test_why_a_node_did_not_wake_up(
+    build: Build, show: Show, monkeypatch: pytest.MonkeyPatch, status: int, reason: str
+) -> None:
+    cluster = build({"a": {}})
+    cluster.cib = night(cluster.cib, "asleep", "mon 22:00")
+    show(cluster)
+    monkeypatch.setattr(switch, "run_agent", lambda *_arguments: switch.POWER.get(status))
+    monkeypatch.setattr(switch, "wait", lambda *_arguments: False)
+    with pytest.raises(ResourceError, match=f"node3 did not wake up: {reason}"):
+        switch.AwakeNodes({}).apply_all([(None, {"name": "node3"}, [])])
+
+
+@pytest.mark.parametrize(
     ("case", "then"),
     [
         ({}, ("asleep", "")),
