@@ -17,7 +17,8 @@
         ansible_become: true
       when: inventory_hostname not in groups['nodes']
 
-    - name: Wait for the installation of Debian 13
+    - &installed
+      name: Wait for the installation of Debian 13
       ansible.builtin.raw: sh -c '[ ! -e /var/lib/cairn/upgrade/unfinished ] || /usr/local/sbin/cairn-upgrade finish'
       changed_when: false
 
@@ -37,6 +38,9 @@
     - name: Skip a VM that is absent
       ansible.builtin.meta: end_host
       when: inventory_hostname not in groups['nodes'] and (vm_state | default('present') == 'absent' or vm_node not in groups['nodes'])
+
+    # The first play misses a node whose sshd is just being replaced. It would look finished, because it says that it is Debian 13.
+    - *installed
 
     - name: Fail if this cluster can't be upgraded node by node
       ansible.builtin.assert:
