@@ -23,6 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 DESCRIPTION = ("model", "vendor", "feature")
 # With these modes, a guest gets the processor itself.
 PASSED_THROUGH = ("host-passthrough", "maximum")
+# No processor ever had this feature. Debian 12's QEMU emulates it, and its guests run on in Debian 13's, which doesn't.
+WITHDRAWN = "pcommit"
 
 
 def domain_capabilities(connection: Any, domain_type: str | None) -> ET.Element:
@@ -44,7 +46,7 @@ def cpu_text(element: ET.Element | None) -> str:
     if element is None or element.find("model") is None:
         return ""
     found = ET.Element("cpu")
-    described = [one for one in element if one.tag in DESCRIPTION]
+    described = [one for one in element if one.tag in DESCRIPTION and one.get("name") != WITHDRAWN]
     found.extend(sorted(described, key=lambda one: (DESCRIPTION.index(one.tag), one.get("name", ""))))
     return ET.canonicalize(ET.tostring(found, "unicode"), strip_text=True)
 
@@ -154,7 +156,9 @@ def closed_to(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]
         return set()
     found = {name for name, node in nodes.items() if not node.accepts(cpu)}
     if itself:
-        found |= {name for name, node in nodes.items() if model_of(node.cpu) != model_of(cpu)}
+        # Another release of libvirt may have another name for the same processor.
+        peers = {name: node for name, node in nodes.items() if node.version == nodes[home].version}
+        found |= {name for name, node in peers.items() if model_of(node.cpu) != model_of(cpu)}
     # If even its own node seems to lack them, the answers mean nothing.
     return set() if home in found else found
 

@@ -105,6 +105,9 @@ def guest(*features: str, mode: str = "custom") -> str:
         # The processor itself is only in nodes with the same model, but an update may have added features to it.
         (guest(mode="host-passthrough"), {"a": Node(*OLD), "b": Node(*NEW), "c": Node(*NEW, model="Skylake")}, {"c"}),
         (guest(mode="host-passthrough"), {"a": Node(*NEW), "b": Node(*OLD), "c": Node(*NEW)}, {"b"}),
+        # From Debian 12 to 13.
+        (guest(mode="host-passthrough"), {"a": Node(*OLD, version=9), "b": Node(*NEW, model="Nehalem-v1")}, set()),
+        (guest(mode="maximum"), {"a": Node(*OLD, "pcommit", version=9), "b": Node(*NEW)}, set()),
         # A guest without a model has nothing that a node could lack.
         ("<domain/>", {"a": Node(*NEW), "b": Node(*OLD)}, set()),
         # An answer that is wrong for its own node is no answer.
