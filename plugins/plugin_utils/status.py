@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import HARMLESS
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -192,7 +192,7 @@ def status(
 
 def ceph_problems(ceph: Object, addresses: Mapping[str, str]) -> list[str]:
     """What is wrong with the storage; `addresses` are the nodes' addresses in the storage network."""
-    now = [check for check in ceph["checks"] if check.partition(":")[0] not in PAST]
+    now = [check for check in ceph["checks"] if check.partition(":")[0] not in HARMLESS]
     unhealthy = now and ceph["health"] != "HEALTH_OK"
     problems = [f"Ceph reports {ceph['health']}.", *now, *ceph["notes"]] if unhealthy else []
     problems += [f"The monitor of {name} is out of quorum." for name in ceph["monitors"] if name not in ceph["quorum"]]

@@ -230,8 +230,9 @@ class Cluster:
         text = self.ask(f"timeout {self.seconds / 3:.0f} ceph health -f json")
         if not text:
             return ["Ceph does not answer"]
-        # Ceph keeps warning about slow heartbeats for 15 minutes.
-        return [f"Ceph: {check}" for check in json.loads(text)["checks"] if "SLOW_PING" not in check]
+        # Ceph keeps warning about slow heartbeats for 15 minutes, and about an upgrade until it is finished.
+        checks = json.loads(text)["checks"].keys() - {"OSD_UPGRADE_FINISHED"}
+        return [f"Ceph: {check}" for check in sorted(checks) if "SLOW_PING" not in check]
 
     def _ill_pacemaker(self) -> list[str]:
         if not self.pacemaker:

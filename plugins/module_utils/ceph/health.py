@@ -26,6 +26,7 @@ PAST = frozenset(
 MIXED = frozenset({"DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"})
 # Checks that a client can cause, with which it must not hold up maintenance.
 OF_CLIENTS = frozenset({"MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_RECALL", "MDS_CLIENT_OLDEST_TID"})
+HARMLESS = PAST | MIXED | OF_CLIENTS
 
 
 def checks(health: Object) -> list[str]:
@@ -134,6 +135,6 @@ def external_state(cluster: Cluster) -> Object:
 
 def is_healthy(health: Object, ignore: Collection[str] = ()) -> bool:
     """Whether nothing is wrong now, apart from ignored checks."""
-    known = PAST.union(MIXED, OF_CLIENTS, ignore)
+    known = HARMLESS.union(ignore)
     raised = [name for name, check in health["checks"].items() if not check.get("muted") and name not in known]
     return health["status"] == "HEALTH_OK" or not raised

@@ -89,6 +89,7 @@ def test_no_monitor_answers() -> None:
         ({}, []),
         ({"health": "HEALTH_WARN", "checks": ["X: y"]}, ["Ceph reports HEALTH_WARN.", "X: y"]),
         ({"health": "HEALTH_WARN", "checks": ["RECENT_CRASH: 1 daemons have recently crashed"]}, []),
+        ({"health": "HEALTH_WARN", "checks": ["OSD_UPGRADE_FINISHED: all OSDs are running reef or later"]}, []),
         (
             {"health": "HEALTH_WARN", "checks": ["OSD_SLOW_PING_TIME_BACK: Slow OSD heartbeats", "X: y"]},
             ["Ceph reports HEALTH_WARN.", "X: y"],
