@@ -33,6 +33,9 @@ minor_changes:
     are.
   - role vm - New VMs have a screen by default. ``vm_vnc`` no longer has a default value, so existing VMs keep what they have.
 bugfixes:
+  - >-
+    A live migration could fail, and so restart its VM, if an outgoing connection had taken its port on the target. These ports are reserved
+    now, and a migration that fails early is tried once more.
   - vm/migrate.yml - A VM that was still migrating when ``migrate_timeout`` ran out was stopped and started again.
   - >-
     Draining a node, or moving a VM, restarted a VM if the processor of the other node lacked features that the VM used. Such a node is now

@@ -78,6 +78,8 @@ base_sysctl_defaults:
   fs.aio-max-nr: 1048576  # one OSD on NVMe uses up to 64k contexts, each guest's disk some more
   kernel.pid_max: 4194304  # Ceph's threads: https://docs.ceph.com/en/reef/start/hardware-recommendations/
   kernel.panic: 10  # seconds from a kernel panic to the reboot, also of storage VMs
+  # For live migrations. If an outgoing connection has taken its port, QEMU silently listens on IPv6 only.
+  net.ipv4.ip_local_reserved_ports: 49152-49215
   vm.swappiness: 10
 
 __base_hosts: |

@@ -334,6 +334,17 @@ def stop(name: str, pid: int, until: float | None = None) -> int:
 # -- migration and errors
 
 
+def send(domain: Any, latest: float, *how: object) -> None:
+    """Migrate, and try once more before `latest`, because Pacemaker answers a failure by restarting the guest."""
+    try:
+        domain.migrateToURI3(*how)
+    except libvirt.libvirtError:
+        # libvirt leaves the guest paused if it can't tell whether the other node has started it.
+        if time.monotonic() > latest or domain.state()[0] != libvirt.VIR_DOMAIN_RUNNING:
+            raise
+        domain.migrateToURI3(*how)
+
+
 def migrate(name: str, target: str) -> int:
     """Move the running guest to another node, encrypted, from node to node.
 
@@ -362,7 +373,7 @@ def migrate(name: str, target: str) -> int:
     xml = domain.XMLDesc()
     share_ports(xml, os.uname().nodename, target)
     try:
-        domain.migrateToURI3(f"qemu+tls://{target}/system", parameters, flags)
+        send(domain, until - left / 2, f"qemu+tls://{target}/system", parameters, flags)
     finally:
         share_ports(xml)
     for timer in timers:

@@ -1,8 +1,9 @@
-"""The resource agent prepares the ports of a VM in OVN for its live migration, and cleans up."""
+"""The resource agent's live migrations: a second try, and the ports of the VM in OVN."""
 
 from __future__ import annotations
 
 import importlib.util
+import time
 from pathlib import Path
 from typing import Any
 
@@ -57,3 +58,16 @@ def test_other_clusters_ask_nobody(agent: Any) -> None:
     agent.OVN.write_text("OVN_NB_DB=ssl:10.10.0.1:6641\n")
     agent.share_ports("<domain><devices><interface type='bridge'/></devices></domain>")
     assert not (agent.OVN.parent / "ovn-nbctl.said").exists()
+
+
+@pytest.mark.parametrize(("paused", "seconds", "tries"), [(False, 60, 2), (False, -1, 1), (True, 60, 1)])
+def test_a_second_try_if_the_guest_surely_runs_here(agent: Any, paused: bool, seconds: int, tries: int) -> None:
+    """libvirt's test driver can't migrate."""
+    xml = "<domain type='test'><name>moving</name><memory>1024</memory><os><type>hvm</type></os></domain>"
+    domain = agent.libvirt.open("test:///default").createXML(xml)
+    if paused:
+        domain.suspend()
+    with pytest.raises(agent.libvirt.libvirtError) as raised:
+        agent.send(domain, time.monotonic() + seconds, "test:///default", {}, agent.libvirt.VIR_MIGRATE_PEER2PEER)
+    domain.destroy()
+    assert (2 if raised.value.__context__ else 1) == tries
