@@ -137,5 +137,7 @@ def finished(inventory: Path) -> None:
 
 
 if __name__ == "__main__":
+    # With less patience, the retries of a login can keep a busy guest from ever answering.
+    os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
     os.environ["LAB_RELEASE"] = "bookworm"
     main(released, adopted, refused, trial, back, finished)
