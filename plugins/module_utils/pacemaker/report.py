@@ -56,7 +56,7 @@ def settings(root: Path) -> Object:
     return json.loads(text) if text else {}
 
 
-def status(root: Path) -> ET.Element:
+def _status(root: Path) -> ET.Element:
     """Return what crm_mon shows on a member; an empty element on other nodes."""
     text = output("crm_mon", "--one-shot", "--output-as=xml") if alive("run/corosync.pid", root) else ""
     return ET.fromstring(text or "<none/>")
@@ -108,7 +108,7 @@ def remote_runs(root: Path) -> bool:
     return any(read_text(path).strip() == "pacemaker-remot" for path in root.glob("proc/[0-9]*/comm"))
 
 
-def ipc_buffer(root: Path) -> int | None:
+def _ipc_buffer(root: Path) -> int | None:
     """Return the size of the largest message that this member's Pacemaker was started with; None if it is unknown."""
     for process in read_text(root / "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs").split():
         if found := re.search(r"PCMK_ipc_buffer=(\d+)", read_text(root / "proc" / process / "environ")):
@@ -121,7 +121,7 @@ def report(root: Path = ROOT) -> Object:
 
     `running` is Corosync, `remote` the daemon that a remote node has instead. `watchdog_timeout` is the one in effect.
     """
-    text, written, shown = read_text(root / "etc/corosync/corosync.conf"), settings(root), status(root)
+    text, written, shown = read_text(root / "etc/corosync/corosync.conf"), settings(root), _status(root)
     return {
         "nodes": corosync(text),
         "links": corosync_links(text),
@@ -129,7 +129,7 @@ def report(root: Path = ROOT) -> Object:
         "pool": written.get("pool"),
         "peers": peers(shown),
         "vm_count": sum(one.get("id", "").startswith(VM) for one in shown.iterfind("resources/resource")),
-        "ipc_buffer": ipc_buffer(root),
+        "ipc_buffer": _ipc_buffer(root),
         "running": alive("run/corosync.pid", root),
         # Debian's package starts the daemon on a node that is in no cluster, too.
         "remote": bool(written) and remote_runs(root),
