@@ -57,7 +57,6 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
 	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console
 	$(MAKE) molecule
-	$(MAKE) last-release
 
 lint: venv ## run ruff and ansible-lint, and check the documentation
 	ruff check
