@@ -230,8 +230,11 @@ class Cluster:
         text = self.ask(f"timeout {self.seconds / 3:.0f} ceph health -f json")
         if not text:
             return ["Ceph does not answer"]
-        # Ceph keeps warning about slow heartbeats for 15 minutes, and about an upgrade until it is finished.
-        checks = json.loads(text)["checks"].keys() - {"OSD_UPGRADE_FINISHED"}
+        checks = set(json.loads(text)["checks"])
+        # Ceph 18 raises this too early, while some OSDs still run Ceph 16.
+        if "OSD_UPGRADE_FINISHED" in checks and "pacific" in self.ask("timeout 30 ceph osd versions"):
+            checks.remove("OSD_UPGRADE_FINISHED")
+        # Ceph keeps warning about slow heartbeats for 15 minutes.
         return [f"Ceph: {check}" for check in sorted(checks) if "SLOW_PING" not in check]
 
     def _ill_pacemaker(self) -> list[str]:

@@ -77,7 +77,7 @@ def test_a_role_describes_every_variable(role: Path) -> None:
 def test_no_other_collection_is_needed() -> None:
     """Except for setting up AWX, which has modules of its own."""
     files = [path for folder in ("roles", "playbooks") for path in (ROOT / folder).rglob("*.yml")]
-    tasks = "\n".join(path.read_text() for path in files if path.name != "awx.yml" and path.parent.name != "vars")
+    tasks = "\n".join(path.read_text() for path in files if path.name != "awx.yml")
     used = set(re.findall(r"^[ -]+(\w+\.\w+)\.\w+:", tasks, re.MULTILINE))
     assert used <= {"ansible.builtin", "cairn.hci"}
 

@@ -11,6 +11,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from contextlib import ExitStack, closing, suppress
 from functools import cache
@@ -76,6 +77,11 @@ class Processor:
         if cpu not in self.answers:
             self.answers[cpu] = self.compare(cpu)
         return self.answers[cpu]
+
+    def has_model_of(self, other: Processor) -> bool:
+        """Whether both have the same model. Releases of libvirt differ in how they name its variants."""
+        variant = "" if self.version == other.version else r"-(v\d+|IBRS|IBPB|noTSX)"
+        return re.sub(variant, "", model_of(self.cpu)) == re.sub(variant, "", model_of(other.cpu))
 
     def compare(self, cpu: str) -> bool:
         """Ask libvirt, which refuses names that it doesn't know."""
@@ -156,9 +162,7 @@ def closed_to(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]
         return set()
     found = {name for name, node in nodes.items() if not node.accepts(cpu)}
     if itself:
-        # Another release of libvirt may have another name for the same processor.
-        peers = {name: node for name, node in nodes.items() if node.version == nodes[home].version}
-        found |= {name for name, node in peers.items() if model_of(node.cpu) != model_of(cpu)}
+        found |= {name for name, node in nodes.items() if not node.has_model_of(nodes[home])}
     # If even its own node seems to lack them, the answers mean nothing.
     return set() if home in found else found
 

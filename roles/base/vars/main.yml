@@ -79,7 +79,7 @@ base_sysctl_defaults:
   kernel.pid_max: 4194304  # Ceph's threads: https://docs.ceph.com/en/reef/start/hardware-recommendations/
   kernel.panic: 10  # seconds from a kernel panic to the reboot, also of storage VMs
   # For live migrations. If an outgoing connection has taken its port, QEMU silently listens on IPv6 only.
-  net.ipv4.ip_local_reserved_ports: 49152-49215
+  "net.ipv4.ip_local_reserved_ports": 49152-49215
   vm.swappiness: 10
 
 __base_hosts: |

@@ -1,4 +1,4 @@
-"""Test that this release takes over a cluster of the last one. Its VMs have no system, so it is quick enough for CI.
+"""Test that this release takes over a cluster of the last one. Its VMs have no system, to save time.
 
     python tests/acceptance/years/release.py INVENTORY inherited
 

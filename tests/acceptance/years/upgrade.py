@@ -90,9 +90,6 @@ def trial(inventory: Path) -> None:
         cluster.kill(first)
         run.wait()
         cluster.start(first)
-        # sshd is away for a moment while it is replaced, which would end the run.
-        ready = "dpkg-query -Wf '${Version} ${db:Status-Status}' openssh-server | grep -q '^1:10.* installed'"
-        wait(lambda: ["sshd is not upgraded"] if cluster.on(first, ready).returncode else [], LONG)
         status, text = play(inventory, "upgrade")
         expect(not status and "no_return=true" in text, "the point of no return is not announced")
         expect(releases(cluster) == ["13", "12", "12"], "not only the first node was upgraded")

@@ -17,8 +17,9 @@ def test_site_is_short_and_has_nothing_but_groups_and_roles() -> None:
 
 
 def test_site_runs_every_role() -> None:
-    text = "".join(path.read_text() for path in (SITE, *PLAYBOOKS.glob("steps/*.yml")))
-    roles = sorted(path.parents[1].name for path in PLAYBOOKS.parent.glob("roles/*/tasks/main.yml"))
+    preflight = PLAYBOOKS.parent / "roles/preflight/tasks/main.yml"  # It runs the role cairn.
+    text = "".join(path.read_text() for path in (SITE, preflight, *PLAYBOOKS.glob("steps/*.yml")))
+    roles = sorted(path.parent.name for path in PLAYBOOKS.parent.glob("roles/*/tasks"))
     assert [role for role in roles if f"cairn.hci.{role}" not in text] == []
 
 

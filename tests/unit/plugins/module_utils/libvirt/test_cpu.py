@@ -107,6 +107,7 @@ def guest(*features: str, mode: str = "custom") -> str:
         (guest(mode="host-passthrough"), {"a": Node(*NEW), "b": Node(*OLD), "c": Node(*NEW)}, {"b"}),
         # From Debian 12 to 13.
         (guest(mode="host-passthrough"), {"a": Node(*OLD, version=9), "b": Node(*NEW, model="Nehalem-v1")}, set()),
+        (guest(mode="host-passthrough"), {"a": Node(*OLD, version=9), "b": Node(*NEW, model="Skylake-v1")}, {"b"}),
         (guest(mode="maximum"), {"a": Node(*OLD, "pcommit", version=9), "b": Node(*NEW)}, set()),
         # A guest without a model has nothing that a node could lack.
         ("<domain/>", {"a": Node(*NEW), "b": Node(*OLD)}, set()),
