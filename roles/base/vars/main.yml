@@ -63,7 +63,7 @@ base_release_packages:
   trixie: [ceph-volume, fence-agents-redfish]
 
 # They must not start while their packages are being replaced, nor before the reboot that follows.
-base_upgrade_held: [ceph-mgr@, ceph-mon@, ceph-osd@, ceph-volume@, corosync, pacemaker, pacemaker_remote, sbd, sbd_remote]
+base_upgrade_held: [ceph-mon@, ceph-osd@, ceph-volume@, corosync, pacemaker, pacemaker_remote, sbd, sbd_remote]
 base_upgrade_hold: |
   # Written by cairn.hci for the time of an upgrade.
   [Unit]
@@ -73,6 +73,12 @@ base_upgrade_holds: "{{ base_upgrade_held | map('regex_replace', '^(.+)$', '/etc
 base_upgrade_files:
   - {path: /usr/local/sbin/cairn-upgrade, content: "{{ lookup('ansible.builtin.file', 'cairn-upgrade', rstrip=false) }}", mode: "0755"}
   - {path: /etc/systemd/system/cairn-upgrade.service, content: "{{ lookup('ansible.builtin.file', 'cairn-upgrade.service', rstrip=false) }}"}
+  # Also after the reboot, because all its modules would crash until the role ceph has adapted it to the new Python.
+  - path: /etc/systemd/system/ceph-mgr@.service.d/cairn-upgrade.conf
+    content: |
+      # Written by cairn.hci for the time of an upgrade.
+      [Unit]
+      ConditionPathExists=!/usr/local/sbin/cairn-upgrade
 
 base_sysctl_defaults:
   fs.aio-max-nr: 1048576  # one OSD on NVMe uses up to 64k contexts, each guest's disk some more

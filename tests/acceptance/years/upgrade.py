@@ -23,8 +23,8 @@ from years import expect, expect_no_change, lab, main, play, start, witnessed
 from tests.unit.last_release import last_release
 
 LONG = 1800
-# About the seconds that a node takes, so that the moments are spread over the whole upgrade.
-LATEST = 200
+# About the seconds that a node takes.
+LATEST = 400
 
 
 def releases(cluster: Cluster) -> list[str]:
@@ -114,11 +114,14 @@ def finished(inventory: Path) -> None:
     """All nodes are upgraded, although the controller is killed three times."""
     seed = int(os.environ.get("SEED", random.randrange(1000)))
     print(f"SEED={seed}", flush=True)
-    moments = random.Random(seed).sample(range(30, 2 * LATEST), 3)
+    moments = random.Random(seed).sample(range(30, LATEST), 3)
     with witnessed(inventory) as (cluster, figures):
         old, since = releases(cluster).count("12"), time.monotonic()
-        for seconds in moments:
+        for nodes, seconds in enumerate(moments):
             run = start(inventory, "upgrade", "-e", "no_return=true")
+            # On a slow machine, all moments would otherwise hit the first node.
+            while run.poll() is None and releases(cluster).count("13") < nodes:
+                time.sleep(10)
             try:
                 raise Failure(f"upgrade.yml ended by itself, with {run.wait(seconds)}")
             except subprocess.TimeoutExpired:
