@@ -13,7 +13,14 @@ from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, spare_capacity, ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PORTS, levels, node_ids, protected, watchdog
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
+    PORTS,
+    full_members,
+    levels,
+    node_ids,
+    protected,
+    watchdog,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
@@ -228,6 +235,24 @@ def check_voters(inventory: Inventory, problems: Problems) -> None:
         )
 
 
+def check_newcomers(inventory: Inventory, problems: Problems) -> None:
+    """Check that members with a watchdog keep their quorum: Corosync expects the new votes before they are there."""
+    running = [facts["ha"] for facts in answers(inventory) if facts["ha"].get("running")]
+    # A single member loses its quorum with any step.
+    if len(running) < 2 or not any(one.get("watchdog_timeout") for one in running):
+        return
+    before = known(inventory, "nodes")
+    new = [name for name in full_members(inventory, before) if name not in before]
+    # One is always allowed, because it may replace a dead member.
+    most = max(1, 2 * len(running) - len(before) - 1)
+    if len(new) > most:
+        problems.add(
+            "",
+            f"Until {some(new)} have joined, the running members would have no quorum, and their watchdogs would reset "
+            f"them; add at most {most} in one run.",
+        )
+
+
 def check_growth(inventory: Inventory, problems: Problems) -> None:
     """Check that the CIB still fits into the messages of the running members.
 
@@ -275,6 +300,7 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     if inventory.cluster("ha_enabled"):
         check_majority(inventory, problems)
         check_voters(inventory, problems)
+        check_newcomers(inventory, problems)
         check_growth(inventory, problems)
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

@@ -370,3 +370,14 @@ def test_growth_beyond_the_buffer_in_effect(
     for facts, size in zip(cluster.facts.values(), buffers, strict=False):
         facts["ha"] |= {"ipc_buffer": size, "vm_count": vms_before, "peers": peers}
     assert ["rolling_reboot.yml" in sentence for sentence in cluster.judge()[0]] == [True] * refused
+
+
+@pytest.mark.parametrize(("more", "timeout", "refused"), [(2, 5, False), (3, 5, True), (3, None, False)])
+def test_new_members_do_not_set_off_the_watchdogs(world: Any, more: int, timeout: int | None, refused: bool) -> None:
+    for number in range(more):
+        world.add_node(f"node{4 + number}")
+    world.available()
+    ids = {"node1": 1, "node2": 2, "node3": 3}
+    for name in ids:
+        world.facts[name]["ha"] |= {"nodes": ids, "running": True, "watchdog_timeout": timeout}
+    assert ["add at most 2 in one run" in sentence for sentence in world.judge()[0]] == [True] * refused
