@@ -15,7 +15,6 @@ import subprocess
 import time
 from pathlib import Path
 
-from _path import ROOT
 from cluster import Cluster, Failure, wait
 from release import build_with_last_release
 from years import expect, expect_no_change, lab, main, play, start, witnessed
@@ -25,6 +24,9 @@ from tests.unit.last_release import last_release
 LONG = 1800
 # About the seconds that a node takes.
 LATEST = 400
+# What 0.1.0 needed in a lab.
+KEY = "{{ lookup('file', ansible_ssh_private_key_file ~ '.pub') }}"
+OLD_VARIABLES = json.dumps({"vm_ssh_keys": [KEY], "ha_storage_fencing": "alone"})
 
 
 def releases(cluster: Cluster) -> list[str]:
@@ -32,27 +34,20 @@ def releases(cluster: Cluster) -> list[str]:
     return [cluster.on(node, "cut -d. -f1 /etc/debian_version").stdout.decode().strip() for node in cluster.nodes]
 
 
-def old_variables() -> str:
-    """Return what 0.1.0 needed in a lab."""
-    key = (ROOT / "build/lab/id_ed25519.pub").read_text().strip()
-    return json.dumps({"vm_ssh_keys": [key], "ha_storage_fencing": "alone"})
-
-
 def released(inventory: Path) -> None:
     """The last release builds a cluster on Debian 12."""
     lab(inventory, "guest-image")
-    build_with_last_release(inventory, "-e", old_variables())
+    build_with_last_release(inventory, "-e", OLD_VARIABLES)
     print(f"built by {last_release()}")
 
 
 def adopted(inventory: Path) -> None:
     """This release takes the cluster over."""
-    then = old_variables()
     with witnessed(inventory) as (_cluster, figures):
         since = time.monotonic()
-        expect(not start(inventory, "site", "-e", then).wait(), "site.yml fails")
+        expect(not start(inventory, "site", "-e", OLD_VARIABLES).wait(), "site.yml fails")
         figures.append(f"{time.monotonic() - since:.0f} s")
-        expect_no_change(inventory, "site", "-e", then)
+        expect_no_change(inventory, "site", "-e", OLD_VARIABLES)
         expect(not start(inventory, "site").wait(), "site.yml fails with today's inventory")
 
 
