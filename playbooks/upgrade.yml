@@ -22,6 +22,9 @@
       ansible.builtin.raw: sh -c '[ ! -e /var/lib/cairn/upgrade/unfinished ] || /usr/local/sbin/cairn-upgrade finish'
       changed_when: false
 
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: steps/inventory.yml
+
 - name: Check the inventory and the nodes
   ansible.builtin.import_playbook: steps/preflight.yml
   vars:

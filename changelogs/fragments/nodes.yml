@@ -10,6 +10,9 @@ major_changes:
   - ha - With ``ha_survive=domain``, data and VMs survive the loss of all nodes of one ``ha_domain``. Without it, no data moves.
   - ha - A node with ``ha_witness`` only has a vote and a monitor. It decides between two servers (``ceph_copies=2``) or two rooms (``ceph_copies=4``).
 minor_changes:
+  - >-
+    preflight - Refuses to grow a cluster in a step that would set off the watchdogs or exceed the size of Pacemaker's messages, and to
+    leave remote nodes with fewer than three voters.
   - ceph_location - New module that puts hosts into failure domains in the CRUSH map.
   - ceph_pool - ``erasure`` keeps the data of a pool's images erasure-coded, and ``failure_domain`` spreads it over racks or rooms.
   - ceph - A ``device_class`` that too few nodes have is refused. The managers' own pool gets the class of the first pool.

@@ -12,6 +12,7 @@
     name: "{{ inventory_hostname }}"
     attributes: "{{ {campaign: 'begun'} }}"
   delegate_to: "{{ speaker }}"
+  register: upgrade_marked
 
 - name: Check whether an interrupted run has installed Debian 13
   ansible.builtin.stat:
@@ -25,7 +26,10 @@
   vars:
     # Pacemaker 3 doesn't let the last old node back in after a reboot.
     rolling_may_be_offline: ["{{ inventory_hostname }}"]
-  when: upgrade_systems | intersect(upgrade_old) | length > 0 and upgrade_rebooting | length == 0
+  when:
+    - upgrade_systems | intersect(upgrade_old) | length > 0
+    # Ceph may not get healthy before the pending reboot.
+    - upgrade_rebooting | length == 0 or upgrade_marked.nodes[0].availability != 'drained'
 
 - name: Upgrade the node and its storage VM
   ansible.builtin.include_tasks: upgrade_system.yml

@@ -25,6 +25,7 @@
             that: 2 * rolling_osds.ceph.quorum | difference([upgrade_system]) | length > rolling_osds.ceph.monitors | length
             fail_msg: "{{ upgrade_system }} was not rebooted, because Ceph needs its monitor. Start the other monitors, and run this again."
             quiet: true
+          when: cairn_node.ceph.external is none
 
         - name: Reboot into Debian 13
           ansible.builtin.import_tasks: reboot.yml

@@ -7,6 +7,7 @@
   vars:
     wake_names: >-
       {{ groups['nodes'] | map('extract', hostvars) | selectattr('ha_sleep', 'defined') | selectattr('ha_sleep') | map(attribute='inventory_hostname') }}
+    wake_others: "{{ groups['nodes'] | reject('in', wake_names) }}"
   tasks:
     - name: Switch the nodes on, and wait until they can take VMs
       cairn.hci.awake_node:
@@ -17,9 +18,9 @@
       ignore_unreachable: true
       failed_when: false
       when:
-        # Several, because some may be lost or asleep.
-        - inventory_hostname in groups['nodes'][:3] + groups['nodes'][-1:]
-        - need_awake | default(true) and wake_names | length > 0 and inventory_hostname not in wake_names
+        - need_awake | default(true) and wake_names | length > 0
+        # Several, because some may be lost or new.
+        - inventory_hostname in wake_others[:3] + wake_others[-1:]
 
     - name: Say why nodes did not wake up
       ansible.builtin.debug:

@@ -120,10 +120,11 @@ class DebianRelease(Resource):
     def write(self, wanted: Object, directory: Path) -> None:
         """Write these files to a directory."""
         shutil.rmtree(directory / "apt", ignore_errors=True)
-        (directory / "apt/sources.list.d").mkdir(parents=True)
+        # The address of a source may contain a password.
+        (directory / "apt").mkdir(mode=0o700, parents=True)
+        (directory / "apt/sources.list.d").mkdir()
         for name, text in self.files(wanted).items():
             (directory / name).write_text(text, encoding="utf-8")
-            # The address of a source may contain a password.
             if name.startswith("apt/"):
                 shutil.copymode(self.root / "etc" / name, directory / name)
 

@@ -23,8 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 ROOT = Path("/")
 # A system that runs from memory has this file.
 INSTALLER = "run/cairn-installer"
-# One of these exists from the start of an upgrade of Debian until the reboot; see cairn-upgrade in the role base.
-UPGRADING = ("var/lib/cairn/upgrade/unfinished", "run/cairn-upgraded")
+# The role base keeps it from the start of an upgrade of Debian until after the reboot.
+UPGRADING = "usr/local/sbin/cairn-upgrade"
 # The comment of a manager's SSH key begins with this.
 MANAGER = " cairn-manager@"
 # The identity of softdog, which runs in the kernel and hangs with it.
@@ -60,7 +60,7 @@ def system(root: Path = ROOT) -> Object:
         "architecture": machine.machine,
         "container": container(root),
         "in_memory": (root / INSTALLER).exists(),
-        "upgrading": any((root / name).exists() for name in UPGRADING),
+        "upgrading": (root / UPGRADING).exists(),
         "user": os.geteuid(),
         "ssh": ssh(root),
     }

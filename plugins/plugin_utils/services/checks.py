@@ -165,10 +165,11 @@ def check(inventory: Inventory, problems: Problems, *, upgrading: bool) -> None:
     check_once(((f"the share {name}", one["id"]) for name, one in exports.items()), "checksum of their names", problems)
     keys = ((name, one["access_key"] or name) for name, one in clients.items() if one["type"] == "s3")
     check_once(keys, "access_key", problems)
-    old = any((node.facts or {}).get("version") == "12" for node in inventory.nodes.values())
-    if upgrading and old and (services.running_daemons(inventory) or _installed(inventory)):
+    releases = {node.facts["version"] for node in inventory.nodes.values() if node.facts}
+    mixed = "12" in releases and (upgrading or "13" in releases)
+    if mixed and (services.running_daemons(inventory) or (upgrading and _installed(inventory))):
         problems.add(
             "",
             "Ceph's daemons for S3 and shares must not be newer than any OSD; set services_running: false and run "
-            "site.yml before the upgrade.",
+            "site.yml before the upgrade, and keep it so until all nodes run Debian 13.",
         )

@@ -60,6 +60,13 @@ def test_an_upgrade_and_an_external_ceph_are_refused(cluster: Any, more: dict[st
     assert word in problems.sentences()[0]
 
 
+@pytest.mark.parametrize("running", [True, False])
+def test_the_daemons_stay_off_while_the_releases_are_mixed(cluster: Any, running: bool) -> None:
+    cluster.nodes |= GOOD | {"services_running": running}
+    cluster.facts["node3"]["version"] = "12"
+    assert ["until all nodes run Debian 13" in sentence for sentence in cluster.judge()[0]] == [True] * running
+
+
 def test_the_plan(cluster: Any, plan: Any) -> None:
     before = plan()
     cluster.nodes |= GOOD
