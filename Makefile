@@ -56,6 +56,7 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 # Packages are installed first, because two apt processes would block each other. Molecule's faults need the processors for themselves.
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
 	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console
+	$(MAKE) last-release
 	$(MAKE) molecule
 
 lint: venv ## run ruff and ansible-lint, and check the documentation

@@ -17,7 +17,7 @@ from pathlib import Path
 from _bench import Bench
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import ApartLabel, NodeSize, VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
-from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE, balancing_moves
 
 # Nodes, VMs and the number of clusters of each kind. hbal needs hours for the large ones.
 COMPARED = ((3, 30, 5), (5, 100, 3), (16, 320, 1))
@@ -123,6 +123,8 @@ def main() -> None:
             seconds = time.process_time() - start
             slowest = max(slowest, seconds)
             before, after = (Imbalance(nodes, one).value for one in (groups, moved(groups, moves)))
+            if after > TOLERANCE:
+                sys.exit(f"{count} nodes, {vms} VMs, {kind}: the plan leaves an imbalance of {after:.1f}")
             note = f"{len(moves)} migrations, imbalance from {before:.1f} to {after:.1f}"
             bench.add(f"{count} nodes, {vms} VMs, {kind}", [seconds], "s", target=f"{SECONDS} s", note=note)
     bench.finish()

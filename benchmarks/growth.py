@@ -7,6 +7,7 @@ no operating system. The lab stays, with the inventory build/growth/hosts.
 from __future__ import annotations
 
 import os
+import re
 import resource
 import subprocess
 import sys
@@ -31,7 +32,6 @@ SHARED: Object = {
     "ceph_osd_memory": "1GiB",
     # All nodes share a few processors.
     "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60",
-    "ansible_ssh_timeout": 60,
     "ceph_timeout": 300,
     "ha_token": 20000,
     "ha_remote_timeout": 60,
@@ -60,11 +60,15 @@ def lab(verb: str, count: int) -> None:
     subprocess.run((sys.executable, "lab/lab.py", verb, "-i", HOSTS), cwd=ROOT, env=os.environ | packages, check=True)
 
 
-def measure(*command: str) -> tuple[float, float]:
+def measure(*command: str, changes: bool = False) -> tuple[float, float]:
     """Run Ansible; return its seconds, and those that it kept a processor of the controller busy."""
     start, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    forks = os.environ | {"ANSIBLE_FORKS": str(5 * (os.cpu_count() or 1))}
-    subprocess.run((*command, "-i", HOSTS), cwd=ROOT, env=forks, stdin=subprocess.DEVNULL, check=True)
+    log = HOSTS.with_name("ansible.log")
+    log.unlink(missing_ok=True)
+    settings = os.environ | {"ANSIBLE_FORKS": str(5 * (os.cpu_count() or 1)), "ANSIBLE_LOG_PATH": str(log)}
+    subprocess.run((*command, "-i", HOSTS), cwd=ROOT, env=settings, stdin=subprocess.DEVNULL, check=True)
+    if not changes and re.search("changed=[1-9]", log.read_text()):
+        sys.exit("The second run has changed something.")
     return time.monotonic() - start, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used
 
 
@@ -72,7 +76,7 @@ def grow(bench: Bench, before: int, count: int) -> None:
     """Grow the lab from one size to the next, and measure it."""
     for size in (*range(before - before % BATCH + BATCH, count, BATCH), count):
         lab("up", size)
-    bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml")[0]], "s")
+    bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
     bench.add(f"{count} nodes, second run", [seconds], "s", against=floor, note=f"the controller: {busy:.0f} s of CPU")
@@ -82,10 +86,11 @@ def main() -> None:
     """Run the benchmark."""
     bench = Bench("growth")
     os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
+    os.environ.setdefault("ANSIBLE_TIMEOUT", "60")
     lab("down", len(FIRST))
     for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 100").split())]):
         grow(bench, before, count)
-    bench.finish()
+        bench.finish()
 
 
 if __name__ == "__main__":

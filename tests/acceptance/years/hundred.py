@@ -3,7 +3,7 @@
     python tests/acceptance/years/hundred.py build/growth/hosts scheduled|planned|grown|remote|spread
 
 `grown` creates the lab and its inventory, after the tests whose times it would spoil.
-NODES sets other sizes than "3 16 100".
+NODES sets other sizes than "3 16 100"; `remote` needs at least 17.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def ask(command: str) -> str:
 
 def places() -> dict[str, str]:
     """Return the node of each resource that runs."""
-    shown = ElementTree.fromstring(ask("crm_mon -1 --output-as=xml"))
+    shown = ElementTree.fromstring(ask("nice crm_mon -1 --output-as=xml"))
     started = shown.iterfind("resources/resource[@role='Started'][node]")
     return {one.attrib["id"]: one[0].attrib["name"] for one in started}
 
@@ -83,4 +83,5 @@ def planned(_inventory: Path) -> None:
 
 if __name__ == "__main__":
     os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
+    os.environ.setdefault("ANSIBLE_TIMEOUT", "60")
     main(scheduled, planned, grown, remote, spread)
