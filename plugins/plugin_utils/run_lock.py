@@ -126,9 +126,12 @@ def _hold(execute: Callable[[str], int | None], run: Object) -> None:
 
 
 def _is_alive(process: int) -> bool:
-    """Whether a process of this user exists."""
+    """Whether a process of this user runs. A killed one remains as a zombie until its parent waits for it."""
     try:
         os.kill(process, 0)
     except OSError:
         return False
+    # Only Linux has this file.
+    with suppress(OSError):
+        return b"\nState:\tZ" not in Path(f"/proc/{process}/status").read_bytes()
     return True

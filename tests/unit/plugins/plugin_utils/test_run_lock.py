@@ -44,7 +44,8 @@ def test_the_lock_of_a_killed_run_is_released(file: Path) -> None:
         assert soon(lambda: file.stat().st_mtime_ns > taken)
         assert "alice" in file.read_text()
         main.kill()
-    assert soon(lambda: file.read_text() == "")
+        # Nobody has waited for it yet, as in a container without init.
+        assert soon(lambda: file.read_text() == "")
 
 
 def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
