@@ -1,7 +1,8 @@
 """Measure site.yml while a lab of its own grows from 3 to 16 to 100 nodes, or to the sizes in NODES.
 
 So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs have
-no operating system. The lab stays, with the inventory build/growth/hosts.
+no operating system. Only five nodes (or MEMBERS) are full members, because each of those processes every change of the
+CIB. The lab stays, with the inventory build/growth/hosts.
 """
 
 from __future__ import annotations
@@ -18,8 +19,8 @@ import yaml
 from _bench import ROOT, Bench, Object
 
 HOSTS = ROOT / "build/growth/hosts"
-MEMBERS = 16
-# Nodes that boot at once; more would exceed the lab's timeouts. MEMBERS is a multiple of it.
+MEMBERS = int(os.environ.get("MEMBERS", "5"))
+# Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 FIRST = ["node1", "node2", "node3"]
 SHARED: Object = {
@@ -30,6 +31,7 @@ SHARED: Object = {
     "network_storage": {"interface": "eno2", "cidr": "10.116.1.0/24"},
     "ceph_monitors": FIRST,
     "ceph_osd_memory": "1GiB",
+    "ha_members_max": MEMBERS,
     # All nodes share a few processors.
     "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60",
     "ceph_timeout": 300,
@@ -74,8 +76,10 @@ def measure(*command: str, changes: bool = False) -> tuple[float, float]:
 
 def grow(bench: Bench, before: int, count: int) -> None:
     """Grow the lab from one size to the next, and measure it."""
-    for size in (*range(before - before % BATCH + BATCH, count, BATCH), count):
-        lab("up", size)
+    for size in range(before + 1, count + 1):
+        # Members boot apart from remote nodes, which have other packages.
+        if size in (MEMBERS, count) or size % BATCH == 0:
+            lab("up", size)
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
