@@ -31,6 +31,14 @@
           ansible.builtin.debug:
             msg: Ceph does not answer on {{ inventory_hostname }}.
 
+    - name: Get the expiry dates of the certificates
+      cairn.hci.tls_certificate_info:
+        name: "{{ groups['nodes'] }}"
+        timeout: 10
+      register: cairn_tls
+      failed_when: false
+      when: cairn_ceph is defined
+
     - name: Get the state of the isolated networks
       cairn.hci.ovn_info:
       register: cairn_ovn

@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import (
     ceph_problems,
     expiring,
+    sleep_state,
     status,
     table,
     update_warnings,
@@ -45,8 +46,9 @@ def login(host: Object, name: str, way: str) -> str:
 
 def domain_facts(domain: Object) -> Object:
     """Convert a result of domain_info to the form of node_info."""
+    power = domain["power"]
     sizes = {"memory": parse_size(domain["memory"]), "vcpus": domain["vcpus"]}
-    return {"name": domain["name"], "active": domain["power"] != "stopped", **sizes}
+    return {"name": domain["name"], "active": power != "stopped", "paused": power == "paused", **sizes}
 
 
 def status_table(
@@ -72,7 +74,9 @@ def status_table(
     reports = [hostvars[name].get("cairn_ha", {}).get("ha") for name in nodes]
     # A node without a quorum doesn't know the state of the cluster.
     ha = next((one for one in reports if one and one["quorum"]), None) or next((one for one in reports if one), None)
-    lines = status(nodes, next((a for a in answers if a), None), vms, ha)
+    certificates = [one for name in nodes for one in hostvars[name].get("cairn_tls", {}).get("certificates", [])]
+    lines = unanswered(hostvars, (name for name in nodes if not sleep_state(name, ha))) + ending(certificates, 60)
+    lines += status(nodes, next((a for a in answers if a), None), vms, ha)
     ovn = next((found["ovn"] for name in nodes if "ovn" in (found := hostvars[name].get("cairn_ovn") or {})), None)
     return "\n".join([*lines, *network_tables(hostvars[first], {name: hostvars[name] for name in vms}, ovn)])
 

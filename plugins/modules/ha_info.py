@@ -49,6 +49,8 @@ ha:
     - State of the cluster, with its nodes, its resources and the latest failure of each resource.
     - C(sleepers) are the nodes with C(ha_sleep), each with its C(hours), its C(stage), C(since) when, and C(why).
     - C(halted) says why C(ha_sleep) and C(ha_balance) migrate no more VMs, if that is so.
+    - C(maintenance) is true if the whole cluster is in maintenance mode.
+    - C(notes) has a sentence for each VM that was moved or banned with C(crm_resource).
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.
   returned: success
   type: dict
@@ -66,7 +68,7 @@ ha:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -89,6 +91,8 @@ def state() -> Object:
         "nodes": cli.nodes(shown),
         "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
         "halted": sleep.halted(cib),
+        "maintenance": cli.in_maintenance(shown),
+        "notes": [f"{vm}: {why}." for vm, why in moves.held_by_hand(cib).items()],
         "resources": resources,
         "failures": cli.latest_failures(shown),
     }

@@ -134,6 +134,7 @@ node:
       be determined.
     - C(boot) contains the vendor of the CPU, the kernel options of the running system and of the next boot, and whether
       GRUB is installed.
+    - C(free_percent) is what is left of the file system of C(/var/lib).
     - C(pci_devices) has the fields that M(cairn.hci.pci_device_info) returns.
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
@@ -182,6 +183,7 @@ node:
     cpus: 16
     boot: {vendor: GenuineIntel, options: [ro, quiet], next_options: [ro, quiet, intel_iommu=on], grub: true}
     memory: 67420618752
+    free_percent: 82
     domain_type: kvm
     name_servers: [192.0.2.1]
     ssh:
@@ -383,6 +385,7 @@ def facts(params: Object) -> Object:
         **node_system.guest_memory(),
         "boot": node_system.boot(),
         "memory": node_system.memory(),
+        "free_percent": node_system.free_percent(),
         "name_servers": node_system.name_servers(),
         "hosts": node_system.neighbours(),
         "hosts_block": node_system.hosts_block(),

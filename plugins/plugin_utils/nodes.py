@@ -23,8 +23,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import Node
 SUPPORTED = {("debian", "12"), ("debian", "13")}
 # Seconds by which the clocks may differ before chrony is installed.
 CLOCKS = 60
+# With no more of its file system left, in per cent, a monitor doesn't start (mon_data_avail_crit).
+LEAST_FREE = 5
+MAKE_ROOM = "free some space, see docs/handbook/recovery/full.md."
 # Words in the errors of Ansible, ssh, sudo and su, and what they mean. The first match counts.
 SILENCE = (
+    ("no space left|no usable temporary directory", "{where}: a file system is full or read-only; " + MAKE_ROOM),
     ("sshpass", "{where}: SSH passwords need sshpass on the controller; install it, or log in with a key."),
     (
         "sudo: (command )?not found|not in the sudoers|not allowed to execute",
@@ -79,6 +83,12 @@ def check_system(node: Machine, facts: Object) -> Iterator[str]:
             f"the package source {source['uri']} {source['suite']} can't be reached ({source['reason']}), but "
             "packages must be installed; correct it in /etc/apt, or give the node access to it."
         )
+
+
+def check_space(facts: Object) -> Iterator[str]:
+    """Check that the system disk has room for a monitor, and for the files of a run."""
+    if (free := facts.get("free_percent", 100)) <= LEAST_FREE and not facts.get("in_memory"):
+        yield f"its system disk has {free} % left; {MAKE_ROOM}"
 
 
 def check_installed(inventory: Inventory, problems: Problems, *, installing: bool) -> None:
@@ -190,7 +200,7 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks on the nodes that answered and are not in `bad`."""
     for node in inventory.nodes.values():
         if node.facts and node.name not in bad:
-            for sentence in (*check_system(node, node.facts), *check_links(node, node.facts)):
+            for sentence in (*check_system(node, node.facts), *check_space(node.facts), *check_links(node, node.facts)):
                 problems.add(node.name, sentence)
     check_clocks(inventory, problems)
     check_macs(inventory, problems)

@@ -17,8 +17,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import O
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import fails
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import fails, maintenance_problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import MAKE_ROOM, check_space
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+
+# What Ceph's health checks mean here.
+REMEDIES = {
+    ("OSD_FULL", "POOL_FULL"): f"The storage is full, so VMs can't write; {MAKE_ROOM}",
+    ("OSD_NEARFULL", "OSD_BACKFILLFULL"): f"An OSD is nearly full; {MAKE_ROOM}",
+    ("MON_DISK_LOW", "MON_DISK_CRIT"): f"A monitor's system disk is filling up; {MAKE_ROOM}",
+    ("OSDMAP_FLAGS",): "Ceph's flags stay until somebody clears them; see docs/handbook/recovery/by-hand.md.",
+}
 
 
 def table(header: tuple[str, ...], rows: Iterable[tuple[object, ...]]) -> list[str]:
@@ -98,12 +107,17 @@ def vm_rows(nodes: Mapping[str, Object | None], wanted: Mapping[str, str]) -> li
     for node, facts in nodes.items():
         for domain in (facts or {}).get("domains", []):
             found.add(domain["name"])
-            state = "running" if domain["active"] else "stopped"
+            state = "paused" if domain.get("paused") else "running" if domain["active"] else "stopped"
             login = wanted.get(domain["name"], "-")
             rows.append((domain["name"], node, state, domain["vcpus"], human(domain["memory"]), login))
     missing = "not running" if all(nodes.values()) else "UNKNOWN"
     rows += [(name, "-", missing, "-", "-", "-") for name in wanted if name not in found]
     return sorted(rows, key=lambda row: str(row[0]))
+
+
+def with_remedies(checks: list[str]) -> list[str]:
+    """Ceph's failed checks, and what to do about them."""
+    return checks + [text for names, text in REMEDIES.items() if any(check.startswith(names) for check in checks)]
 
 
 def headline(ceph: Object | None) -> list[str]:
@@ -113,7 +127,8 @@ def headline(ceph: Object | None) -> list[str]:
     if ceph.get("external"):
         return [f"Ceph (external) {ceph['health']}", *ceph["checks"], *ceph["notes"], ""]
     used, size = (sum(osd[field] for osd in ceph["osds"]) for field in ("used", "size"))
-    return [f"Ceph {ceph['health']}, {human(used)} of {human(size)} used", *ceph["checks"], *ceph["notes"], ""]
+    checks = with_remedies(ceph["checks"])
+    return [f"Ceph {ceph['health']}, {human(used)} of {human(size)} used", *checks, *ceph["notes"], ""]
 
 
 def ha_headline(ha: Object | None) -> list[str]:
@@ -126,14 +141,16 @@ def ha_headline(ha: Object | None) -> list[str]:
         for name, failure in sorted(ha["failures"].items())
     ]
     failed += [ha["halted"]] if ha.get("halted") else []
+    failed += [*maintenance_problems(ha), *ha.get("notes", [])]
     served = [f"{name}: {seen(one)}" for name, one in ha["resources"].items() if name.startswith(SERVICE)]
     return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *served, *failed, ""]
 
 
-def libvirt_headline(nodes: Mapping[str, Object | None]) -> list[str]:
-    """The nodes whose libvirt does not answer, with the reason."""
-    found = {name: facts["libvirt_error"] for name, facts in nodes.items() if facts and facts.get("libvirt_error")}
-    return [*(f"{name}: {error}" for name, error in found.items()), ""] if found else []
+def node_headline(nodes: Mapping[str, Object | None]) -> list[str]:
+    """The nodes whose system disk is full, or whose libvirt does not answer."""
+    faults = {name: (*check_space(facts), facts.get("libvirt_error")) for name, facts in nodes.items() if facts}
+    found = [f"{name}: {fault}" for name, own in faults.items() for fault in own if fault]
+    return [*found, ""] if found else []
 
 
 def seen(resource: Object | None) -> str:
@@ -180,7 +197,7 @@ def status(
     return [
         *headline(ceph),
         *ha_headline(ha),
-        *libvirt_headline(nodes),
+        *node_headline(nodes),
         *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MANAGER", "OSDS", "VMS"), node_rows),
         *sleep_table(ha),
         *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
@@ -194,7 +211,7 @@ def ceph_problems(ceph: Object, addresses: Mapping[str, str]) -> list[str]:
     """What is wrong with the storage; `addresses` are the nodes' addresses in the storage network."""
     now = [check for check in ceph["checks"] if check.partition(":")[0] not in HARMLESS]
     unhealthy = now and ceph["health"] != "HEALTH_OK"
-    problems = [f"Ceph reports {ceph['health']}.", *now, *ceph["notes"]] if unhealthy else []
+    problems = [f"Ceph reports {ceph['health']}.", *with_remedies(now), *ceph["notes"]] if unhealthy else []
     problems += [f"The monitor of {name} is out of quorum." for name in ceph["monitors"] if name not in ceph["quorum"]]
     problems += [
         f"osd.{osd['id']} on {osd['host']} is down; see 'journalctl -u ceph-osd@{osd['id']}' on that node or, if its "
@@ -213,11 +230,11 @@ def ceph_problems(ceph: Object, addresses: Mapping[str, str]) -> list[str]:
 
 def expiring(certificates: Iterable[Object], days: int, now: datetime) -> list[str]:
     """The certificates that expire within some days, or have expired."""
-    limit = now + timedelta(days=days)
+    ends = {one["name"]: datetime.fromisoformat(one["expires"]) for one in certificates}
     return [
-        f"The certificate of {one['name']} expires on {one['expires'][:10]}; run site.yml to renew it."
-        for one in certificates
-        if datetime.fromisoformat(one["expires"]) < limit
+        f"The certificate of {name} {'expired' if end < now else 'expires'} on {end.date()}; run site.yml to renew it."
+        for name, end in ends.items()
+        if end < now + timedelta(days=days)
     ]
 
 

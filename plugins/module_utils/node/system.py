@@ -14,6 +14,7 @@ import gzip
 import os
 import re
 import shlex
+import shutil
 import socket
 from pathlib import Path
 
@@ -110,6 +111,12 @@ def memory(root: Path = ROOT) -> int:
     """The node's memory in bytes."""
     found = re.search(r"^MemTotal:\s+(\d+) kB", read_text(root / "proc/meminfo"), re.MULTILINE)
     return int(found[1]) * 1024 if found else 0
+
+
+def free_percent(root: Path = ROOT) -> int:
+    """How much is left of the file system on which the daemons keep their state, as Ceph's monitors count it."""
+    usage = shutil.disk_usage(root / "var/lib")
+    return 100 * usage.free // usage.total
 
 
 def _watchdog_devices(root: Path) -> list[Object]:

@@ -237,7 +237,7 @@ def batches(planned: Mapping[VmGroup, str]) -> list[list[Object]]:
 
 def usable_nodes(shown: Element) -> list[str]:
     """Return the nodes that can take VMs. Raise ResourceError if there are none."""
-    if shown.find("summary/cluster_options[@maintenance-mode='true']") is not None:
+    if cli.in_maintenance(shown):
         raise ResourceError("Pacemaker is in maintenance mode, so no VM can move; see 'crm_mon -1'.")
     found = sorted(name for name, node in cli.nodes(shown).items() if moves.takes_vms(node))
     if not found:

@@ -80,6 +80,11 @@ def monitor() -> ET.Element:
     return ET.fromstring(ask_pacemaker("crm_mon", "--one-shot", "--inactive", "--output-as=xml"))
 
 
+def in_maintenance(shown: ET.Element) -> bool:
+    """Whether the whole cluster is in maintenance mode."""
+    return shown.find("summary/cluster_options[@maintenance-mode='true']") is not None
+
+
 def is_idle(shown: ET.Element) -> bool:
     """Whether the coordinator has nothing to do: `pending` alone would miss what it is about to start."""
     coordinator = shown.find("summary/current_dc")

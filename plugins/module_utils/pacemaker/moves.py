@@ -35,6 +35,12 @@ def pulls(cib: Element, kind: str) -> list[tuple[str, str, str]]:
     ]
 
 
+def held_by_hand(cib: Element) -> dict[str, str]:
+    """Return the VMs for which `crm_resource --move` or `--ban` has left a constraint, each with the remedy."""
+    text = "it was moved or banned by hand, which limits where it runs; run 'crm_resource -r {} --clear' on a node"
+    return {vm: text.format(resource_id(vm)) for _identity, vm, _node in pulls(cib, "cli-") if vm}
+
+
 def attributes(cib: Element, node: str) -> dict[str, str]:
     """Return a node's permanent attributes."""
     found = {}
@@ -160,7 +166,7 @@ def why_not(cib: Element, running: Mapping[str, Object], vm: str, nodes: Iterabl
     if not any(fits(needed, free) for free in left.values()):
         free = ", ".join(f"{node} has {words({what: left[node].get(what, 0) for what in needed})}" for node in possible)
         return f"it needs {words(needed)}, but {free} left"
-    return (
+    return held_by_hand(cib).get(vm) or (
         f"there is no place for it next to the other VMs on {' or '.join(possible)}, because of free memory, vm_apart, "
         "vm_together, or an earlier failure there ('crm_mon -1')"
     )

@@ -37,7 +37,8 @@ def unsettled(powers: dict[str, str], shown: ET.Element, failed: dict[str, str])
 def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
-    Failures before `since` don't count: they have been fixed, or will expire.
+    Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
+    wait goes on until `seconds` pass without progress.
     """
     if not powers:
         return
@@ -54,7 +55,9 @@ def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
             busy = time.monotonic()
         return not late or all(late.values()) or time.monotonic() - busy > CALM
 
-    wait(done, seconds)
+    left = len(powers)
+    while not wait(done, seconds) and len(late) < left:
+        left = len(late)
     if late:
         raise ResourceError("\n".join(_reason(name, powers[name], late, old) for name in sorted(late)))
 

@@ -22,6 +22,7 @@ def ha_problems(ha: Object, found: Object, vms: Mapping[str, Object]) -> Iterato
     """A sentence for each problem: `ha` is the plan of high availability, `found` the result of the module ha_info."""
     if not found["quorum"]:
         yield "Pacemaker has no quorum; see 'corosync-quorumtool'."
+    yield from maintenance_problems(found)
     yield from node_problems(ha, found["nodes"])
     yield from fence_problems(ha, found["resources"])
     # Nodes that are down and left out of the inventory may have lost their BMCs, too.
@@ -44,6 +45,17 @@ def fails(resource: Object | None) -> bool:
         return False
     wanted = resource.get("target_role", "Started")
     return bool(resource["role"] != wanted or resource.get("blocked") or resource.get("failed"))
+
+
+def maintenance_problems(found: Object) -> Iterator[str]:
+    """Maintenance modes. Somebody may rely on them, so no run ends them."""
+    text = "{} is in maintenance mode, so its VMs aren't restarted; to end that, run 'crm_attribute {} -D' on a node."
+    if found.get("maintenance"):
+        yield text.format("Pacemaker", "-n maintenance-mode")
+        return
+    for name, node in found["nodes"].items():
+        if node.get("maintenance"):
+            yield text.format(name, f"-N {name} -n maintenance")
 
 
 def node_problems(ha: Object, nodes: Mapping[str, Object]) -> Iterator[str]:

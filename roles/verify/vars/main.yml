@@ -23,7 +23,7 @@ _verify_cut_off: OVN's databases don't respond or are cut off from the others; r
 # In a healthy cluster, the remaining checks of Ceph are about past events.
 _verify_warnings: >-
   {{ _verify_ceph.ceph.checks + _verify_ceph.ceph.notes + _verify_certificates | cairn.hci.ending(60) + _verify_risky
-     + cairn_plan | cairn.hci.waiting_updates(hostvars)
+     + _verify_ha.ha.notes | default([]) + cairn_plan | cairn.hci.waiting_updates(hostvars)
      + ([_verify_bare | join(', ') ~ ': no backup yet; see docs/handbook/recovery/backup-alerts.md#vms-without-a-backup']
         if _verify_backups | default(false) and _verify_bare | length > 0 else []) }}
 # Only verify.yml sets _verify_backups: other playbooks have done their work even if a backup is late.

@@ -98,6 +98,7 @@ def facts(place: int) -> dict[str, Any]:
         "libvirt_version": None,
         "libvirt_error": None,
         "libvirt_hangs": False,
+        "free_percent": 80,
         "domains": [],
         "missing_packages": ["ceph-mon"],
         "packages_interrupted": False,

@@ -483,6 +483,10 @@ CASES = {
         put("facts", "node2", "libvirt_hangs", True),
         "node2: libvirtd hangs; run 'systemctl restart libvirtd', which keeps its guests running.",
     ),
+    "system disk full": (
+        put("facts", "node2", "free_percent", 0),
+        "node2: its system disk has 0 % left; free some space, see docs/handbook/recovery/full.md.",
+    ),
     "in memory": (
         put("facts", "node2", "in_memory", True),
         "node2: it runs the installer from memory; name the disk for its system in installer_disks.",

@@ -6,7 +6,7 @@ import datetime
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.status import cluster_problems
+from ansible_collections.cairn.hci.plugins.filter.status import cluster_problems, status_table
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import health as ceph_health
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import (
@@ -77,6 +77,38 @@ def test_a_libvirt_that_hangs_shows() -> None:
     lines = status({"node1": facts(), "node2": hangs}, ceph(), {"web1": "-"})
     assert "node2: libvirt hangs" in lines
     assert line(lines, "web1").startswith("web1 node2 running")
+
+
+def test_a_paused_vm_shows() -> None:
+    node = facts(("web1", True))
+    node["domains"][0]["paused"] = True
+    assert line(status({"node1": node}, ceph(), {}), "web1").startswith("web1 node1 paused")
+
+
+def test_a_full_system_disk_shows() -> None:
+    lines = status({"node1": facts() | {"free_percent": 60}, "node2": facts() | {"free_percent": 4}}, None, {})
+    assert [text[:29] for text in lines if "recovery/full.md" in text] == ["node2: its system disk has 4 "]
+
+
+@pytest.mark.parametrize(
+    ("checks", "words"),
+    [
+        (["OSD_FULL: 1 full osd(s)", "POOL_FULL: 2 pool(s) full"], "VMs can't write"),
+        (["OSD_NEARFULL: 1 nearfull osd(s)"], "is nearly full"),
+        (["MON_DISK_LOW: mon node1 is low on available space"], "system disk"),
+        (["OSDMAP_FLAGS: noout flag(s) set"], "recovery/by-hand.md"),
+    ],
+)
+def test_checks_of_ceph_come_with_a_remedy(checks: list[str], words: str) -> None:
+    broken = ceph(health="HEALTH_ERR", checks=checks)
+    for lines in (status({}, broken, {}), ceph_problems(broken, {})):
+        assert sum(words in text for text in lines) == 1
+
+
+def test_an_expired_certificate_shows() -> None:
+    node = {"cairn_tls": {"certificates": [{"name": "node1", "expires": "2020-01-15T10:00:00"}]}}
+    text = status_table({"node1": node, "node2": node}, {"nodes": ["node1", "node2"]})
+    assert text.count("The certificate of node1 expired on 2020-01-15; run site.yml") == 1
 
 
 def test_no_monitor_answers() -> None:
@@ -272,7 +304,7 @@ def test_what_pacemaker_knows() -> None:
 def test_what_a_node_is_for_pacemaker(state: dict[str, bool] | None, text: str) -> None:
     told = ha(nodes={"node1": state} if state else {}, quorum=False, failures={"vm-web1": "start on node1: no disk"})
     lines = status({"node1": facts()}, ceph(), {}, told)
-    assert line(lines, "node1").startswith(f"node1 {text} 2")
+    assert line(lines, "node1  ").startswith(f"node1 {text} 2")
     assert lines[2:4] == ["Pacemaker has NO QUORUM", "vm-web1 failed: start on node1: no disk (works again)"]
 
 

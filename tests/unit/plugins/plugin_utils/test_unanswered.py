@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.status import unanswered
+from ansible_collections.cairn.hci.plugins.filter.status import status_table, unanswered
 
 NO_JSON = "Module result deserialization failed: No start of json char found"
 
@@ -20,6 +20,11 @@ NO_JSON = "Module result deserialization failed: No start of json char found"
         (
             {"msg": NO_JSON, "module_stderr": "admin is not in the sudoers file."},
             "allow it, or set ansible_become_method",
+        ),
+        ({"msg": NO_JSON, "module_stderr": "OSError: [Errno 28] No space left on device"}, "file system is full"),
+        (
+            {"msg": NO_JSON, "module_stderr": '"/usr/lib/python3.11/tempfile.py" No usable temporary directory found'},
+            "file system is full",
         ),
         ({"msg": "Missing sudo password"}, "pass it with -K."),
         ({"msg": "Incorrect su password"}, "pass it with -K."),
@@ -44,3 +49,11 @@ def test_each_reason_comes_once() -> None:
         "node5": {},
     }
     assert len(unanswered(lost | there, [*lost, *there])) == 1
+
+
+@pytest.mark.parametrize("stage", ["awake", "asleep"])
+def test_the_status_has_the_reason_unless_the_node_sleeps(stage: str) -> None:
+    sleeper = {"stage": stage, "hours": [], "since": 0, "why": ""}
+    ha = {"quorum": True, "busy": False, "failures": {}, "resources": {}, "nodes": {}, "sleepers": {"node2": sleeper}}
+    hosts: dict[str, Any] = {"node1": {"cairn_ha": {"ha": ha}}, "node2": {"ask_node": {"msg": "No route to host"}}}
+    assert ("No route to host" in status_table(hosts, {"nodes": list(hosts)})) == (stage == "awake")

@@ -1,0 +1,58 @@
+"""What administrators leave behind in Pacemaker is reported, with a command that undoes it. All with the real tools."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Callable
+from xml.etree import ElementTree
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.modules import ha_info
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.status import status
+
+from .simulator import Cluster
+
+
+@pytest.fixture
+def cluster(build: Callable[..., Cluster], monkeypatch: pytest.MonkeyPatch) -> Cluster:
+    made = build({"web1": {}})
+    made.place({"web1": "node1"})
+    made.then()
+    ElementTree.ElementTree(made.cib).write(made.file)
+    monkeypatch.setenv("CIB_file", str(made.file))
+    monkeypatch.setenv("PATH", "/usr/sbin", prepend=":")
+    monkeypatch.setattr(cli, "SETTINGS", str(made.file))
+    return made
+
+
+def enter(command: str) -> None:
+    subprocess.run(command.split(), check=True, capture_output=True)
+
+
+@pytest.mark.parametrize(
+    ("command", "words", "fails"),
+    [
+        ("crm_attribute -n maintenance-mode -v true", "Pacemaker is in maintenance mode", True),
+        ("crm_attribute -N node2 -n maintenance -v on", "node2 is in maintenance mode", True),
+        ("crm_resource -r vm-web1 --move -N node2", "web1: it was moved or banned by hand", False),
+        ("crm_resource -r vm-web1 --ban -N node2", "web1: it was moved or banned by hand", False),
+    ],
+)
+def test_it_is_reported_with_its_remedy(cluster: Cluster, command: str, words: str, fails: bool) -> None:
+    before = status({}, None, {}, ha_info.state())
+    enter(command)
+    found = ha_info.state() | {"stale_locks": []}
+    [sentence] = set(status({}, None, {}, found)) - set(before)
+    assert sentence.startswith(words)
+    assert list(ha_problems(cluster.plan["ha"], found, {})) == ([sentence] if fails else [])
+    enter(re.findall("'(crm_.*?)'", sentence)[0])
+    assert status({}, None, {}, ha_info.state()) == before
+
+
+@pytest.mark.usefixtures("cluster")
+def test_a_ban_is_why_a_vm_cannot_move() -> None:
+    enter("crm_resource -r vm-web1 --ban -N node2")
+    assert "crm_resource -r vm-web1 --clear" in moves.why_not(cli.query(), {}, "web1", ["node2"])

@@ -1,0 +1,28 @@
+"""How long a run waits for hundreds of VMs."""
+
+from __future__ import annotations
+
+import time
+from contextlib import nullcontext
+from xml.etree.ElementTree import Element
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+NAMES = [f"web{number}" for number in range(200)]
+STARTED = {"role": "Started", "pending": None, "blocked": False}
+
+
+@pytest.mark.parametrize("starting", [200, 199])
+def test_the_wait_lasts_while_vms_start(monkeypatch: pytest.MonkeyPatch, starting: int) -> None:
+    naps: list[float] = []
+    # One more VM every five seconds.
+    monkeypatch.setattr(time, "sleep", naps.append)
+    monkeypatch.setattr(time, "monotonic", lambda: 5 * len(naps))
+    monkeypatch.setattr(cli, "resources", lambda _shown: {f"vm-{vm}": STARTED for vm in NAMES[:starting][: len(naps)]})
+    monkeypatch.setattr(cli, "is_idle", lambda _shown: False)
+    for name in ("query", "monitor"):
+        monkeypatch.setattr(cli, name, lambda: Element("empty"))
+    with nullcontext() if starting == len(NAMES) else pytest.raises(ResourceError, match=r"^web199 is not running"):
+        outcome.await_powers(dict.fromkeys(NAMES, "running"), 0, 300)
