@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} of {{ or $labels.vm $labels.node }} has only {{ $value | humanizePercentage }} of its space left."
           action: Delete what isn't needed, such as old journals, or enlarge the disk.
-          page: manager/monitoring#alerts
+          page: recovery/full
       - alert: ClocksApart
         expr: |
           abs(node_time_seconds - timestamp(node_time_seconds)
@@ -84,7 +84,7 @@ groups:
         annotations:
           summary: A certificate of {{ $labels.node }} ends in {{ $value | humanizeDuration }}.
           action: Run site.yml, which renews the cluster's certificates, or replace your own.
-          page: maintenance/status
+          page: maintenance/secrets#certificates
       - alert: UpdatesWait
         expr: count(min_over_time(cairn_updates[2w]) > 0 and cairn_updates offset 2w) > 0
         labels: {severity: warning}
@@ -143,7 +143,7 @@ groups:
         annotations:
           summary: At this week's pace, the storage will be full in {{ $value | printf "%.0f" }} days.
           action: Add disks, or delete what isn't needed. Writes stop at 95 %.
-          page: setup/storage#disks
+          page: recovery/full#ceph
       - alert: StorageFull
         expr: ceph_cluster_total_used_raw_bytes / ceph_cluster_total_bytes > 0.8
         for: 5m
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: The storage is {{ $value | humanizePercentage }} full.
           action: Add disks, or delete what isn't needed. Writes stop at 95 %.
-          page: setup/storage#disks
+          page: recovery/full#ceph
       - alert: StorageError
         expr: ceph_health_detail{severity="HEALTH_ERR"} == 1
         for: 1m
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: "Ceph reports an error: {{ $labels.name }}."
           action: "'ceph health detail' on a monitor says what is wrong."
-          page: manager/monitoring#alerts
+          page: recovery/symptoms
       # Without what follows from a drained node, or from an OSD that is down. A sleeping node has no part of Ceph, and hides nothing.
       - alert: StorageWarning
         expr: |
@@ -170,7 +170,7 @@ groups:
         annotations:
           summary: "Ceph has been reporting a warning for an hour: {{ $labels.name }}."
           action: "'ceph health detail' on a monitor says what is wrong."
-          page: manager/monitoring#alerts
+          page: recovery/symptoms
       - alert: StorageSilent
         expr: absent(ceph_health_status) and on () count(up{job="ceph"}) > 0
         for: 5m
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: "The cluster is not as the inventory says: site.yml would change {{ $value }} things."
           action: Look at the nightly check in the console's history. Then change the inventory, or run site.yml.
-          page: maintenance/status
+          page: recovery/by-hand
       - alert: CheckFails
         # The check waits for nodes that are switched off on purpose, which may sleep for a weekend.
         expr: |
