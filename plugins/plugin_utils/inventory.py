@@ -81,6 +81,11 @@ _VM_NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
 _DISK_NAME = re.compile(r"[a-z0-9_-]+", re.IGNORECASE)
 # Ansible means the machine that it runs on.
 _CONTROLLER = {"127.0.0.1", "::1", "localhost"}
+# What our plays and tasks run on. Ansible prefers a host to a group of the same name, so a VM would get their tasks.
+_TARGETS = {
+    *("all", "nodes", "vms", "answering", "monitors", "speakers", "storage_speakers", "osd_home", "osd_hosts"),
+    *("departing", "staying", "staying_speaker", "replaced", "replaced_speakers", "import_host"),
+}
 _MAC = re.compile(r"[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 
 
@@ -342,6 +347,8 @@ def check_names(inventory: Inventory, problems: Problems) -> None:
             problems.add(name, f"{PREFIX} stands for tests of backups, whose disks are deleted afterwards; rename it.")
     for name in sorted(_CONTROLLER & (inventory.nodes.keys() | inventory.vms.keys())):
         problems.add(name, "this name means the machine that runs Ansible; rename it.")
+    for name in sorted(_TARGETS & (inventory.nodes.keys() | inventory.vms.keys())):
+        problems.add(name, "the playbooks use this name for other hosts; rename it.")
     for name in inventory.nodes.keys() & inventory.vms.keys():
         problems.add(name, "it is in the group nodes and in the group vms; remove it from one.")
 
