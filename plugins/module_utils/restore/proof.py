@@ -18,19 +18,19 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import INDEX_SECONDS, RepositoryFault, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, is_open, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX, isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
 
 # Seconds that a guest may take to boot. An emulated one takes minutes.
 PATIENCE = 1800
@@ -60,10 +60,11 @@ class NotNow(ResourceError):
 class Proof:
     """The tests of this node."""
 
-    def __init__(self, settings: Settings, pools: Pools) -> None:
-        """Use connected pools."""
-        self.settings, self.pools, self.restic = settings, pools, Restic(settings, reader=True)
-        self.ioctx: Any = pools[settings.pool]
+    def __init__(self, settings: Settings, finder: VmFinder) -> None:
+        """Use a connected finder of VMs."""
+        self.settings, self.finder, self.pools = settings, finder, finder.pools
+        self.restic = Restic(settings, reader=True)
+        self.ioctx: Any = self.pools[settings.pool]
 
     def due(self) -> list[str]:
         """Return the VMs whose test is due, first those that were never tested."""
@@ -102,21 +103,25 @@ class Proof:
         return problem
 
     def boot(self, name: str, backup: str) -> str:
-        """Boot a backup; return why it doesn't, or nothing. Nothing remains of it."""
-        manifest = self.restic.manifest(backup)
-        text = self.restic.run("dump", backup, "/domain.xml", seconds=INDEX_SECONDS)
-        need = int(ET.fromstring(text).findtext("currentMemory") or 0) * KIB
+        """Boot a backup; return why it doesn't, or nothing. Nothing remains of it.
+
+        Only the disks come from the backup, which may be forged: whoever writes a definition is root on the node.
+        """
+        vm = self.finder.find([name]).get(name)
+        if vm is None:
+            raise NotNow("No node that answers has this VM; to test a removed one, restore it with -e network=false.")
+        need = int(ET.fromstring(vm.text).findtext("currentMemory") or 0) * KIB
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")
-        copies = {disk["image"]: f"{disk['pool']}/{PREFIX}{name}.{disk['name']}" for disk in manifest["disks"]}
-        pools = {disk["pool"] for disk in manifest["disks"]}
+        folders = {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
+        copies = {path: path.replace("/", f"/{PREFIX}", 1) for path in vm.images if disk_of(name, path) in folders}
+        pools = {path.partition("/")[0] for path in vm.images}
         there = {f"{pool}/{image}" for pool in pools for image in self.pools.images(pool)}
         console = Path(f"/var/log/libvirt/qemu/{PREFIX}{name}-console.log")
         try:
-            for disk in manifest["disks"]:
-                record = {"backup": backup, "folder": disk["folder"]}
-                fetch.prepare_image(self.pools, None, copies[disk["image"]], record)
-            return self.watch(isolated_domain(text, PREFIX + name, copies, there, str(console)), console)
+            for path, copy in copies.items():
+                fetch.prepare_image(self.pools, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]})
+            return self.watch(isolated_domain(vm.text, PREFIX + name, copies, there, str(console)), console)
         finally:
             console.unlink(missing_ok=True)
             self.tidy()
@@ -157,8 +162,8 @@ def main(arguments: list[str]) -> int:
     settings = read_settings()
     if not arguments and not is_open(settings.window, records.current_time().astimezone()):
         return 0
-    with Cluster(CONNECTION) as cluster, closing(Pools(cluster)) as pools:
-        proof = Proof(settings, pools)
+    with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool, settings.nodes) as finder:
+        proof = Proof(settings, finder)
         try:
             with exclusive(proof.ioctx, "proof"):
                 proof.tidy()

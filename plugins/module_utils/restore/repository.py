@@ -21,6 +21,7 @@ from collections import OrderedDict
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
+from stat import S_ISREG
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
@@ -121,12 +122,20 @@ class Repository:
             self.process = None
 
 
+def plain_file(folder: Path, name: str) -> Path:
+    """Return a file of the backup in a folder. Raise OSError for a link, which would lead to the files of this node."""
+    file = folder / name
+    if any((folder / above).is_symlink() for above in Path(name).parents[:-1]) or not S_ISREG(file.lstat().st_mode):
+        raise OSError(f"{name} of the backup {folder.name} is not a plain file")
+    return file
+
+
 class BackupDisk:
     """A disk in the folder of a backup, with its chunk files joined."""
 
     def __init__(self, folder: Path, entry: Object, chunk: int) -> None:
         """`entry` describes the disk in the manifest."""
-        self.folder = folder / entry["folder"]
+        self.folder, self.name = folder, entry["folder"]
         self.chunk, self.size = chunk, int(entry["size"])
         self.chunks = Chunks(self.size, chunk, [(run[0], run[1]) for run in entry["chunks"]])
         self.files: OrderedDict[int, int] = OrderedDict()
@@ -147,13 +156,14 @@ class BackupDisk:
         with self.lock:
             handle = self.files.pop(number, None)
             if handle is None:
-                handle = os.open(self.folder / f"{number // FAN:04x}" / f"{number % FAN:02x}", os.O_RDONLY)
+                file = plain_file(self.folder, f"{self.name}/{number // FAN:04x}/{number % FAN:02x}")
+                handle = os.open(file, os.O_RDONLY)
             try:
                 data = b""
                 while len(data) < count and (piece := os.pread(handle, count - len(data), skip + len(data))):
                     data += piece
                 if len(data) < count:
-                    raise OSError(f"chunk {number} of {self.folder.name} is too short")
+                    raise OSError(f"chunk {number} of {self.name} is too short")
             except OSError:
                 os.close(handle)
                 raise
@@ -171,7 +181,7 @@ class BackupDisk:
 
 def read_manifest(folder: Path) -> Object:
     """Return the manifest of the backup in a folder."""
-    found: Object = json.loads((folder / "manifest.json").read_bytes())
+    found: Object = json.loads(plain_file(folder, "manifest.json").read_bytes())
     return found
 
 

@@ -48,6 +48,11 @@ def disks_to_make(manifest: Object, wanted: Object, home: str) -> list[Object]:
         entry = there.get(disk["name"])
         if entry is None:
             continue
+        if "." in disk["name"]:
+            raise ResourceError(
+                f"{wanted['name']}: the backup has a disk {disk['name']!r}, whose image could be that of another VM; "
+                "choose another backup, or restore it as a new VM."
+            )
         if disk.get("size") and parse_size(disk["size"]) < entry["size"]:
             raise ResourceError(
                 f"{wanted['name']}: {disk['name']} has {format_size(entry['size'])} in the backup, which does not "

@@ -1,0 +1,75 @@
+"""Whoever has had the password of the backups can add one, also to an append-only repository."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+from xml.etree import ElementTree as ET
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore.proof import NotNow, Proof
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import open_disk
+from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import disks_to_make
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+
+CHUNK = 4 << 20
+DISK = {"folder": "disk0", "name": "root", "pool": "vms", "image": "vms/db1.root", "size": CHUNK, "chunks": [[0, 1, 7]]}
+MANIFEST = {"vm": "db1", "chunk": CHUNK, "disks": [DISK]}
+DOMAIN = """
+<domain><name>db1</name><devices>
+  <emulator>{}</emulator>
+  <disk><source protocol='rbd' name='fast/db1.root'/></disk>
+  <disk><source protocol='rbd' name='vms/db1.added'/></disk>
+  <disk><source protocol='rbd' name='vms/db1.seed'/><readonly/></disk>
+</devices></domain>"""
+
+
+class Pools(dict[str, list[str]]):
+    """The names of the images in each pool."""
+
+    images = dict.get
+    homes = dict.items
+
+
+def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Since the backup, one disk has moved to another pool, and one was added."""
+    files = {"/manifest.json": json.dumps(MANIFEST), "/domain.xml": DOMAIN.format("/bin/sh")}
+    made: dict[str, Any] = {}
+    monkeypatch.setattr(Restic, "run", lambda _self, *words, **_options: files[words[-1]])
+    monkeypatch.setattr(fetch, "prepare_image", lambda _pools, _home, path, record: made.update({path: record}))
+    monkeypatch.setattr(Proof, "watch", lambda _self, text, _console: text)
+    vm = FoundVm("db1", DOMAIN.format("/usr/bin/kvm"), ("fast/db1.root", "vms/db1.added"))
+    finder: Any = SimpleNamespace(pools=Pools(vms=["db1.added", "db1.seed"], fast=[]), find=lambda _names: {"db1": vm})
+    proof = Proof(Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={}), finder)
+    root = ET.fromstring(proof.boot("db1", "aaaaaaaa"))
+    assert root.findtext("devices/emulator") == "/usr/bin/kvm"
+    assert [source.get("name") for source in root.iter("source")] == ["fast/cairn-proof-db1.root", "vms/db1.seed"]
+    assert made == {"fast/cairn-proof-db1.root": {"backup": "aaaaaaaa", "folder": "disk0"}}
+    with pytest.raises(NotNow):
+        proof.boot("gone", "aaaaaaaa")
+
+
+@pytest.mark.parametrize("link", ["manifest.json", "disk0", "disk0/0000", "disk0/0000/00"])
+def test_a_backup_reads_no_file_of_the_node(tmp_path: Path, link: str) -> None:
+    backup = tmp_path / "backup"
+    (backup / "disk0/0000").mkdir(parents=True)
+    (backup / "disk0/0000/00").write_text("data")
+    (backup / "manifest.json").write_text(json.dumps(MANIFEST))
+    with closing(open_disk(backup, "disk0")) as disk:
+        assert disk.read(0, 4) == b"data"
+    (backup / link).symlink_to((backup / link).rename(tmp_path / "of the node"))
+    with pytest.raises(OSError, match="not a plain file"):
+        open_disk(backup, "disk0").read(0, 4)
+
+
+def test_a_backup_replaces_no_disk_of_another_vm() -> None:
+    forged = MANIFEST | {"disks": [DISK, DISK | {"name": "example.com.disk0"}]}
+    with pytest.raises(ResourceError, match="another VM"):
+        disks_to_make(forged, {"name": "db1", "disks": None}, "vms")
