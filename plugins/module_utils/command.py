@@ -27,6 +27,8 @@ LOOK = 0.25
 SYSTEMD = "/run/systemd/system"
 # Every exit status, including the negative ones that stand for signals.
 ANY = range(-64, 256)
+# Characters that a guest may add to a message: enough for any file name.
+QUOTED = 300
 
 
 def say(text: object, *, problem: bool = False) -> None:
@@ -34,6 +36,11 @@ def say(text: object, *, problem: bool = False) -> None:
     output = sys.stderr if problem else sys.stdout
     output.write(f"{text}\n")
     output.flush()
+
+
+def printable(text: object) -> str:
+    """Return the beginning of what a guest has written, with escapes for what would control a terminal."""
+    return "".join(one if one.isprintable() else ascii(one)[1:-1] for one in str(text)[:QUOTED])
 
 
 class CommandFailed(ResourceError):

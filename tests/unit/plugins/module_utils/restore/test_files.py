@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.restore.files import Mounted, hand_over
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.restore.files import Mounted, hand_over, look
 
 
 def test_root_in_the_guest_does_not_become_root_here(tmp_path: Path) -> None:
@@ -32,3 +33,10 @@ def test_only_what_was_asked_for_reaches_the_folder(tmp_path: Path) -> None:
     assert [path.name for path in target.iterdir()] == ["nginx"]
     hand_over(staging, "/", target)
     assert sorted(path.name for path in target.iterdir()) == ["disk", "nginx"]
+
+
+def test_a_file_name_does_not_control_the_terminal(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for name in ("\x1b[2J", "büro", "latin\udcfc"):
+        (tmp_path / name).touch()
+    look([Mounted(tmp_path)], "/", None)
+    assert capsys.readouterr().out.splitlines() == [r"\x1b[2J", "büro", r"latin\udcfc"]

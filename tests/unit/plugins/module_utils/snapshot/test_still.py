@@ -139,3 +139,18 @@ def test_a_vm_that_moves_to_a_node_whose_libvirt_is_silent_for_a_moment(units: l
     with still.Stillness(finder, vm) as held:
         pass
     assert (there.did, held.clean, units) == (["thaw"], True, [])
+
+
+def test_an_agent_does_not_control_the_terminal(units: list[str]) -> None:
+    class Hostile(FakeDomain):
+        """A domain whose agent sets the clipboard, and forges lines of the journal."""
+
+        def freeze(self) -> int:
+            error = libvirt.libvirtError("")
+            error.err = (1, 10, "\x1b]52;c;aWQK\x07\nweb2: done" * 1000)
+            raise error
+
+    why = keep_still(Hostile("connected"), 1).why
+    assert why.startswith(r"the guest agent failed: \x1b]52;c;aWQK\x07\nweb2")
+    assert len(why) < 1000
+    assert units == []
