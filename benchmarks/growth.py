@@ -35,7 +35,7 @@ SHARED: Object = {
     # All nodes share a few processors.
     "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60",
     "ceph_timeout": 300,
-    "ha_token": 20000,
+    "ha_token_ms": 20000,
     "ha_remote_timeout": 60,
     "ha_storage_timeout": 10,
     "network_rollback_timeout": 300,

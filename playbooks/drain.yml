@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/drain.yml -e node=node2 [-e leave_domains=true]
+# ansible-playbook playbooks/drain.yml -e node=node2 [-e leave_vms=true]
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 
@@ -26,7 +26,7 @@
     - name: Drain the node, unless something blocks it
       cairn.hci.cluster_node:
         nodes: "{{ drain_names | cairn.hci.named({'availability': 'drained'}) }}"
-        leave_domains: "{{ leave_domains | default(false) | bool }}"
+        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
 
     # The node comes back, however long it is off, so Ceph must not replace its OSDs.

@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/rolling_reboot.yml [-e leave_domains=true]
+# ansible-playbook playbooks/rolling_reboot.yml [-e leave_vms=true]
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 

@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/upgrade.yml [-e no_return=true] [-e leave_domains=true]
+# ansible-playbook playbooks/upgrade.yml [-e no_return=true] [-e leave_vms=true]
 - name: Finish the installation that an interrupted run has begun
   hosts: "{{ groups['nodes'] | default([]) + groups['storage_vms'] | default([]) }}"
   gather_facts: false
@@ -88,7 +88,7 @@
       cairn.hci.cluster_node:
         name: "{{ item }}"
         availability: drained
-        leave_domains: "{{ leave_domains | default(false) | bool }}"
+        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
       loop: "{{ upgrade_order.now + upgrade_order.later }}"
       check_mode: true

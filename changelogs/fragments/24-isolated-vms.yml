@@ -10,7 +10,7 @@ minor_changes:
   - ovn_info - The new module returns the addresses of VMs in isolated networks, and the node of each router.
   - domain, vm - The new option ``nics.port`` connects a NIC to Open vSwitch.
   - manager - The console, the API and the command line show isolated networks, floating addresses and security groups.
-  - Security groups (``network_groups``) say what can reach a VM, on bridges as well as in isolated networks.
+  - Security groups (``network_security_groups``) say what can reach a VM, on bridges as well as in isolated networks.
   - The nodes can serve a DNS zone with the names of all VMs and nodes (``network_dns``).
   - playbooks/trace.yml - New playbook that says in words whether a packet would reach a VM, and what stops it.
   - >-

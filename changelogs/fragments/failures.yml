@@ -21,7 +21,7 @@ minor_changes:
   - >-
     When a node is lost, Ceph's monitors elect a new leader while Pacemaker prepares the fencing, not afterwards. VMs start elsewhere up to
     a second earlier.
-  - Corosync's token grows by 200 ms with each full member beyond the third; ``ha_token`` is its time for up to three.
+  - Corosync's token grows by 200 ms with each full member beyond the third; ``ha_token_ms`` is its time for up to three.
   - ha - ``ha_storage_timeout`` gives very slow nodes more than a second to reach Ceph's monitors. Without that, they never got a quorum.
   - BMCs have 20 s to power their node off. If a watchdog or the storage can fence the node as well, VMs wait no longer than before.
   - preflight - Clocks may be up to 0.5 s apart instead of 1 s (``preflight_max_clock_skew``).

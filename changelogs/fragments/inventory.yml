@@ -38,3 +38,7 @@ bugfixes:
   - >-
     If all monitors were lost and ``ceph_osd_wipe`` still had an old pattern, ``site.yml`` created a new cluster and erased every OSD. It
     now stops, also if the disks belong to storage VMs.
+deprecated_features:
+  - >-
+    Rename ``ha_domain`` to ``ha_failure_domain``, ``ha_token`` to ``ha_token_ms``, ``network_groups`` to ``network_security_groups``, and
+    ``-e leave_domains`` to ``-e leave_vms``. The old names work until 2.0, with a warning. Different values for both names are refused.

@@ -7,7 +7,7 @@ major_changes:
   - >-
     site.yml - A cluster can grow from one server to three and more without reinstalling anything. Writes need more copies only once the
     data has been copied, so VMs keep running.
-  - ha - With ``ha_survive=domain``, data and VMs survive the loss of all nodes of one ``ha_domain``. Without it, no data moves.
+  - ha - With ``ha_survive=domain``, data and VMs survive the loss of all nodes of one ``ha_failure_domain``. Without it, no data moves.
   - ha - A node with ``ha_witness`` only has a vote and a monitor. It decides between two servers (``ceph_copies=2``) or two rooms (``ceph_copies=4``).
 minor_changes:
   - >-

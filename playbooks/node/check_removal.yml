@@ -145,7 +145,7 @@
       changed_when: false
       when: node_online | length > 0
 
-    # Without high availability, that is every VM. Otherwise, a node may have been drained with leave_domains, or have left Pacemaker.
+    # Without high availability, that is every VM. Otherwise, a node may have been drained with leave_vms, or have left Pacemaker.
     - name: Fail if the node runs VMs that can't be migrated
       ansible.builtin.assert:
         that: node_bound | length == 0

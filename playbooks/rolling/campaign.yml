@@ -22,7 +22,7 @@
       cairn.hci.cluster_node:
         name: "{{ inventory_hostname }}"
         availability: drained
-        leave_domains: "{{ leave_domains | default(false) | bool }}"
+        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
       delegate_to: "{{ groups['speakers'][0] }}"
       throttle: 1

@@ -215,7 +215,7 @@ verbs:
     questions:
       - {name: node, title: Node, type: node, required: true}
       - &leave
-        name: leave_domains
+        name: leave_vms
         title: Leave VMs that belong to one node
         type: bool
         default: false

@@ -19,13 +19,15 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
+from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, inspect
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, rename_warnings, with_new_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, Schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_versions
 
@@ -58,12 +60,14 @@ def variables(host: str, found: Mapping[str, Any], known: Schema, problems: Prob
     """Template a host's variables for this collection, and those that say how to reach it."""
     values = {}
     for name in found:
-        if name in known.options or name in LOGIN:
+        if new_name(name) in known.options or name in LOGIN:
             try:
                 values[name] = plain(found[name])
             except AnsibleError as error:
                 problems.add(host, f"{name} can't be templated: {' '.join(str(error).split())}.")
-    return values
+    for sentence in rename_warnings(values):
+        Display().warning(sentence)
+    return attempt(problems, host, with_new_names, values) or values
 
 
 def machines(

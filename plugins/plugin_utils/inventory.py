@@ -34,7 +34,7 @@ CLUSTER_WIDE = (
     "network_overlays",
     "network_isolated",
     "network_routers",
-    "network_groups",
+    "network_security_groups",
     "network_balancers",
     "network_bgp",
     "network_dns",
@@ -43,7 +43,7 @@ CLUSTER_WIDE = (
     "ha_fencing",
     "ha_storage_fencing",
     "ha_watchdog_timeout",
-    "ha_token",
+    "ha_token_ms",
     "ha_storage_timeout",
     "ha_remote_timeout",
     "ha_members_max",
@@ -153,7 +153,7 @@ class Inventory:
     @property
     def domains(self) -> dict[str, str]:
         """The failure domain of each node."""
-        return {name: node.get("ha_domain") or name for name, node in self.nodes.items()}
+        return {name: node.get("ha_failure_domain") or name for name, node in self.nodes.items()}
 
     @property
     def across_domains(self) -> bool:

@@ -85,7 +85,7 @@ def plan_lines(plan: Object) -> list[str]:
     # Later, the storage network can't change.
     found += [] if ceph["exists"] else single_link(plan["ha"])
     if plan["unused_groups"]:
-        found.append(f"network_groups: no VM has {some(plan['unused_groups'])}.")
+        found.append(f"network_security_groups: no VM has {some(plan['unused_groups'])}.")
     found += [*ceph.get("notes", []), *plan["domain_notes"], ""]
     found += table(
         ("NODE", "ADDRESS", "STORAGE", "MONITOR", "GUESTS", "OSDS"),

@@ -18,6 +18,7 @@ from ansible.module_utils.common.text.converters import to_text
 from ansible.module_utils.common.validation import check_type_bool, check_type_float, check_type_int
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import RENAMED, new_name
 
 PREFIXES = (
     *("base_", "network_", "ceph_", "libvirt_", "vm_", "ha_", "backup_"),
@@ -54,7 +55,7 @@ LIMITS: dict[str, tuple[float, float]] = {
     "libvirt_cpu_overcommit": (0.1, 1000),
     "network_rollback_timeout": (20, 3600),
     "ha_watchdog_timeout": (2, 300),
-    "ha_token": (300, 60000),
+    "ha_token_ms": (300, 60000),
     "ha_storage_timeout": (1, 60),
     "ha_remote_timeout": (5, 900),
     "ha_members_max": (3, 32),
@@ -240,14 +241,14 @@ class Schema:
 
     def _find_meant(self, name: str) -> str | None:
         """Compare a name with all variables."""
-        if name in self.options or name.startswith(("ansible_", "_")):
+        if name in self.options or name in RENAMED or name.startswith(("ansible_", "_")):
             return None
         ours = name.startswith(PREFIXES)
         matcher = difflib.SequenceMatcher(None, b=name)
-        for option in self.options:
+        for option in (*self.options, *RENAMED):
             matcher.set_seq1(option)
             if (ours and slip(name, option)) or (matcher.quick_ratio() > SLIP and matcher.ratio() > SLIP):
-                return option
+                return new_name(option)
         return None
 
     def check_names(self, host: str, names: Iterable[str], problems: Problems) -> None:

@@ -16,7 +16,7 @@ from network import OUT
 
 # An emulated node takes minutes to boot, and so does its guest.
 SECONDS = 1800.0
-# The time until the others consider it dead: twice ha_token, the attempts at its BMC, twice ha_watchdog_timeout.
+# The time until the others consider it dead: twice ha_token_ms, the attempts at its BMC, twice ha_watchdog_timeout.
 RESET_SECONDS = 300.0
 # The identity of the watchdog that sbd uses.
 IDENTITY = '. /etc/default/sbd && cat "/sys/class/watchdog/${SBD_WATCHDOG_DEV##*/}/identity"'

@@ -128,7 +128,7 @@ class IsolatedNetworks(Resource):
         for group in groups:
             if group_name(group) in taken:
                 raise ResourceError(
-                    f"network_groups.{group}: OVN has a port group {group_name(group)} that is not from this "
+                    f"network_security_groups.{group}: OVN has a port group {group_name(group)} that is not from this "
                     "collection; rename yours, or remove that one."
                 )
 

@@ -36,7 +36,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwor
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
-VARIABLES = ("network_isolated", "network_routers", "network_groups", "network_balancers")
+VARIABLES = ("network_isolated", "network_routers", "network_security_groups", "network_balancers")
 _NAME = re.compile(r"[a-z][a-z0-9_-]*", re.IGNORECASE)
 # The role ovn adds -ovn to the name of the bridge, for an interface of its own.
 LONGEST_UPLINK = 11
@@ -145,11 +145,11 @@ def _check_way(
 def _check_sources(inventory: Inventory, networks: VmNetworks) -> Iterator[str]:
     """Check that security groups on bridges can recognize the VMs behind routers from which they accept packets."""
     nics = protected_interfaces(inventory, networks)
-    for name, group in (inventory.cluster("network_groups") or {}).items():
+    for name, group in (inventory.cluster("network_security_groups") or {}).items():
         places = {nic["isolated"] for nic in nics if name in nic["groups"]}
         for number, rule in enumerate(group["allow"] if False in places else []):
             source = rule.get("from") if isinstance(rule, dict) else None
-            where = f"network_groups.{name}.allow[{number}].from"
+            where = f"network_security_groups.{name}.allow[{number}].from"
             senders = [nic for nic in nics if source in nic["groups"]]
             for nic in senders:
                 if not nic["addresses"] and _router_of(nic["network"], networks, hides=False):
@@ -201,7 +201,10 @@ def _check_names(inventory: Inventory) -> Iterator[str]:
                     f"{variable}: {name!r} is not a valid name; begin with a letter, and use only letters, digits, '-' "
                     "and '_'."
                 )
-            if variable in ("network_isolated", "network_groups") and owners.setdefault(name, variable) != variable:
+            if (
+                variable in ("network_isolated", "network_security_groups")
+                and owners.setdefault(name, variable) != variable
+            ):
                 yield f"{variable}.{name}: {owners[name]} has the same name; rename one of them."
 
 
@@ -307,13 +310,13 @@ def _check_vm(
     vm: Machine, inventory: Inventory, ranges: dict[str, list[ip.Network]], outside: dict[str, list[ip.Network]]
 ) -> Iterator[str]:
     """Check the security groups and floating addresses of a VM."""
-    groups = inventory.cluster("network_groups") or {}
+    groups = inventory.cluster("network_security_groups") or {}
     for number, nic in enumerate(vm.get("vm_nics")):
         where, floating = f"vm_nics[{number}]", nic.get("floating")
         for group in nic.get("groups") or []:
             if group not in groups:
                 remedy = nearest(group, groups) if groups else "add it."
-                yield f"{where}.groups: {group} is not in network_groups; {remedy}"
+                yield f"{where}.groups: {group} is not in network_security_groups; {remedy}"
         if not floating:
             continue
         router = inventory.isolated.get(nic["network"], {}).get("router")

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules of security groups, as they are written in network_groups. Pure.
+"""The rules of security groups, as they are written in network_security_groups. Pure.
 
 Private to the collection.
 """
@@ -42,7 +42,7 @@ def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks)
         return found
     if not isinstance(source, str):
         raise ResourceError(f"{what}.from: {source!r} is not one source; write a rule for each.")
-    if source in inventory.cluster("network_groups"):
+    if source in inventory.cluster("network_security_groups"):
         return found | {"group": source}
     if source in inventory.networks():
         cidrs = [str(one) for one in networks[source].cidrs]
@@ -51,7 +51,7 @@ def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks)
         return found | {"cidrs": cidrs}
     if "/" in str(source) or ip.address(source):
         return found | {"cidrs": [str(ip.network(str(source), f"{what}.from"))]}
-    known = [*inventory.cluster("network_groups"), *inventory.networks()]
+    known = [*inventory.cluster("network_security_groups"), *inventory.networks()]
     raise ResourceError(f"{what}.from: {source} is not a group or network; {nearest(str(source), known)}")
 
 
@@ -59,11 +59,13 @@ def parse_groups(inventory: Inventory, networks: VmNetworks) -> dict[str, list[O
     """The rules of each security group. Raise ResourceError with a line for each mistake."""
     found: dict[str, list[Object]] = {}
     errors = []
-    for name, group in (inventory.cluster("network_groups") or {}).items():
+    for name, group in (inventory.cluster("network_security_groups") or {}).items():
         found[name] = []
         for number, rule in enumerate(group["allow"]):
             try:
-                found[name].append(parse_rule(rule, f"network_groups.{name}.allow[{number}]", inventory, networks))
+                found[name].append(
+                    parse_rule(rule, f"network_security_groups.{name}.allow[{number}]", inventory, networks)
+                )
             except ResourceError as error:
                 errors.append(str(error))
     if errors:
@@ -74,4 +76,4 @@ def parse_groups(inventory: Inventory, networks: VmNetworks) -> dict[str, list[O
 def unused_groups(inventory: Inventory) -> list[str]:
     """The security groups that no VM has, which may be a mistake."""
     used = {group for vm in inventory.present() for nic in vm.get("vm_nics") for group in nic.get("groups") or []}
-    return [name for name in inventory.cluster("network_groups") or {} if name not in used]
+    return [name for name in inventory.cluster("network_security_groups") or {} if name not in used]

@@ -94,7 +94,7 @@ def accept_rules(group: list[Object], nics: list[Object]) -> Iterator[str]:
 
 def plan(inventory: Inventory) -> Object | None:
     """The plan; None if no VM on a bridge has a security group."""
-    if not inventory.cluster("network_groups"):
+    if not inventory.cluster("network_security_groups"):
         return None
     networks = VmNetworks(inventory)
     return protection_of(protected_interfaces(inventory, networks), parse_groups(inventory, networks))

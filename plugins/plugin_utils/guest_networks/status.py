@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import spellings
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
 
 HEADERS = {
@@ -72,14 +73,15 @@ def guest_networks(
 ) -> dict[str, list[Object]]:
     """What the cluster has, by kind. `ovn` is the result of the module ovn_info; None if OVN doesn't answer."""
     isolated, live = node.get("network_isolated") or {}, ovn or {"interfaces": [], "routers": None}
-    groups, balancers = ((node.get(f"network_{kind}") or {}).items() for kind in ("groups", "balancers"))
+    groups: Object = next((node[name] for name in spellings("network_security_groups", node) if node[name]), {})
+    balancers = node.get("network_balancers") or {}
     return {
         "networks": list(network_rows(node, live["routers"])),
         "interfaces": list(interface_rows(vms, isolated, live["interfaces"])),
-        "groups": [{"name": name, "allows": list(map(rule_text, one["allow"]))} for name, one in groups],
+        "groups": [{"name": name, "allows": list(map(rule_text, one["allow"]))} for name, one in groups.items()],
         "balancers": [
             {"name": name, "address": f"{one['address']} {one['port']}", "vms": list(one["vms"])}
-            for name, one in balancers
+            for name, one in balancers.items()
         ],
     }
 

@@ -162,7 +162,7 @@ class Trace:
         """Why the target's security groups let the packet through. Raise Stopped if they don't."""
         if not target.groups:
             return f"{target.name} has no security group, so everything reaches it."
-        declared, rules = self.inventory.cluster("network_groups"), parse_groups(self.inventory, self.networks)
+        declared, rules = self.inventory.cluster("network_security_groups"), parse_groups(self.inventory, self.networks)
         for name in target.groups:
             for written, rule in zip(declared[name]["allow"], rules[name], strict=True):
                 if covers(rule, wanted) and self.matches_source(rule, source, way):
@@ -170,7 +170,7 @@ class Trace:
         who = f"{way.sender}, the address of its router" if way.hidden else source.name
         raise Stopped(
             f"The security groups of {target.name} ({some(target.groups)}) don't allow it from {who}. Add a rule to "
-            f"network_groups.{target.groups[0]}.allow."
+            f"network_security_groups.{target.groups[0]}.allow."
         )
 
     @staticmethod

@@ -44,14 +44,14 @@ def _check_witness(node: Machine, inventory: Inventory) -> Iterator[str]:
 
 def _check_member(node: Machine, inventory: Inventory, remote: bool) -> Iterator[str]:
     """Check that a node has a domain, and can be fenced when that is lost."""
-    domain = node.get("ha_domain")
+    domain = node.get("ha_failure_domain")
     if not node.get("ha_witness"):
         if not domain:
-            yield "ha_survive: domain needs to know its rack or room; set ha_domain."
+            yield "ha_survive: domain needs to know its rack or room; set ha_failure_domain."
         elif not _BUCKET.fullmatch(domain) or domain in (ROOT, *inventory.everyone()):
             yield (
-                f"ha_domain: Ceph can't use the name {domain!r}; use letters, digits, dots, hyphens and underscores, "
-                f"and neither {ROOT} nor the name of a node."
+                f"ha_failure_domain: Ceph can't use the name {domain!r}; use letters, digits, dots, hyphens and "
+                f"underscores, and neither {ROOT} nor the name of a node."
             )
     by_storage = not remote and inventory.cluster("ha_storage_fencing") == "alone"
     if inventory.cluster("ha_fencing") and node.facts and not (by_storage or watchdog(node)):
@@ -88,7 +88,9 @@ def lost_majorities(inventory: Inventory) -> Iterator[str]:
 def domain_notes(inventory: Inventory) -> list[str]:
     """What the plan says about failure domains whose loss the cluster would not survive."""
     if not inventory.across_domains and 1 < len(set(inventory.domains.values())) < len(inventory.nodes):
-        return ["All copies of some data may be in one ha_domain; see ha_survive in docs/handbook/setup/rooms.md."]
+        return [
+            "All copies of some data may be in one ha_failure_domain; see ha_survive in docs/handbook/setup/rooms.md."
+        ]
     return [f"{text}." for text in lost_majorities(inventory)]
 
 

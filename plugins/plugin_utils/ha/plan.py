@@ -305,7 +305,7 @@ def plan(
         "members": own,
         "remotes": [name for name in nodes if name not in ids],
         "remote_timeout": inventory.cluster("ha_remote_timeout"),
-        "token": token(inventory.cluster("ha_token"), votes),
+        "token": token(inventory.cluster("ha_token_ms"), votes),
         "fencing": inventory.cluster("ha_fencing"),
         "levels": chains,
         "devices": fence_devices(inventory, chains),

@@ -85,7 +85,7 @@ def too_many(found: list[Inseparable], bonds: list[Affinity], domains: dict[str,
         able = set().union(*(unit.able for unit in found if unit.names & bond.vms))
         places = {domains[name] for name in able} if bond.by_domain else able
         if len(bond.vms) > len(places):
-            kind = "in different failure domains (ha_domain)" if bond.by_domain else "on different nodes"
+            kind = "in different failure domains (ha_failure_domain)" if bond.by_domain else "on different nodes"
             yield (
                 f"vm_apart {bond.label}: {len(bond.vms)} VMs ({some(sorted(bond.vms))}) must run {kind}, but only "
                 f"{len(places)} can run them; use fewer VMs, or remove vm_affinity_strict."

@@ -77,7 +77,7 @@ class PoolPlan:
         mixed = {"hdd": rotating, "ssd": space[None] - rotating} if 0 < rotating < space[None] and not chosen else {}
         return {
             "space": space | mixed,
-            "domain": node.get("ha_domain"),
+            "domain": node.get("ha_failure_domain"),
             "classes": {chosen} if chosen else classes,
             "unsure": unsure or not classes,
         }
@@ -260,9 +260,9 @@ class PoolPlan:
         """The domain that each node with OSDs should have in the CRUSH map, also if its disks are not declared."""
         nodes = self.inventory.nodes if self.inventory.across_domains else {}
         return {
-            name: node.get("ha_domain")
+            name: node.get("ha_failure_domain")
             for name, node in nodes.items()
-            if node.get("ha_domain") and (name in self.hosts or name in self.located)
+            if node.get("ha_failure_domain") and (name in self.hosts or name in self.located)
         }
 
     def _moved(self) -> list[str]:

@@ -46,7 +46,7 @@ def nic_names(nics: Iterable[Object]) -> list[str]:
 
 def is_bound(nic: Object, inventory: Inventory) -> bool:
     """Whether a security group keeps a VM from using other addresses on an interface."""
-    groups = inventory.cluster("network_groups") or {}
+    groups = inventory.cluster("network_security_groups") or {}
     return any(groups.get(name, {}).get("antispoofing") for name in nic.get("groups") or [])
 
 

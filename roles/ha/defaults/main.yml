@@ -4,7 +4,7 @@ ha_fencing: true
 ha_watchdog: auto
 ha_watchdog_timeout: 5
 ha_storage_fencing: alone
-ha_token: 1000
+ha_token_ms: 1000
 ha_storage_timeout: 1
 ha_remote_timeout: 10
 ha_members_max: 16

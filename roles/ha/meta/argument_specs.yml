@@ -4,7 +4,7 @@ argument_specs:
     short_description: Restart virtual machines on other nodes when theirs fails
     description:
       - Sets up a Pacemaker cluster, which fences a lost node and then restarts its VMs on the others.
-      - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_domain), C(ha_witness),
+      - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_failure_domain), C(ha_witness),
         C(ha_node_id), C(ha_sleep)) can also be set on a host.
     options:
       ha_enabled:
@@ -125,7 +125,7 @@ argument_specs:
           - V(alone) accepts this as the only fence if O(ha_bmc) is unset or doesn't answer. The node may still run. It keeps its VMs off the
             network, and ends them when it is back.
           - With V(with), no VM starts elsewhere before O(ha_bmc) or O(ha_watchdog) has switched the node off.
-      ha_token:
+      ha_token_ms:
         type: int
         default: 1000
         description:
@@ -142,7 +142,7 @@ argument_specs:
         default: 1
         description:
           - Seconds in which Ceph's monitors must answer a node. A node without quorum doesn't join the others until they do.
-          - Increase it, along with O(ha_token), for very slow nodes. A node that has lost its storage then gives up its VMs that many times
+          - Increase it, along with O(ha_token_ms), for very slow nodes. A node that has lost its storage then gives up its VMs that many times
             later, and one that is cut off needs up to 1.5 times this long to take its VMs off the network.
       ha_members_max:
         type: int
@@ -150,12 +150,12 @@ argument_specs:
         description:
           - The maximum number of full members, which vote. Further nodes (the last ones by name, or those added later) run VMs, too, but have
             no vote, as Pacemaker remote nodes. A full member stays one. New ones are spread over the failure domains.
-          - A remote node needs O(ha_bmc) or O(ha_watchdog). Its loss is noticed after 5 to 15 s, whatever O(ha_token) is.
+          - A remote node needs O(ha_bmc) or O(ha_watchdog). Its loss is noticed after 5 to 15 s, whatever O(ha_token_ms) is.
       ha_spare:
         type: bool
         default: true
         description: Refuse VMs that couldn't all run after the loss of any one node, or of what O(ha_survive) says.
-      ha_domain:
+      ha_failure_domain:
         type: str
         description: The node's failure domain, such as its rack or room, for O(ha_survive) and C(vm_apart_by=domain). By default, each node is its own.
       ha_survive:
@@ -163,7 +163,7 @@ argument_specs:
         choices: [node, domain]
         default: node
         description:
-          - Whether data and VMs survive the loss of one node, or of all nodes with the same O(ha_domain).
+          - Whether data and VMs survive the loss of one node, or of all nodes with the same O(ha_failure_domain).
           - With V(domain), Ceph keeps its copies in different domains, and no domain may have half of the monitors or votes.
           - Changing this makes Ceph move most of the data, while the VMs run. See C(docs/handbook/setup/rooms.md).
       ha_witness:

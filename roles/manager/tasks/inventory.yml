@@ -25,7 +25,7 @@
       vars:
         manager_words: "{{ [_manager_folder.path, manager_person, manager_inventory.sha256] + manager_is_ahead | ternary(['undo'], []) }}"
       environment:
-        PYTHONPATH: "{{ manager_collection }}/manager"
+        PYTHONPATH: "{{ manager_collection }}/manager:{{ manager_collections }}"
       changed_when: true
   always:
     - name: Remove the copy

@@ -5,7 +5,7 @@ network_vlans: {}
 network_overlays: {}
 network_isolated: {}
 network_routers: {}
-network_groups: {}
+network_security_groups: {}
 network_balancers: {}
 network_rollback_timeout: 60
 network_one_by_one: true

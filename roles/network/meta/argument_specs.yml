@@ -67,12 +67,12 @@ argument_specs:
         description:
           - Routers between the networks in O(network_isolated) and to the outside, by name.
           - Each value has the options of the entry point C(network_routers).
-      network_groups:
+      network_security_groups:
         type: dict
         default: {}
         description:
           - Security groups of VMs, by name. Whatever a group of a VM doesn't allow can't reach the VM.
-          - Each value has the options of the entry point C(network_groups).
+          - Each value has the options of the entry point C(network_security_groups).
       network_balancers:
         type: dict
         default: {}
@@ -274,8 +274,8 @@ argument_specs:
           - Whether VMs use the router's address outside. V(false) is for ranges that are routed to the router's address.
           - IPv6 ranges are only translated if they are private (C(fc00::/7)).
 
-  network_groups:
-    short_description: One security group of network_groups
+  network_security_groups:
+    short_description: One security group of network_security_groups
     description: A group of VMs with the same protection.
     options:
       allow:

@@ -162,7 +162,7 @@ argument_specs:
             type: list
             elements: str
             default: []
-            description: Security groups from C(network_groups). Without any, everything can reach the VM.
+            description: Security groups from C(network_security_groups). Without any, everything can reach the VM.
           gateway:
             type: str
             description: The default gateway. By default, the first interface with an address uses the gateway of its network.
@@ -241,7 +241,7 @@ argument_specs:
         type: str
         choices: [node, domain]
         default: node
-        description: Whether O(vm_apart) means different nodes or different failure domains (C(ha_domain)).
+        description: Whether O(vm_apart) means different nodes or different failure domains (C(ha_failure_domain)).
       vm_together:
         type: list
         elements: str

@@ -379,7 +379,7 @@ def real(lab: Networks) -> str:
 
     def add(tree: Any) -> None:
         tree["lab"]["vars"]["vm_images"] = IMAGES
-        tree["nodes"]["vars"]["network_groups"]["bound"] = {"allow": ["tcp/22", "icmp"], "antispoofing": True}
+        tree["nodes"]["vars"]["network_security_groups"]["bound"] = {"allow": ["tcp/22", "icmp"], "antispoofing": True}
         tree["vms"]["hosts"] |= {name: GUEST | {"vm_nics": [nic]} for name, nic in GUESTS.items()}
         tree["vms"]["hosts"]["near1"]["ansible_host"] = GUESTS["near1"]["address"]
 
@@ -449,7 +449,14 @@ def unused(lab: Networks) -> str:
     return figure
 
 
-VARIABLES = ("network_isolated", "network_routers", "network_groups", "network_balancers", "network_dns", "network_bgp")
+VARIABLES = (
+    "network_isolated",
+    "network_routers",
+    "network_security_groups",
+    "network_balancers",
+    "network_dns",
+    "network_bgp",
+)
 # From `removed` on, the lab has no isolated networks.
 STEPS: dict[str, Callable[[Networks], str]] = {
     step.__name__: step

@@ -53,9 +53,10 @@ def test_a_verb_is_complete(verb: Verb) -> None:
 @pytest.mark.parametrize(
     ("verb", "given", "found"),
     [
-        ("drain", {"node": " node2 ", "leave_domains": "on"}, {"node": "node2", "leave_domains": True}),
+        ("drain", {"node": " node2 ", "leave_vms": "on"}, {"node": "node2", "leave_vms": True}),
+        ("drain", {"node": "node2", "leave_domains": "on"}, {"node": "node2", "leave_vms": True}),
         # AWX sends every question of a survey, and "" for those without an answer.
-        ("drain", {"node": "node2", "leave_domains": "", "drain_timeout": ""}, {"node": "node2"}),
+        ("drain", {"node": "node2", "leave_vms": "", "drain_timeout": ""}, {"node": "node2"}),
         ("migrate", {"vms": "web1, web2,web1", "to": None}, {"vms": ["web1", "web2"]}),
         ("migrate", {"vms": ["web1"], "migrate_timeout": 60}, {"vms": ["web1"], "migrate_timeout": 60}),
         ("replace_disk", {"osd": "3,4", "later": False}, {"osd": [3, 4], "later": False}),
@@ -81,6 +82,11 @@ def test_answers(verb: str, given: dict[str, Any], found: dict[str, Any]) -> Non
             "import",
             {"vm": "web9", "source": "https://root:secret@esxi1/web9.ova"},
             {"source": "Old machine: leave the password out of the URL, which all users can see."},
+        ),
+        (
+            "drain",
+            {"node": "node2", "leave_domains": True, "leave_vms": False},
+            {"": "leave_vms and its old name leave_domains have different values; use only leave_vms."},
         ),
         ("status", {"node": "x"}, {"node": "node is not a question of status; remove it."}),
         (

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
 from cairn.models import Edit
 from cairn.server.inventory import Inventory
+from cairn.server.inventory.revert import opposite
 
 
 def test_declared(inventory: Inventory) -> None:
@@ -51,3 +53,30 @@ def test_settings(inventory: Inventory) -> None:
     assert (power.value, power.default, power.editable) == ("running", True, True)
     password = inventory.declared().settings("node1")
     assert "hunter2" not in str(password)
+
+
+OLD_NAMES = "nodes:\n  hosts:\n    node1: {ha_domain: east}\n  vars:\n    ha_token: 3000\n"
+
+
+def test_old_names_are_shown_as_new_ones(bring: Callable[[dict[str, str]], Inventory]) -> None:
+    declared = bring({"hosts": OLD_NAMES}).declared()
+    found = {one.name: (one.value, one.line, one.editable) for one in declared.settings("node1") if not one.default}
+    assert found == {"ha_failure_domain": ("east", 3, True), "ha_token_ms": (3000, 5, True)}
+    assert declared.variables("nodes") == {"ha_token_ms": 3000}
+    (back,) = opposite([Edit(host="node1", settings={"ha_failure_domain": "west"})], declared)
+    assert back.settings == {"ha_failure_domain": "east"}
+
+
+@pytest.mark.parametrize(
+    ("edit", "line"),
+    [
+        (Edit(host="node1", settings={"ha_failure_domain": "west"}), "+    node1: {ha_domain: west}"),
+        (Edit(host="node1", settings={"ha_domain": "west"}), "+    node1: {ha_domain: west}"),
+        (Edit(host="node1", settings={"ha_failure_domain": None}), "-    node1: {ha_domain: east}"),
+        (Edit(host="nodes", whole_group=True, settings={"ha_token_ms": 5000}), "+    ha_token: 5000"),
+    ],
+)
+def test_old_names_are_edited_in_place(bring: Callable[[dict[str, str]], Inventory], edit: Edit, line: str) -> None:
+    diff, problems = bring({"hosts": OLD_NAMES}).preview([edit])
+    assert problems == []
+    assert line in diff.splitlines()

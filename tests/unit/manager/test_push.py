@@ -48,7 +48,7 @@ def clone(inventory: Inventory, tmp_path: Path) -> Clone:
     settings.write_text(inventory.settings.model_dump_json())
     hook = inventory.git.path / "hooks/pre-receive"
     command = f"{sys.executable} -m cairn.server.inventory.receive {settings}"
-    hook.write_text(f"#!/bin/sh\nPYTHONPATH={MANAGER} exec {command}\n")
+    hook.write_text(f"#!/bin/sh\nPYTHONPATH={MANAGER}:{MANAGER.parent}/collections exec {command}\n")
     hook.chmod(0o755)
     return Clone(inventory, tmp_path / "clone")
 

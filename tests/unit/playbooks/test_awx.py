@@ -31,8 +31,8 @@ def test_every_verb_is_a_template_of_its_playbook() -> None:
 def test_a_survey_asks_what_the_playbook_needs() -> None:
     asked = questions("drain")
     assert (asked["node"]["type"], asked["node"]["required"], asked["node"]["min"]) == ("text", True, 1)
-    assert asked["leave_domains"]["choices"] == ["true", "false"]
-    assert asked["leave_domains"]["default"] == "false"
+    assert asked["leave_vms"]["choices"] == ["true", "false"]
+    assert asked["leave_vms"]["default"] == "false"
     assert asked["drain_timeout"]["default"] == 3600
     assert questions("power")["power"]["choices"] == ["running", "stopped", "paused", "restarted", "from_cd"]
 

@@ -41,7 +41,9 @@ USES = sorted(set(uses()))
 
 
 def test_every_optional_question_has_a_default_in_its_playbook() -> None:
-    assert {name for _file, name, _expression in USES} == OPTIONAL
+    texts = "".join(file.read_text(encoding="utf-8") for file in FILES)
+    renamed = re.findall(r"'cairn.hci.renamed', '(\w+)', default=", texts)  # See test_renamed.py.
+    assert {name for _file, name, _expression in USES} | set(renamed) == OPTIONAL
 
 
 @pytest.mark.parametrize(("file", "name", "expression"), USES)

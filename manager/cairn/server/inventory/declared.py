@@ -7,6 +7,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+
 from cairn.errors import Missing
 from cairn.models import Edit, Problem, Setting
 from cairn.server.inventory.files.layout import Layout
@@ -50,7 +52,8 @@ class Declared:
         """Return what a group sets, as it is written: with templates, and without secrets."""
         if name not in self.groups:
             return None
-        values = {key: value for place in self.layout.own(name) for key, value in self.layout.values(place).items()}
+        places = self.layout.own(name)
+        values = {new_name(key): value for place in places for key, value in self.layout.values(place).items()}
         return dict(Secrets(self.specs).hide(values))
 
     def is_power(self, edit: Edit) -> bool:
@@ -91,7 +94,7 @@ class Declared:
 
     def settings(self, host: str) -> list[Setting]:
         """Return the variables of a VM, node or group, where each is set, and whether it can be edited."""
-        places = self.layout.settings(host, self.order.get(host, []))
+        places = {new_name(name): at for name, at in self.layout.settings(host, self.order.get(host, [])).items()}
         found = []
         for name, value in self.variables(host).items():
             place, line = places.get(name, (None, 0))

@@ -11,6 +11,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import with_new_names
+
 from cairn.errors import Conflict, Refused
 from cairn.models import Change, Edit, Problem, User
 from cairn.server.inventory.declared import Declared, understand
@@ -160,6 +163,10 @@ class Inventory:
 
     def draft(self, edits: Sequence[Edit], base: str | None = None) -> Draft:
         """Return edits as they would be written. Raise Refused if that's impossible."""
+        try:
+            edits = [edit.model_copy(update={"settings": with_new_names(edit.settings)}) for edit in edits]
+        except ResourceError as error:
+            raise Refused(str(error)) from None
         before = self.declared(base)
         files = Editor(before).apply(edits)
         if files and all(before.is_power(edit) for edit in edits):  # A stop shouldn't wait for Ansible.

@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+
 from cairn.errors import Refused
 from cairn.models import Edit, Role, User
 from cairn.server.inventory.git import GitError
@@ -51,7 +53,7 @@ def opposite(edits: Sequence[Edit], before: Declared) -> Iterator[Edit]:
         if edit.new:
             yield Edit(host=edit.host, remove=True)
             continue
-        own = {name for place in before.layout.own(edit.host) for name in before.layout.keys(place)}
+        own = {new_name(name) for place in before.layout.own(edit.host) for name in before.layout.keys(place)}
         values = before.find(edit.host) or {}
         names = own if edit.remove else edit.settings
         # A VM is started or stopped by its value, which may come from a group.

@@ -8,6 +8,7 @@ from functools import cache, lru_cache
 from typing import Any
 
 import yaml
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
 HIDDEN = "secret"
 # These say nothing, whatever their names, such as cloud-init's lock_passwd.
@@ -32,7 +33,7 @@ class Secrets:
 
     def _is_secret(self, name: object) -> bool:
         """Whether a variable's value must not be shown."""
-        return name in self.names or (name not in self.others and bool(NAME.fullmatch(str(name))))
+        return name in self.names or (new_name(str(name)) not in self.others and bool(NAME.fullmatch(str(name))))
 
     def hide(self, value: Any) -> Any:
         """Return a value without the secrets in it."""

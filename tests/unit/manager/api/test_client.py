@@ -53,8 +53,8 @@ def test_a_change_from_its_proposal_to_the_way_back(cairn: Cairn) -> None:
 def test_secrets_stay_on_the_server(cairn: Cairn) -> None:
     [bmc] = [setting.value for setting in cairn.settings("node2") if setting.name == "ha_bmc"]
     assert (bmc["user"], bmc["password"]) == ("fence", "secret")
-    change = cairn.propose(Edit(host="node2", settings={"ha_domain": "rack2"}))
-    assert "ha_domain: rack2" in change.diff
+    change = cairn.propose(Edit(host="node2", settings={"ha_failure_domain": "rack2"}))
+    assert "ha_failure_domain: rack2" in change.diff
     assert "power-of-node" not in change.diff
 
 

@@ -213,8 +213,8 @@ def test_vms_keep_their_addresses_when_their_network_is_renamed(configure: Confi
 def test_a_port_group_of_somebody_else(configure: Configure, northbound: dict[str, str], run_module: Any) -> None:
     subprocess.run(["ovn-nbctl", "pg-add", "web"], env=northbound, check=True)
     assert run_module("ovn_network", plan=PLAN, check_mode=True)["msg"] == (
-        "network_groups.web: OVN has a port group web that is not from this collection; rename yours, or remove that "
-        "one."
+        "network_security_groups.web: OVN has a port group web that is not from this collection; rename yours, or "
+        "remove that one."
     )
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
 from ...last_release import git, last_release
 
@@ -42,7 +43,8 @@ def test_the_example_needs_no_bmc(example: Any) -> None:
 
 
 def options(spec: Any, prefix: str) -> Iterator[str]:
-    for name, option in (spec.get("options") or {}).items():
+    for written, option in (spec.get("options") or {}).items():
+        name = new_name(written)
         yield f"{prefix}.{name}"
         yield from (f"{prefix}.{name}={choice}" for choice in option.get("choices", []))
         yield from options(option, f"{prefix}.{name}")

@@ -22,7 +22,7 @@ def strict(known: Known) -> list[Affinity]:
 
 def domains(known: Known) -> dict[str, str]:
     """Return the failure domain of each node."""
-    return {name: variables.get("ha_domain") or name for name, variables in known.nodes.items()}
+    return {name: variables.get("ha_failure_domain") or name for name, variables in known.nodes.items()}
 
 
 def obstacles(known: Known, vm: str, node: str, places: dict[str, str]) -> Iterator[str]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 import yaml
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, spellings
 
 from cairn.errors import Missing, Refused
 from cairn.models import Edit, Problem
@@ -50,8 +51,7 @@ class Editor:
             elif edit.new:
                 self.add(edit)
             else:
-                for name, value in edit.settings.items():
-                    self.set(edit.host, name, value)
+                self.update(edit)
         for file, new in self.files.items():
             old = self.layout.read(file) if file in self.layout.names else ""
             if new is not None and not same_but(old, new, self.touched[file]):
@@ -79,10 +79,17 @@ class Editor:
         there = self.layout.document(place.file) if place.file in self.layout.names else None
         self.touched[place.file].append(path if there and there.pair(place.path) else place.path)
 
+    def update(self, edit: Edit) -> None:
+        """Change the settings of a host. One that the inventory has under its old name keeps that."""
+        written = self.layout.settings(edit.host, self.declared.order.get(edit.host, []))
+        for name, value in edit.settings.items():
+            for spelling in spellings(name, written) or [name]:
+                self.set(edit.host, spelling, value)
+
     def set(self, host: str, name: str, value: Any) -> None:
         """Change a setting of a host, or return it to its default."""
-        spec = self.declared.specs.get(name, {})
-        old, new = lean(spec, self.declared.variables(host).get(name)), lean(spec, value)
+        spec = self.declared.specs.get(new_name(name), {})
+        old, new = lean(spec, self.declared.variables(host).get(new_name(name))), lean(spec, value)
         holding = [place for place in self.layout.own(host) if name in self.layout.keys(place)]
         if value is None:
             if name in self.declared.given.get(host, ()) and name not in self.layout.settings(

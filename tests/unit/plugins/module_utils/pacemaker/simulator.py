@@ -259,7 +259,7 @@ def simulated(
     world.available()
     world.nodes |= {"ceph_osd_memory": "1GiB", "libvirt_reserved_memory": "1GiB", "ha_spare": False}
     for name, rack in (racks or {}).items():
-        world.hosts[name]["ha_domain"] = rack
+        world.hosts[name]["ha_failure_domain"] = rack
     for one in world.facts.values():
         one |= {"memory": (room + 2) * GIB, "cpus": 64}
     world.groups["vms"] = list(vms)

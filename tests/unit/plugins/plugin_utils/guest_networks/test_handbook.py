@@ -30,7 +30,7 @@ def test_what_can_be_added(world: Any, example: dict[str, Any]) -> None:
     world.nodes |= NETWORKS | added
     world.groups["vms"] = list(VMS)
     world.hosts |= VMS | vms
-    if set(added) & {"network_isolated", "network_groups"}:
+    if set(added) & {"network_isolated", "network_security_groups"}:
         # An example of its own, without the VMs of the first one.
         world.groups["vms"] = list(vms)
     assert world.judge()[0] == []

@@ -21,7 +21,7 @@ def isolated(world: Any) -> Any:
             "green": {"cidr": ["10.2.0.0/24", "fd00:2::/64"], "router": "main"},
         },
         "network_routers": {"main": {"uplink": "lan", "address": "192.0.2.50"}},
-        "network_groups": {"web": {"allow": ["tcp/80", "icmp", {"port": "tcp/5432", "from": "green"}]}},
+        "network_security_groups": {"web": {"allow": ["tcp/80", "icmp", {"port": "tcp/5432", "from": "green"}]}},
         "network_balancers": {"www": {"address": "192.0.2.70", "port": "tcp/80", "vms": ["web1"]}},
     }
     world.hosts["web1"] |= {
@@ -229,7 +229,7 @@ MISTAKES: dict[str, tuple[Callable[[Any], object], str]] = {
     ),
     "unknown group": (
         lambda world: world.hosts["web1"]["vm_nics"][0].update(groups=["wbe"]),
-        "web1: vm_nics[0].groups: wbe is not in network_groups; did you mean web?",
+        "web1: vm_nics[0].groups: wbe is not in network_security_groups; did you mean web?",
     ),
     "another family": (
         lambda world: (
@@ -239,17 +239,17 @@ MISTAKES: dict[str, tuple[Callable[[Any], object], str]] = {
         "web1: vm_nics[0].floating: 2001:db8::60 needs an IPv6 range in the VMs' network; add one to its cidr.",
     ),
     "unknown source": (
-        lambda world: put(world, "groups", "web", allow=[{"port": "tcp/80", "from": "gren"}]),
-        "network_groups.web.allow[0].from: gren is not a group or network; did you mean green?",
+        lambda world: put(world, "security_groups", "web", allow=[{"port": "tcp/80", "from": "gren"}]),
+        "network_security_groups.web.allow[0].from: gren is not a group or network; did you mean green?",
     ),
     "no port": (
-        lambda world: put(world, "groups", "web", allow=["http"]),
-        "network_groups.web.allow[0].port: 'http' is not a port; write one such as tcp/80, udp/5000-5010, tcp, icmp or "
-        "all.",
+        lambda world: put(world, "security_groups", "web", allow=["http"]),
+        "network_security_groups.web.allow[0].port: 'http' is not a port; write one such as tcp/80, udp/5000-5010, "
+        "tcp, icmp or all.",
     ),
     "a group like a network": (
-        lambda world: put(world, "groups", "blue", allow=["all"]),
-        "network_groups.blue: network_isolated has the same name; rename one of them.",
+        lambda world: put(world, "security_groups", "blue", allow=["all"]),
+        "network_security_groups.blue: network_isolated has the same name; rename one of them.",
     ),
     "the router's address": (
         lambda world: world.hosts["db1"].update(ansible_host="10.2.0.1"),
@@ -297,8 +297,8 @@ MISTAKES: dict[str, tuple[Callable[[Any], object], str]] = {
         "network_isolated.red.dns: 'ns1' is not an IP address.",
     ),
     "several sources": (
-        lambda world: put(world, "groups", "web", allow=[{"port": "tcp/80", "from": ["blue", "green"]}]),
-        "network_groups.web.allow[0].from: ['blue', 'green'] is not one source; write a rule for each.",
+        lambda world: put(world, "security_groups", "web", allow=[{"port": "tcp/80", "from": ["blue", "green"]}]),
+        "network_security_groups.web.allow[0].from: ['blue', 'green'] is not one source; write a rule for each.",
     ),
     "two balancers on one port": (
         lambda world: put(world, "balancers", "other", address="192.0.2.70", port="tcp/80", vms=["web1"]),
@@ -328,20 +328,20 @@ MISTAKES: dict[str, tuple[Callable[[Any], object], str]] = {
     ),
     "the router hides a source": (
         lambda world: (
-            put(world, "groups", "db", allow=["icmp", {"port": "tcp/5432", "from": "blue"}]),
+            put(world, "security_groups", "db", allow=["icmp", {"port": "tcp/5432", "from": "blue"}]),
             world.hosts["db1"].update(ansible_host="192.0.2.102", vm_nics=[{"network": "lan", "groups": ["db"]}]),
         ),
-        "network_groups.db.allow[1].from: VMs on bridges see blue with the address of its router; write 192.0.2.50 "
-        "instead.",
+        "network_security_groups.db.allow[1].from: VMs on bridges see blue with the address of its router; write "
+        "192.0.2.50 instead.",
     ),
     "a source without an address": (
         lambda world: (
             put(world, "routers", "main", nat=False),
-            put(world, "groups", "db", allow=[{"port": "tcp/5432", "from": "web"}]),
+            put(world, "security_groups", "db", allow=[{"port": "tcp/5432", "from": "web"}]),
             world.hosts["web1"].update(ansible_host="web1", vm_nics=[{"network": "blue", "groups": ["web"]}]),
             world.hosts["db1"].update(ansible_host="192.0.2.102", vm_nics=[{"network": "lan", "groups": ["db"]}]),
         ),
-        "network_groups.db.allow[0].from: the address of web1 is unknown; set `address` in its vm_nics.",
+        "network_security_groups.db.allow[0].from: the address of web1 is unknown; set `address` in its vm_nics.",
     ),
     "a future address of a node": (
         lambda world: (
@@ -461,9 +461,9 @@ def test_an_address_is_used_twice(isolated: Any) -> None:
 
 
 def test_the_plan_mentions_groups_that_nobody_has(isolated: Any, plan: Plan) -> None:
-    assert "network_groups: no VM has db." not in plan_lines(plan())
-    put(isolated, "groups", "db", allow=["icmp"])
-    assert "network_groups: no VM has db." in plan_lines(plan())
+    assert "network_security_groups: no VM has db." not in plan_lines(plan())
+    put(isolated, "security_groups", "db", allow=["icmp"])
+    assert "network_security_groups: no VM has db." in plan_lines(plan())
 
 
 def test_silent_nodes_are_the_only_problem(isolated: Any) -> None:

@@ -12,13 +12,13 @@ def test_without_groups_there_is_nothing_to_do(world: Any, plan: Plan) -> None:
     """Neither on the nodes nor in the definitions of the VMs."""
     before = plan()
     assert before["protection"] is None
-    world.nodes["network_groups"] = {"web": {"allow": ["tcp/80"], "antispoofing": True}}
+    world.nodes["network_security_groups"] = {"web": {"allow": ["tcp/80"], "antispoofing": True}}
     changed = plan()
     assert (changed["protection"], changed["domains"]) == (None, before["domains"])
 
 
 def test_rules(world: Any, plan: Plan) -> None:
-    world.nodes["network_groups"] = {
+    world.nodes["network_security_groups"] = {
         "web": {"allow": ["tcp/80-90", "icmp"]},
         "db": {"allow": [{"port": "tcp/5432", "from": "web"}, {"from": "198.51.100.0/24"}], "antispoofing": True},
     }
@@ -44,7 +44,7 @@ def test_groups_span_bridges_and_isolated_networks(world: Any, plan: Plan) -> No
     """A group as a source means all of its members, wherever they are."""
     world.nodes |= {
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24"}},
-        "network_groups": {"web": {"allow": []}, "db": {"allow": [{"port": "tcp/5432", "from": "web"}]}},
+        "network_security_groups": {"web": {"allow": []}, "db": {"allow": [{"port": "tcp/5432", "from": "web"}]}},
     }
     world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["web"]}]
     world.hosts["db1"] |= {"ansible_host": "db1", "vm_nics": [{"network": "blue", "groups": ["db"]}]}

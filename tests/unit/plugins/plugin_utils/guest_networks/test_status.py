@@ -9,7 +9,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status im
 NODE: dict[str, Any] = {
     "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}, "lonely": {"cidr": ["10.2.0.0/24"]}},
     "network_routers": {"main": {"uplink": "lan", "address": "192.0.2.50"}},
-    "network_groups": {"web": {"allow": ["tcp/80", {"port": "tcp/5432", "from": "db"}]}, "db": {"allow": []}},
+    "network_security_groups": {"web": {"allow": ["tcp/80", {"port": "tcp/5432", "from": "db"}]}, "db": {"allow": []}},
     "network_balancers": {"www": {"address": "192.0.2.70", "port": "tcp/80", "vms": ["web1", "web2"]}},
 }
 VMS: dict[str, dict[str, Any]] = {

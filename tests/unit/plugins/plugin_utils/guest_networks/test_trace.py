@@ -26,7 +26,7 @@ def ask(world: Any) -> Follow:
             "main": {"uplink": "lan", "address": "192.0.2.50"},
             "routed": {"uplink": "lan", "address": "192.0.2.51", "nat": False},
         },
-        "network_groups": {
+        "network_security_groups": {
             "web": {"allow": ["tcp/80-90"]},
             "db": {"allow": [{"port": "tcp/5432", "from": "web"}, {"port": "icmp", "from": "192.0.2.0/24"}]},
         },
@@ -45,7 +45,7 @@ BLUE = {"network": "blue", "address": "10.1.0.11", "groups": ["web"]}
 GREEN = {"network": "green", "address": "10.2.0.11", "groups": ["db"]}
 
 
-REFUSED = "The security groups of db1 (db) don't allow it from {}. Add a rule to network_groups.db.allow."
+REFUSED = "The security groups of db1 (db) don't allow it from {}. Add a rule to network_security_groups.db.allow."
 
 
 @pytest.mark.parametrize(

@@ -71,7 +71,7 @@ def test_ovn_agrees(world: Any, plan: Any, southbound: str) -> None:
             "green": {"cidr": "10.2.0.0/24", "router": "main"},
         },
         "network_routers": {"main": {"uplink": "lan", "address": "192.0.2.50"}},
-        "network_groups": {
+        "network_security_groups": {
             "web": {"allow": ["tcp/80", "icmp"]},
             "db": {"allow": [{"port": "tcp/5432", "from": "web"}]},
         },

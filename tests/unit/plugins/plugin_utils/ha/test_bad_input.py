@@ -240,9 +240,12 @@ CASES = {
         "remove vm_affinity_strict.",
     ),
     "too many apart by domain": (
-        both(every(vm_apart=["x"], vm_affinity_strict=True, vm_apart_by="domain"), put("nodes", "ha_domain", "rack1")),
-        "vm_apart x: 2 VMs (db1, web1) must run in different failure domains (ha_domain), but only 1 can run them; "
-        "use fewer VMs, or remove vm_affinity_strict.",
+        both(
+            every(vm_apart=["x"], vm_affinity_strict=True, vm_apart_by="domain"),
+            put("nodes", "ha_failure_domain", "rack1"),
+        ),
+        "vm_apart x: 2 VMs (db1, web1) must run in different failure domains (ha_failure_domain), but only 1 can run "
+        "them; use fewer VMs, or remove vm_affinity_strict.",
     ),
     "apart and together": (
         every(vm_apart=["x"], vm_together=["y"], vm_affinity_strict=True),
@@ -259,8 +262,8 @@ CASES = {
         "vm_nodes; correct these, or remove vm_affinity_strict.",
     ),
     "differs": (
-        put(*NODE1, "ha_token", 3000),
-        "ha_token differs between node1 and node2; set it once, for the group nodes.",
+        put(*NODE1, "ha_token_ms", 3000),
+        "ha_token_ms differs between node1 and node2; set it once, for the group nodes.",
     ),
 }
 
@@ -270,7 +273,9 @@ def test_one_sentence(cluster: Any, case: str) -> None:
     change, sentence = CASES[case]
     change(cluster)
     sentences, plan = cluster.judge()
-    assert [text for text in sentences if not text.startswith("ha_token differs between node1 and node3")] == [sentence]
+    assert [text for text in sentences if not text.startswith("ha_token_ms differs between node1 and node3")] == [
+        sentence
+    ]
     assert plan is None
 
 

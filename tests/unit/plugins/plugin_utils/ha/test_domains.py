@@ -19,7 +19,9 @@ def arrange(world: Any, layout: str, **variables: Any) -> None:
     world.available()
     world.nodes |= variables
     for name, letter in zip(world.groups["nodes"], layout, strict=True):
-        world.hosts[name] |= {"ha_witness": True, "ceph_osd_devices": []} if letter == "W" else {"ha_domain": letter}
+        world.hosts[name] |= (
+            {"ha_witness": True, "ceph_osd_devices": []} if letter == "W" else {"ha_failure_domain": letter}
+        )
         if letter == "W":
             world.facts[name]["osd_devices"] = []
 
@@ -90,7 +92,7 @@ def test_votes_are_dealt_out_evenly(world: Any, plan: Any) -> None:
         (RACKS, "acb", "replicated_zones", ["domain of node2, node3"]),
         ({}, "abc", "replicated_zones", ["to replicated_rule"]),
     ],
-    ids=["only ha_domain", "turned on", "unchanged", "renamed", "swapped", "turned off"],
+    ids=["only ha_failure_domain", "turned on", "unchanged", "renamed", "swapped", "turned off"],
 )
 def test_data_moves_only_as_announced(world: Any, variables: Any, zones: str, rule: str, notes: Any) -> None:
     arrange(world, "abc", **variables)

@@ -5,7 +5,7 @@ network_rollback_timeout: 600
 ceph_timeout: 900
 verify_timeout: 1200
 vm_wait: 3600
-ha_token: 60000
+ha_token_ms: 60000
 ha_storage_timeout: 30
 ha_watchdog_timeout: 120
 ceph_config:

@@ -1,0 +1,56 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Variables of the inventory and of playbooks whose old names work until 2.0. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Mapping
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+RENAMED = {
+    "ha_domain": "ha_failure_domain",
+    "ha_token": "ha_token_ms",
+    "leave_domains": "leave_vms",
+    "network_groups": "network_security_groups",
+}
+# Unanswered questions of a survey, and the defaults of roles.
+_UNSET: tuple[Any, ...] = (None, "", {})
+
+
+def new_name(name: str) -> str:
+    """The name that a variable has today."""
+    return RENAMED.get(name, name)
+
+
+def spellings(name: str, among: Container[str]) -> list[str]:
+    """The names, new and old, under which `among` has a variable."""
+    return [one for one in (name, *RENAMED) if new_name(one) == name and one in among]
+
+
+def rename_warnings(names: Container[str]) -> list[str]:
+    """A sentence for each old name in use."""
+    return [
+        f"{old} is now called {new}; rename it before cairn.hci 2.0." for old, new in RENAMED.items() if old in names
+    ]
+
+
+def _as_typed(value: Any) -> Any:
+    """A number or boolean as the text that -e passes for it."""
+    return str(value).lower() if isinstance(value, int) else value
+
+
+def with_new_names(values: Mapping[str, Any]) -> Object:
+    """The same variables under today's names. Raise ResourceError if the two names of one disagree."""
+    found = {name: value for name, value in values.items() if name not in RENAMED}
+    for old, new in RENAMED.items():
+        if old in values and found.get(new) in _UNSET:
+            found[new] = values[old]
+        elif values.get(old) not in _UNSET and _as_typed(values[old]) != _as_typed(found[new]):
+            raise ResourceError(f"{new} and its old name {old} have different values; use only {new}.")
+    return found

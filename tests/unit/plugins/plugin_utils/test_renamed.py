@@ -1,0 +1,60 @@
+"""Old names in the inventory."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import guest_networks
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import RENAMED
+
+ROOT = Path(__file__).resolve().parents[4]
+VALUES = {"ha_domain": "east", "ha_token": 3000, "network_groups": {"web": {"allow": ["tcp/80"]}}}
+
+
+@pytest.mark.parametrize("old", VALUES)
+def test_an_old_name_gives_the_same_plan_and_a_warning(world: Any, monkeypatch: pytest.MonkeyPatch, old: str) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(Display(), "warning", warnings.append)
+    monkeypatch.setattr("uuid.uuid4", lambda: "6f0f6c3e-0000-4000-8000-000000000000")
+    world.available()
+    without = world.judge()
+    world.nodes[RENAMED[old]] = VALUES[old]
+    expected = world.judge()
+    assert expected[0] == warnings == []
+    world.nodes[old] = world.nodes.pop(RENAMED[old])
+    assert world.judge() == expected != without
+    assert set(warnings) == {f"{old} is now called {RENAMED[old]}; rename it before cairn.hci 2.0."}
+
+
+def test_both_names_must_agree(world: Any) -> None:
+    world.nodes |= {"ha_token": "3000", "ha_token_ms": 3000}
+    assert world.judge()[0] == []
+    world.nodes["ha_token"] = 5000
+    sentence = "ha_token_ms and its old name ha_token have different values; use only ha_token_ms."
+    assert world.judge() == ([f"node1, node2, node3: {sentence}"], None)
+
+
+def test_a_typo_of_an_old_name_leads_to_the_new_one(world: Any) -> None:
+    world.hosts["node1"]["ha_domian"] = "east"
+    assert "did you mean ha_failure_domain?" in world.judge()[0][0]
+
+
+def test_the_status_shows_security_groups_under_their_old_name() -> None:
+    assert guest_networks(VALUES, {}, None)["groups"] == [{"name": "web", "allows": ["tcp/80"]}]
+
+
+def test_no_template_reads_only_one_of_the_names() -> None:
+    """It must use the plan, or the lookup cairn.hci.renamed."""
+    direct = re.compile(rf"(?<!renamed', ')\b({'|'.join([*RENAMED, *RENAMED.values()])})\b")
+    templates = re.compile(r"\{[{%].*?[%}]\}|(?:when|that): [^\n]*", re.DOTALL)
+    files = [path for kind in ("playbooks/**/*.yml", "roles/**/*.yml", "roles/**/*.j2") for path in ROOT.glob(kind)]
+    assert [path for path in files if direct.search(" ".join(templates.findall(path.read_text())))] == []
+
+
+def test_the_glossary_lists_the_old_names() -> None:
+    table = (ROOT / "docs/handbook/glossary.md").read_text().partition("## Old names")[2]
+    assert dict(re.findall(r"\| `(\w+)` \| `(\w+)` \|", table)) == RENAMED
