@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.disk_replacement import Host, Object, Request, plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Object, Request, plan
 
 
 def host_of(own: Mapping[str, Any], device: str) -> Host:

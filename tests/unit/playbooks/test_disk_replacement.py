@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.disk_replacement import Host, Request, plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Request, plan
 
 UP = {"up": True, "destroyed": False, "new": False, "replacing": False}
 DOWN = UP | {"up": False}
