@@ -1,20 +1,19 @@
 ---
-# ansible-builder build --tag cairn-hci
+# The image in which AWX runs the playbooks of a clone: ansible-builder build --tag cairn-hci
 version: 3
 images:
   base_image:
-    name: quay.io/centos/centos:stream10 # Maintained until 2030.
+    name: debian:13-slim
 dependencies:
-  python_interpreter:
-    package_system: python3
-    python_path: /usr/bin/python3
   ansible_core:
     package_pip: ansible-core>=2.19,<2.20
   ansible_runner:
     package_pip: ansible-runner
-  python:
-    - cryptography<51 # As in requirements.txt.
-  system:
-    - git-core [platform:rpm]
-    - openssh-clients [platform:rpm]
-    - sshpass [platform:rpm]
+  python: requirements.txt
+# ansible-builder expects dnf and ensurepip, so apt installs Python and the other packages first.
+options:
+  package_manager_path: /usr/bin/apt-get
+  skip_pip_install: true
+additional_build_steps:
+  prepend_base:
+    - RUN apt-get update && apt-get install -y --no-install-recommends git openssh-client python3-pip sshpass && apt-get distclean
