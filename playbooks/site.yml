@@ -19,11 +19,11 @@
   any_errors_fatal: true
   roles:
     - {role: cairn.hci.ha, tags: ha, when: cairn_plan.ha is not none}
-    - {role: cairn.hci.backup, tags: backup}  # VMs can start from backups.
-    - {role: cairn.hci.mirror, tags: mirror}
+    - {role: cairn.hci.backup, tags: [backup, vm]}  # VMs can start from backups.
+    - {role: cairn.hci.mirror, tags: [mirror, vm]}
     - {role: cairn.hci.vm, tags: vm}
     - {role: cairn.hci.monitoring, tags: monitoring}
-    - {role: cairn.hci.dns, tags: dns}
+    - {role: cairn.hci.dns, tags: [dns, vm]}
     - {role: cairn.hci.services, tags: services}
     - {role: cairn.hci.verify, tags: verify}
 - {name: Wait for started VMs, ansible.builtin.import_playbook: steps/wait.yml}

@@ -26,3 +26,10 @@ def test_site_runs_every_role() -> None:
 def test_no_folder_hides_a_playbook() -> None:
     """`ansible-playbook cairn.hci.site` would try to read a folder `site` instead of `site.yml`."""
     assert [path.name for path in PLAYBOOKS.iterdir() if path.is_dir() and path.with_suffix(".yml").exists()] == []
+
+
+def test_the_tag_vm_gives_a_new_vm_its_backups_its_mirror_and_its_name() -> None:
+    """The manager applies changes of VMs with this tag."""
+    roles = [role for play in yaml.safe_load(SITE.read_text()) for role in play.get("roles", [])]
+    tagged = {role["role"].removeprefix("cairn.hci.") for role in roles if "vm" in role["tags"]}
+    assert tagged >= {"backup", "mirror", "dns"}
