@@ -29,6 +29,7 @@ help: ## list the targets
 demo: venv ## create the lab, install a cluster on it and start some VMs
 	$(MAKE) lab
 	$(PLAYBOOK) playbooks/site.yml
+	@echo 'Next steps: docs/handbook/first-evening.md'
 
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
 	$(MAKE) -j2 nodes guest-image
@@ -108,6 +109,10 @@ artifact: venv
 galaxy: artifact ## run the checks of Ansible Galaxy, except ansible-lint (see "lint")
 	cd build/sanity && GALAXY_IMPORTER_RUN_ANSIBLE_LINT=false python -m galaxy_importer.main cairn-hci-*.tar.gz | tee importer.log
 	! grep -E '^(WARNING|ERROR)' build/sanity/importer.log
+
+execution-environment: venv ## build the image for AWX, and run Ansible in it; as root
+	command -v buildah && command -v mmdebstrap || { $(APT) update && $(APT) install --no-install-recommends buildah mmdebstrap; }
+	tests/execution_environment.sh
 
 sanity: artifact ## run ansible-test sanity on the built artifact
 	cd $(ARTIFACT) && ansible-test sanity --skip-test pslint --python $$(python -c 'import sys; print("%d.%d" % sys.version_info[:2])')

@@ -25,4 +25,4 @@ ansible-builder create --context "$work/context"
     ansible-runner --version
     ssh -V
     ansible-playbook --syntax-check playbooks/site.yml
-    ansible-doc cairn.hci.vm | grep "MODULE cairn.hci.vm"'
+    ansible-doc cairn.hci.vm | grep plugins/modules/vm.py'
