@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
             if not any(one["state"] in {"waiting", "running"} for one in answer["backups"].values()):
                 break
             if time.monotonic() - start > patience:
-                late = f"The backups are not done after {patience:g} s, and continue; see cairn.backups."
+                late = f"The backups are not done after {patience:g} s, and continue; see 'journalctl -u cairn-backup'."
                 return result | answer | {"failed": True, "msg": late}
             time.sleep(LOOK)
             answer = self.look(answer, task_vars)

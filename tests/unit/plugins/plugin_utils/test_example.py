@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
@@ -20,7 +21,10 @@ EXAMPLE = "inventories/example/hosts"
 def example(world: Any, request: pytest.FixtureRequest) -> Any:
     """The example on three bare nodes, with an existing image."""
     text = (ROOT / EXAMPLE).read_text() if request.param == "today" else git("show", f"{last_release()}:{EXAMPLE}")
-    tree = yaml.safe_load(text)
+    return declare(world, yaml.safe_load(text))
+
+
+def declare(world: Any, tree: Any) -> Any:
     found = {name: world.vms[name] for name in ("vm_images", "vm_ssh_keys")}
     world.groups = {group: list(tree[group]["hosts"]) for group in ("nodes", "vms")}
     world.hosts = tree["nodes"]["hosts"] | tree["vms"]["hosts"]
@@ -60,3 +64,16 @@ def test_every_variable_and_choice_of_the_last_release_is_understood() -> None:
     then = variables(git("show", file) for file in files)
     assert len(then) > 100
     assert then - variables(path.read_text() for path in ROOT.glob("roles/*/meta/argument_specs.yml")) == set()
+
+
+def test_the_lab_accepts_the_edits_of_the_first_evening(world: Any) -> None:
+    files = ("inventories/lab/hosts", "docs/handbook/first-evening.md")
+    hosts, page = ((ROOT / file).read_text().replace("10.77.0.", "192.0.2.") for file in files)
+    tree = yaml.safe_load(hosts)
+    for group, part, lines in re.findall(r"^    (nodes|vms):\n +(hosts|vars):\n((?: .+\n)+)", page, re.MULTILINE):
+        tree[group][part] |= yaml.safe_load(lines)
+    world.add_node("node4")
+    sentences, plan = declare(world, tree).judge()
+    assert sentences == []
+    assert "node4" in plan["nodes"]
+    assert "web3" in plan["backup"]["vms"]
