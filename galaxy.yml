@@ -1,7 +1,7 @@
 ---
 namespace: cairn
 name: hci
-version: 0.1.0
+version: 1.0.0
 readme: README.md
 authors:
   - The cairn.hci authors (@cairn-hci)
@@ -29,12 +29,19 @@ build_ignore:
   - ansible.cfg
   - benchmarks
   - build
+  - changelogs/.plugin-cache.yaml
   - collections
+  - context
   - docs/generate.py
   - execution-environment.yml
   - installer
   - inventories/lab
+  # The handbook's places for your own inventory, with its secrets.
+  - inventories/mine
+  - inventories/restored
+  - inventory
   - lab
   - molecule
   - pyproject.toml
   - requirements*
+  - tests/execution_environment.sh

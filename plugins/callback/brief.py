@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: brief
 type: stdout
 short_description: Show only what changes, fails or needs attention
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Like P(ansible.builtin.default#callback), but hides what is skipped or unchanged, except for messages to people.

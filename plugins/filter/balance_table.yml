@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: balance_table
   short_description: Format a plan for balancing as text tables
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the migrations, and the usage of each node before and after them.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: benchmark_table
   short_description: Format a benchmark as text tables
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the figures of each path, disk and pool beside its earlier ones.

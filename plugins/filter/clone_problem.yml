@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: clone_problem
   short_description: Say which clones keep VMs from being removed
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns one sentence for all disks of the VMs, or an empty string if they have no clones.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: comma_separated
   short_description: Split a comma-separated value into names
-  version_added: 0.1.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns each name once, without surrounding spaces. An empty value, such as an unanswered question of a survey, returns an empty list.

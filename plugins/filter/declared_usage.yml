@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: declared_usage
   short_description: Collect the sizes of VMs and nodes for a report
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the VMs of the inventory with their groups, and the room that each node has for them.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: disk_replacement
   short_description: Plan the replacement of a disk with OSDs
-  version_added: 0.1.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Determines which steps of C(playbooks/replace_disk.yml) each OSD of a disk needs. After an interrupted run, the plan contains only the remaining steps.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: ending
   short_description: Find certificates that expire soon
-  version_added: 0.1.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns which of the cluster's certificates have expired, or will expire within a number of days.

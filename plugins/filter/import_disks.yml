@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: import_disks
   short_description: Assign the disks of a machine to RBD images
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the option C(disks) of M(cairn.hci.rbd_import). Fails if there are not as many images as disks.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: import_source
   short_description: Find out where a VM to import is
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Splits a source, such as C(/srv/web9.ova), C(node1:/srv/web9.ova), C(https://example.com/web9.ova), C(libvirt://root@old1/web9) or

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: imported_vm
   short_description: Convert a machine of another system to the variables of a VM
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns C(vm_memory), C(vm_vcpus), C(vm_firmware), C(vm_disks) and C(vm_nics). MAC addresses are kept.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: inventory_lines
   short_description: Write hosts and their variables as lines for an inventory
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns YAML that declares the hosts in a group. Merge it into the inventory to keep them.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: job_templates
   short_description: Convert the operator's actions to job templates of AWX
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - C(playbooks/awx.yml) creates these templates.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: keyring_secrets
   short_description: Read the keys in a keyring of Ceph
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Finds the key of each client in the output of C(ceph auth get), or of several such commands.

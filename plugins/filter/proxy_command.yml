@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: proxy_command
   short_description: Reach hosts behind the nodes with SSH
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the argument of C(ssh) with which a host is reached through a node. If a node is down, the next one is tried.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: restored_variables
   short_description: Choose the variables of a VM that is restored from a backup
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the variables that a VM had in the inventory when it was backed up. If it gets another name, it doesn't get the old addresses.

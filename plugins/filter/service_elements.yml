@@ -1,7 +1,7 @@
 DOCUMENTATION:
   name: service_elements
   short_description: Create Pacemaker's resources for S3 and NFS
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Converts the plan of the services into elements for M(cairn.hci.cib).

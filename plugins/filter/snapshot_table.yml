@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: snapshot_table
   short_description: Format snapshots of VMs as a text table
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns a table of snapshots with the space that each one holds, and their sum.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: started_before_key
   short_description: List the virtual machines that have an old key of their disks
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - A running virtual machine keeps the key that libvirt had when it was started.

@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: unanswered
   short_description: Explain why nodes did not answer
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns why nodes did not answer playbooks/steps/ask.yml, with the remedy.

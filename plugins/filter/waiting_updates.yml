@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: waiting_updates
   short_description: Find updates that wait for an administrator
-  version_added: 0.2.0
+  version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns which nodes and storage VMs have updates that aren't automatic, because they would disturb the cluster.

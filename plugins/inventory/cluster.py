@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = """
 name: cluster
 short_description: VMs and nodes of the living cluster
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Asks the cluster's manager for its VMs and nodes, so that other playbooks can choose them by state, node or group.

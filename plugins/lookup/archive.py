@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = """
 name: archive
 short_description: Pack a folder of the controller into an archive
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Creates a C(.tar) file that exists until the end of the run. The same files always make the same archive.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = """
 name: bmc_password
 short_description: Return a new password that the BMCs of all makers accept
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Each call returns another random password, so keep the result in a fact.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: appliance_info
 short_description: Read a virtual machine that another system has exported
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Reads an OVA, an OVF description with its disks beside it, or a single disk image, without unpacking anything.

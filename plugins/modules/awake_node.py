@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: awake_node
 short_description: Wake nodes that are switched off to save power
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Has the cluster switch on nodes that sleep because of C(ha_sleep), and waits until they can take VMs, for about 15

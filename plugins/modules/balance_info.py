@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: balance_info
 short_description: Return the migrations that would even out the nodes
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Measures the load of the running VMs, and plans few live migrations that even out memory, vcpus and load among the

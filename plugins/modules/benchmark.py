@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: benchmark
 short_description: Find slow disks and links in a cluster that is in use
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Measures the paths between nodes, the disks of OSDs and a pool, one at a time and in short bursts.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: benchmark_probe
 short_description: Let a node take part in a benchmark of the network
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Starts a process of the user C(nobody) that sends and receives for M(cairn.hci.benchmark). It listens on the last

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: bmc_user
 short_description: Manage users of a server's own BMC
-version_added: 0.1.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Creates, changes and removes users of the BMC through the server's IPMI device, C(/dev/ipmi0). It needs root, but

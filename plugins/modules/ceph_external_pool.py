@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_external_pool
 short_description: Check and claim pools of an external Ceph cluster
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Checks that both clients can use the pools from this node, and that blocklisting its address would fence the node.

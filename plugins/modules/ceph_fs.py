@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_fs
 short_description: Create, start and stop CephFS file systems
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Waits until the metadata servers have started or stopped serving the file system. It never removes one.

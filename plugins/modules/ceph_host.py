@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_host
 short_description: Remove servers from the maps of a Ceph cluster
-version_added: 0.1.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Removes the monitor, the manager with its key, the OSD flags and the CRUSH bucket of a server, which may be dead.

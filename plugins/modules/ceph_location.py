@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_location
 short_description: Put hosts into failure domains in Ceph's CRUSH map
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Puts hosts into buckets of the type C(zone) below the root C(default), also before they have OSDs.

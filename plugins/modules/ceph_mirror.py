@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_mirror
 short_description: Link a Ceph pool to another cluster for RBD mirroring
-version_added: 0.3.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Links a pool to the pool of the same name in another cluster, so that RBD images can be mirrored in both directions.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_release
 short_description: Finish an upgrade of Ceph
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Sets C(require-osd-release), which enables the features of a release and locks older OSDs out. It can't be undone.

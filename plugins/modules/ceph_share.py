@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_share
 short_description: Manage shares of a CephFS file system
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - A share is a directory at the top of the file system. Everybody may write to a new one, as to C(/tmp).

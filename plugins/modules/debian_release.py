@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: debian_release
 short_description: Check and download the upgrade to Debian's next release
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Rehearses the upgrade with a copy of the node's package sources, also in check mode, and downloads the packages.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: first_login
 short_description: Find out how to become root on new servers
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - A step of C(playbooks/bootstrap.yml). Runs on the controller, and changes nothing.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: installation
 short_description: Copy the installer from a server's memory to its disks
-version_added: 0.1.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Installs Debian on a server that has booted the image of C(make installer). The disks boot by BIOS and by UEFI.

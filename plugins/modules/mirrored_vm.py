@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: mirrored_vm
 short_description: Move virtual machines between two clusters that mirror their disks
-version_added: 0.3.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Makes this cluster, or the second one, the owner of VMs whose disks are mirrored. Only the owner can write to the

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ovn_info
 short_description: Return information about isolated networks
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Returns what OVN has decided itself, such as the addresses of VMs without a declared one, and the node of each

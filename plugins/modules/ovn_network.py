@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ovn_network
 short_description: Manage isolated networks in OVN
-version_added: 0.1.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Configures the virtual switches, routers, security groups and load balancers of isolated networks, with DHCP and

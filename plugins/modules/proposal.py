@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: proposal
 short_description: Propose an inventory for new servers, and write it if people agree
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - A step of C(playbooks/bootstrap.yml). Runs on the controller, and changes no server.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rbd_import
 short_description: Import the disks of a machine from another system into RBD
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Creates RBD images that a VM can use at once, on any node. Ceph fetches what the VM reads from this node, and copies

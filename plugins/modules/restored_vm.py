@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: restored_vm
 short_description: Create the disks of virtual machines from backups
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Creates the disks of VMs from backups that the role C(cairn.hci.backup) has made. That takes seconds, whatever their

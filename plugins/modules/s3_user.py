@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: s3_user
 short_description: Manage the users of Ceph's S3 gateway
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Each user has one key, whose secret Ceph generates. Other keys of the user are removed; buckets never are.

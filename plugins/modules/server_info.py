@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: server_info
 short_description: Return how a new server is cabled, and which of its disks are empty
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Finds out what C(playbooks/bootstrap.yml) needs to propose an inventory, in addition to M(cairn.hci.node_info).

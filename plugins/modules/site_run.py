@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: site_run
 short_description: Run site.yml with an inventory that was just written
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - A step of C(playbooks/bootstrap.yml). Starts another C(ansible-playbook) on the controller, and shows its output.

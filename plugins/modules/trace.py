@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: trace
 short_description: Say whether a packet would reach a VM
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Follows a packet through networks, routers and security groups, and says in words what would stop it.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: usage_report
 short_description: Report who uses how much, and what will be full when
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Adds up the sizes of VMs and the space of their RBD images by group, and forecasts when memory, vcpus, pools and

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_backup
 short_description: Back up virtual machines now
-version_added: 0.3.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Backs up VMs now, whatever their schedule, and waits until it is done.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_clone
 short_description: Create the disks of new virtual machines as clones of other machines
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Clones all disks of a VM, or of one of its snapshots. That takes no time and no space, whatever their size.

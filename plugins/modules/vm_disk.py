@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_disk
 short_description: Move the disks of VMs to other pools, or from a node into the cluster
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Moves each disk whose data is elsewhere. VMs that run keep running.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_power
 short_description: Start, stop, pause and restart virtual machines
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Changes the power of any number of VMs with one task on one node, and nothing else of them.

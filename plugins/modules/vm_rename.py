@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_rename
 short_description: Rename virtual machines
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Shuts a VM down and renames it, together with its disks, snapshots and definition.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_snapshot
 short_description: Take and remove snapshots of virtual machines, and roll back to them
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - A snapshot has all disks of a VM as they were at one moment. The guest agent freezes the file systems meanwhile.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: vm_snapshot_info
 short_description: Return the snapshots of virtual machines, and the space that they hold
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Returns the snapshots of VMs, wherever they run, including those that backups and a second cluster keep.

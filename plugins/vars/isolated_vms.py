@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = """
 name: isolated_vms
 short_description: Reach virtual machines in isolated networks
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Sets the variables with which Ansible reaches VMs in the networks of C(network_isolated), unless the inventory does.

@@ -15,5 +15,6 @@ def git(*words: str) -> str:
 
 
 def last_release() -> str:
-    """Return its tag."""
-    return next(iter(git("tag", "--sort=-v:refname", "--merged", "HEAD", "--list", "v[0-9]*", "[0-9]*").split()), FIRST)
+    """Return its tag. The commit of a release is compared with the release before it, not with itself."""
+    tags = git("tag", "--sort=-v:refname", "--merged=HEAD", "--no-contains=HEAD", "--list", "v[0-9]*", "[0-9]*")
+    return next(iter(tags.split()), FIRST)
