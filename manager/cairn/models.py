@@ -48,6 +48,7 @@ class NodeState(StrEnum):
 
     ONLINE = "online"
     DRAINED = "in maintenance"
+    ASLEEP = "asleep"  # out of service because of ha_sleep, also while it shuts down or boots
     UNWATCHED = "not watched"
     LOST = "lost"
     SILENT = "does not answer"
@@ -88,7 +89,7 @@ class Node(BaseModel):
     osds: list[Osd] = []
     links: list[Link] = []
     seen: datetime | None = None  # its last answer
-    asleep: bool = False  # out of service because of ha_sleep
+    witness: bool = False  # it votes, but has neither VMs nor data
 
 
 class VmState(StrEnum):
@@ -194,6 +195,7 @@ class Storage(BaseModel):
     """Ceph."""
 
     answers: bool = True
+    external: bool = False  # others run it; size and usage are those of their whole cluster
     health: str = ""
     checks: list[str] = []
     size: int = 0
@@ -487,7 +489,7 @@ class Run(BaseModel):
     check: bool = False
     steps: list[Step] = []
     problems: list[Problem] = []
-    table: str = Field(default="", description="The table of the cluster that a run ends with")
+    table: str = Field(default="", description="What a run ends with: a plan, a report or the cluster")
 
 
 # -- People

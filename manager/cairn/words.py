@@ -70,6 +70,11 @@ def names(items: Sequence[str], most: int = 3) -> str:
     return " and ".join([part for part in (", ".join(items[:-1]), items[-1]) if part])
 
 
+def are(items: Sequence[str]) -> str:
+    """Begin a sentence about one or several: node1 is, node1 and node2 are."""
+    return f"{names(items)} {'is' if len(items) == 1 else 'are'}"
+
+
 def duration(seconds: float) -> str:
     """Write how long something took: 9 s, 1 min 12 s, 3 h 40 min, 41 days."""
     whole = round(seconds)

@@ -37,6 +37,7 @@ from cairn.models import (
 
 out = Console(highlight=False, soft_wrap=True)
 err = Console(highlight=False, soft_wrap=True, stderr=True)
+NOTES = 5  # of a step, as in the console
 RED = {NodeState.LOST, NodeState.SILENT, VmState.FAILED, "failed", "refused", "interrupted"}
 
 
@@ -108,16 +109,17 @@ def vms(found: list[Vm]) -> Table:
 
 def nodes(found: list[Node]) -> Table:
     """Show nodes."""
-    rows = [
-        (node.name, node.state, moment(node.since), percent(node.cpu), words.size(node.room), _osds(node))
-        for node in found
-    ]
+    rows = [(node.name, node.state, moment(node.since), percent(node.cpu), _room(node), _osds(node)) for node in found]
     return table("Node,State,Since,>Load,>Memory for VMs,OSDs", rows)
+
+
+def _room(node: Node) -> str:
+    return "witness" if node.witness else words.size(node.room)
 
 
 def _osds(node: Node) -> str:
     down = [f"osd.{osd.id}" for osd in node.osds if not osd.up]
-    return f"{words.names(down)} down" if down else f"{len(node.osds)} up"
+    return f"{words.names(down)} down" if down else f"{len(node.osds)} up" if node.osds else "none"
 
 
 def state(found: State) -> Group:
@@ -125,10 +127,11 @@ def state(found: State) -> Group:
     running = sum(vm.state == VmState.RUNNING for vm in found.vms)
     promised = sum(vm.memory for vm in found.vms if vm.node)
     room = sum(node.room for node in found.nodes if node.state == NodeState.ONLINE)
+    storage = "External storage" if found.storage.external else "Storage"
     facts = {
         "VMs": f"{running} of {len(found.vms)} run",
         "Memory": words.share(promised, room) if room else "",
-        "Storage": words.share(found.storage.used, found.storage.size) if found.storage.size else "",
+        storage: words.share(found.storage.used, found.storage.size) if found.storage.size else "",
         "Backups": _backups(found.vms),
         "Health": f"{found.health} %",
     }
@@ -196,7 +199,11 @@ def _saved(found: Saved) -> Table:
 
 def steps(found: Sequence[Step]) -> Table:
     """Show what a run did."""
-    rows = [(step.title, words.duration(step.seconds), step.state if step.state == "failed" else "") for step in found]
+    rows = []
+    for step in found:
+        rows.append((step.title, words.duration(step.seconds), step.state if step.state == "failed" else ""))
+        rows += [(f"  {note}", "", "") for note in step.notes[:NOTES]]
+        rows += [(f"  and {len(step.notes) - NOTES} more", "", "")] if step.notes[NOTES:] else []
     return table(" ,> , ", rows)
 
 
@@ -205,6 +212,7 @@ def run(found: Run) -> Group:
     seconds = (found.ended - found.started).total_seconds() if found.ended and found.started else 0
     took = f" in {words.duration(seconds)}" if seconds else ""
     parts: list[RenderableType] = [steps(found.steps)] if found.steps else []
+    parts += [Text(found.table)] if found.table else []
     return Group(*parts, problems(found.problems), Text(f"{found.title}: {found.state}{took}. Run {found.id}"))
 
 

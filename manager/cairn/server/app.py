@@ -21,7 +21,7 @@ from cairn.server.newcomers import Newcomers
 from cairn.server.runs import Catalogue, Runs
 from cairn.server.settings import Settings
 
-AWAY = (NodeState.LOST, NodeState.SILENT)
+AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.ASLEEP)
 
 
 def assemble(settings: Settings) -> Manager:

@@ -8,8 +8,11 @@ from cairn.models import Problem
 
 # A sentence begins with its hosts, its variable or both: "web1, web2: vm_memory: ...", "vm_images.debian: ...".
 HOSTS = re.compile(r"([\w.-]+(?:, [\w.-]+)*(?: and \d+ more)?): (?=\S)")
-PREFIXES = "ansible|base|ceph|ha|libvirt|manager|monitoring|network|preflight|storage|verify|vm"
-VARIABLE = re.compile(rf"((?:{PREFIXES})_[a-z_]+)")
+PREFIXES = (
+    *("ansible", "backup", "base", "ceph", "ha", "installer", "libvirt", "manager"),
+    *("mirror", "monitoring", "network", "preflight", "services", "storage", "verify", "vm"),
+)
+VARIABLE = re.compile(rf"((?:{'|'.join(PREFIXES)})_[a-z_]+)")
 
 
 def explain(sentence: str) -> Problem:

@@ -19,7 +19,7 @@ from cairn.server.access.rights import (
     check_start,
     check_vm,
 )
-from cairn.server.access.scope import change_for, diff_for, run_for, state_for
+from cairn.server.access.scope import change_for, diff_for, run_for, state_for, verbs_for
 from cairn.server.access.size import SmallRequests
 from cairn.server.access.users import Users
 
@@ -45,6 +45,7 @@ __all__ = [
     "require",
     "run_for",
     "state_for",
+    "verbs_for",
 ]
 
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from cairn.models import Change, Problem, Run, State, Storage, User
+from cairn.models import Change, Problem, Run, State, Storage, User, Verb
+from cairn.server.manager import Manager
 
 OTHERS = "Something that doesn't belong to you is in the way. Ask who runs the cluster."
 
@@ -58,3 +59,13 @@ def _known(user: User, problems: Sequence[Problem]) -> list[Problem]:
 def _owns(user: User, hosts: Iterable[str]) -> bool:
     names = set(hosts)
     return bool(names) and names <= set(user.vms or [])
+
+
+def verbs_for(user: User, parts: Manager) -> list[Verb]:
+    """Return what to offer a user. The disks of an external Ceph are its owner's business."""
+    verbs = parts.catalogue.verbs()
+    if user.vms is not None:
+        verbs = [verb for verb in verbs if verb.about == "vm" and not verb.whole]
+    elif parts.cluster.state(watching=False).storage.external:
+        verbs = [verb for verb in verbs if verb.about != "disk"]
+    return [verb for verb in verbs if parts.users.may(user.model_copy(update={"vms": None}), verb.role)]

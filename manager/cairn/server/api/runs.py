@@ -9,7 +9,7 @@ from fastapi.responses import PlainTextResponse, Response
 
 from cairn.errors import Missing
 from cairn.models import Order, Run, User, Verb
-from cairn.server.access import CurrentUser, check_run, run_for
+from cairn.server.access import CurrentUser, check_run, run_for, verbs_for
 from cairn.server.api.common import Everything, Limit, media
 from cairn.server.manager import Parts
 
@@ -19,9 +19,7 @@ router = APIRouter(tags=["runs"])
 @router.get("/verbs")
 def verbs(parts: Parts, user: CurrentUser) -> list[Verb]:
     """Return what can be run, with the questions of each. Everybody sees only what they may do."""
-    tenant = user.vms is not None
-    known = [verb for verb in parts.catalogue.verbs() if not tenant or (verb.about == "vm" and not verb.whole)]
-    return [verb for verb in known if parts.users.may(user.model_copy(update={"vms": None}), verb.role)]
+    return verbs_for(user, parts)
 
 
 @router.get("/runs")

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
 from cairn.errors import Refused
-from cairn.models import Role, Run, State, User
+from cairn.models import NodeState, Role, Run, State, User
 from cairn.server.background import Background
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ class Nightly(Background):
 
     def must_wait(self) -> bool:
         """Whether a node is asleep. The check needs all of them."""
-        return any(node.asleep for node in self.state().nodes)
+        return any(node.state == NodeState.ASLEEP for node in self.state().nodes)
 
     def start(self) -> Run:
         """Start the check now."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from urllib.parse import urlencode
 
 from cairn.models import Change, ChangeState, Problem, Run, RunState
 from cairn.words import duration
@@ -112,6 +113,14 @@ class Entry:
         place = "groups" if edits[0].whole_group else "vms"
         form = "/new" if edits[0].new else f"/{place}/{edits[0].host}/settings/{','.join(edits[0].settings)}"
         return f"{form}?again={self.change.id}"
+
+    @property
+    def again(self) -> str:
+        """The address of its verb's form, with the same answers."""
+        if not self.run:
+            return ""
+        lists = {name: ",".join(map(str, one)) for name, one in self.run.answers.items() if isinstance(one, list)}
+        return f"/do/{self.run.verb}?{urlencode(self.run.answers | lists)}"
 
     @property
     def differs(self) -> bool:

@@ -13,6 +13,7 @@ import yaml
 
 from cairn.errors import Refused
 from cairn.models import Problem
+from cairn.server.runs.catalogue import WORDS
 
 # Labels that the variable's name doesn't give.
 LABELS = {
@@ -72,10 +73,10 @@ class Field:
 
     def text(self, value: Any) -> str:
         """Write a value as the form shows it."""
-        if value is None:
+        if value in (None, ""):
             return ""
-        if self.type == "bool":
-            return "yes" if value else "no"
+        if self.type == "bool":  # A form that is shown again has texts.
+            return "yes" if WORDS.get(str(value).lower()) else "no"
         if self.type == "list":
             return ", ".join(str(item) for item in value)
         if self.type == "yaml":

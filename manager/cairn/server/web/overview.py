@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from cairn.models import Level, Loss, NodeState, Problem, State
-from cairn.words import count, names
+from cairn.words import are, count, names
 
 RESERVE = "reserve"  # the key of the problem that the cluster could not lose a node
 
@@ -29,6 +29,7 @@ def headline(state: State) -> Headline:
     if not state.nodes:
         return Headline("No nodes yet.")
     away = [node.name for node in state.nodes if node.state == NodeState.DRAINED]
+    asleep = [node.name for node in state.nodes if node.state == NodeState.ASLEEP]
     first = next((problem for problem in state.problems if not problem.acknowledged), None)
     text = "Everything runs, and would go on without any one node."
     if first and first.key == RESERVE:
@@ -36,7 +37,9 @@ def headline(state: State) -> Headline:
     elif first:
         text = first.text
     elif away:
-        text = f"Everything runs. {names(away)} {'is' if len(away) == 1 else 'are'} in maintenance."
+        text = f"Everything runs. {are(away)} in maintenance."
+    elif asleep:
+        text = f"Everything runs. {are(asleep)} asleep."
     return Headline(text, first, away[0] if away else "")
 
 

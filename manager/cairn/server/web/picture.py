@@ -10,7 +10,7 @@ from math import log
 from types import MappingProxyType
 
 from cairn.models import Loss, Node, NodeState, State, Vm, VmState
-from cairn.words import Clock, count, names, natural, percent, size
+from cairn.words import Clock, are, count, natural, percent, size
 
 MOST = 40  # VMs of a node that are drawn one by one
 LONGEST = 10  # VMs in a strip
@@ -81,7 +81,7 @@ def cuts(sizes: tuple[int, ...], room: int) -> tuple[int, ...]:
         options = []
         for start in range(max(end - LONGEST, 0), end):
             height = sum(sizes[start:end])
-            shapes = (max(size, 1) * room * WIDTH / max(height, 1) ** 2 for size in sizes[start:end])
+            shapes = (max(size, 1) * max(room, 1) * WIDTH / max(height, 1) ** 2 for size in sizes[start:end])
             ugly = sum(log(shape / SHAPE) ** 2 for shape in shapes)
             ugly += height * 10 < room  # too low for two lines
             options.append((best[start][0] + ugly, (*best[start][1], end)))
@@ -108,6 +108,10 @@ def box(node: Node, vms: list[Vm], clock: Clock, busy: Mapping[str, str]) -> Box
     """Return a node as it is."""
     here = [block(vm, busy.get(vm.name, "")) for vm in vms if vm.node == node.name and has_memory(vm)]
     since = f" since {clock.moment(node.since)}" if node.since else ""
+    if node.state == NodeState.ASLEEP:
+        return Box(node, here, f"asleep{since}", "away", "Switched off to save power.")
+    if node.witness and node.state in (NodeState.ONLINE, NodeState.DRAINED):
+        return Box(node, here, f"witness, {node.state}", "away", "Votes, but runs no VMs and stores no data.")
     if node.state not in (NodeState.DRAINED, NodeState.LOST):
         return Box(node, here, count(len(here), "VM") if node.state == NodeState.ONLINE else f"{node.state}{since}")
     elsewhere = [vm for vm in vms if vm.home == node.name and vm.node != node.name]
@@ -150,6 +154,6 @@ def _survivor(before: Box, loss: Loss, memory: dict[str, int]) -> Box:
         return before
     note = count(len(stay) + len(come), "VM")
     if off:
-        note += f"; {names(off)} {'is' if len(off) == 1 else 'are'} off to make room"
+        note += f"; {are(off)} off to make room"
     new = [Block(vm, memory.get(vm, 0), f"from {loss.node}", kind="new") for vm in come]
     return Box(before.node, stay + new, note, before.kind, before.text)

@@ -106,7 +106,11 @@ def test_every_verb_is_a_command(cairn: Run) -> None:
 
 def test_a_run_that_changes_nothing_prints_its_answer(cairn: Run) -> None:
     assert cairn("run", "status")[:2] == (0, "Ceph is well.\nNODE   STATE\nnode1  online\n")
-    assert "Run r" in cairn("run", "drain", "--node", "node1")[1]
+
+
+def test_other_runs_print_their_table_between_steps_and_result(cairn: Run) -> None:
+    assert re.search(r"Look at all.*node1  online.*Run r", cairn("run", "balance")[1], re.DOTALL)
+    assert "Ceph is well." in cairn("run", "client", "--client", "k8s")[1]
 
 
 def test_networks(cairn: Run) -> None:

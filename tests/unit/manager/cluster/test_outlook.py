@@ -17,7 +17,7 @@ from cairn.server.cluster.outlook.room import Room
 from cairn.server.cluster.picture.problems import problems
 
 from .conftest import Recording
-from .test_picture import away, drained
+from .test_picture import attributes, away, drained
 
 GIB = 1 << 30
 
@@ -92,6 +92,20 @@ def test_where_a_vm_may_run(healthy: Recording, settings: dict[str, Any], text: 
     assert other == (not settings, text)
     assert here[0] is False
     assert here[1].startswith("Runs here. If node3 is lost, web1 restarts on node")
+
+
+def test_a_sleeping_node_is_neither_lost_nor_in_maintenance(healthy: Recording) -> None:
+    healthy.cib(attributes("node1", {"standby": "on", "cairn-sleep": '["asleep", 1, ""]'}))
+    healthy.cib(away("node1"))
+    assert (healthy.state.nodes[0].state, healthy.problems) == ("asleep", [])
+    assert next(places(healthy, "web1")) == (False, "Asleep")
+
+
+def test_a_witness_has_no_room(healthy: Recording) -> None:
+    healthy.cib(attributes("node1", {"cairn-witness": "true"}))
+    healthy.know(nodes={**healthy.known.nodes, "node1": {"ha_witness": True}})
+    assert next(places(healthy, "web1")) == (False, "A witness runs no VMs")
+    assert healthy.state.nodes[0].room == 0
 
 
 def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:

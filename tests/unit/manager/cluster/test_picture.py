@@ -31,12 +31,17 @@ def away(node: str, *, expected: str = "down") -> Callable[[str], str]:
     return lambda cib: re.sub(state, rf'\1 in_ccm="0" crmd="0"\2 join="down" expected="{expected}"', cib)
 
 
+def attributes(node: str, values: dict[str, str]) -> Callable[[str], str]:
+    """Return a change of the CIB: a node has more attributes."""
+    start = f'<instance_attributes id="cairn-attributes-{node}">'
+    pairs = "".join(f"<nvpair id='{name}-{node}' name='{name}' value='{value}'/>" for name, value in values.items())
+    return lambda cib: cib.replace(start, start + pairs)
+
+
 def drained(node: str) -> Callable[[str], str]:
     """Return a change of the CIB: a node takes no VMs, and web1 returns to it."""
-    standby = '<nvpair id="standby" name="standby" value="on"/>'
     home = f'<rsc_location id="drained-web1" rsc="vm-web1" node="{node}" score="15000"/></constraints>'
-    attributes = f'<instance_attributes id="cairn-attributes-{node}">'
-    return lambda cib: cib.replace(attributes, attributes + standby).replace("</constraints>", home)
+    return lambda cib: attributes(node, {"standby": "on"})(cib).replace("</constraints>", home)
 
 
 def states(cluster: Recording) -> dict[str, tuple[str, str]]:
@@ -112,6 +117,15 @@ def test_maintenance(healthy: Recording) -> None:
     assert healthy.state.nodes[0].state == NodeState.DRAINED
     assert {vm.name: vm.home for vm in healthy.state.vms} == {"db1": "", "web1": "node1", "web2": ""}
     assert healthy.problems == []
+
+
+def test_of_an_external_ceph_only_its_own_words_say_what_is_down(healthy: Recording) -> None:
+    assert healthy.known.ceph
+    check = {"severity": "HEALTH_WARN", "summary": {"message": "1 osds down"}}
+    healthy.known.ceph.status["health"]["checks"]["OSD_DOWN"] = check
+    assert healthy.sentences == []
+    healthy.know(nodes={name: {**one, "ceph_external": {"fsid": "x"}} for name, one in healthy.known.nodes.items()})
+    assert healthy.sentences == ["Ceph: 1 osds down."]
 
 
 def test_silent_engines_are_not_empty_ones(healthy: Recording) -> None:

@@ -232,7 +232,7 @@ class DemoRuns(_Part):
         )
         changes = self._catalogue.verb(verb).changes
         steps = [Step(title="Look at all 3 nodes", seconds=3, notes=[] if changes else ["Ceph is well."])]
-        table = "" if changes else "NODE   STATE\nnode1  online"
+        table = "NODE   STATE\nnode1  online"
         self._runs[run.id] = run.model_copy(
             update={"state": RunState.DONE, "ended": NOW, "steps": steps, "table": table}
         )

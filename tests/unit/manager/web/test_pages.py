@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 import pytest
-from cairn.models import Role, User
+from cairn.models import Role, RunState, User
 from cairn.server.manager import Manager
 from cairn.server.web.picture import MOST
 
@@ -33,6 +33,7 @@ PAGES = {
     "/new": "the next free address",
     "/do": "Drain a node for maintenance",
     "/do/drain?node=node1": "Leave VMs that belong to one node",
+    "/do/upgrade": 'href="/handbook/maintenance/upgrade"',
     "/handbook/maintenance/drain": '<a href="/handbook/maintenance/nodes#servers-of-different-ages">',
     "/search?text=web": "web2",
     "/me": "Log out",
@@ -110,3 +111,52 @@ def test_output_is_text(visit: Visit, manager: Manager) -> None:
     path = f"/runs/{run.id}/output"
     assert "<i hx-post" in visit("ops1").get(path).text
     assert "<i hx-post" not in visit("ops1").get(path, headers={"HX-Request": "true"}).text
+
+
+@pytest.mark.parametrize("page", ["runs", "history"])
+def test_a_run_shows_its_table(visit: Visit, manager: Manager, page: str) -> None:
+    run = manager.runs.start("report", {}, User(name="ops1", role=Role.CHANGE))
+    assert "node1  online" in visit("ops1").get(f"/{page}/{run.id}").text
+
+
+def test_a_failed_run_is_offered_again_with_its_answers(visit: Visit, manager: Manager) -> None:
+    answers = {"vms": "web1,web2", "cluster_lock": False}
+    run = manager.runs.start("migrate", answers, User(name="ops1", role=Role.CHANGE))
+    manager.runs.get(run.id).state = RunState.FAILED
+    [address] = re.findall(r'href="([^"]+)"[^>]*>Run again', visit("ops1").get(f"/runs/{run.id}").text)
+    form = visit("ops1").get(address.replace("&amp;", "&")).text
+    assert 'value="web1,web2"' in form
+    assert "<option selected>no</option>" in form
+
+
+def test_a_refused_form_does_not_turn_no_into_yes(visit: Visit) -> None:
+    answers = {"osd": "three", "wipe": "no", "cluster_lock": "no"}
+    assert "<option selected>yes</option>" not in visit("ops1").post("/do/remove_osd", data=answers).text
+
+
+@pytest.mark.parametrize(
+    ("node", "path", "texts"),
+    [
+        ({"state": "asleep"}, "/", ("node2 is asleep.", "End maintenance")),
+        ({"state": "asleep"}, "/nodes/node2", ("/do/wake", "/do/undrain")),
+        ({"state": "online", "witness": True, "room": 0}, "/", ("runs no VMs", "0 VMs")),
+        ({"state": "online", "witness": True, "room": 0}, "/nodes/node2", ("A witness", "Memory for VMs")),
+        # It has not answered since the manager started, so its size is unknown.
+        ({"state": "lost", "room": 0}, "/", ("lost since", "End maintenance")),
+    ],
+)
+def test_special_nodes(visit: Visit, manager: Manager, node: dict[str, Any], path: str, texts: tuple[str, str]) -> None:
+    state = manager.cluster.state()
+    state.nodes[1], state.problems = state.nodes[1].model_copy(update=node), []
+    text = visit("ops1").get(path).text
+    shown, hidden = texts
+    assert shown in text
+    assert hidden not in text
+
+
+def test_the_disks_of_an_external_ceph_are_not_ours(visit: Visit, manager: Manager) -> None:
+    state = manager.cluster.state()
+    state.storage = state.storage.model_copy(update={"external": True})
+    assert "External" in visit("ops1").get("/storage").text
+    for path in ("/storage", "/do"):
+        assert "/do/replace_disk" not in visit("ops1").get(path).text

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 
 from cairn.models import Loss, Place, Vm
@@ -43,13 +43,12 @@ class Places:
 
     def why_not(self, node: str) -> Iterator[str]:
         """Yield the reasons why the VM can't run on a node."""
-        name, needs, state = self.vm.name, self.room.vms.get(self.vm.name), self.status.nodes.get(node, {})
+        name, needs = self.vm.name, self.room.vms.get(self.vm.name)
         if needs is None:
             yield "The inventory binds it to its node (vm_node), or leaves it to you (vm_ha: false)"
             return
         if node not in self.room.free:
-            unusable = {"drained": "In maintenance", "in maintenance": "Not watched"}
-            reason = unusable.get(moves.why_unusable(state), "Lost")
+            reason = self.unusable(node)
             yield f"{reason}. {name} returns when it ends" if self.vm.home == node else reason
             return
         if needs.among is not None and node not in needs.among:
@@ -66,6 +65,13 @@ class Places:
             )
         if node in self.closed and self.vm.node:
             yield f"Only after {name}'s next start: it uses CPU features that {node} doesn't have"
+
+    def unusable(self, node: str) -> str:
+        """Say why a node takes no VMs at all."""
+        if node in sleep.in_stage(self.status.cib, *sleep.OUT):
+            return "Asleep"
+        reasons = {"witness": "A witness runs no VMs", "standby": "In maintenance", "maintenance": "Not watched"}
+        return next((text for key, text in reasons.items() if self.status.nodes.get(node, {}).get(key)), "Lost")
 
     @staticmethod
     def excluded(vm: Mapping[str, Any], node: Mapping[str, Any], name: str) -> str:

@@ -18,13 +18,15 @@ ON = {VmState.RUNNING, VmState.PAUSED, VmState.MIGRATING, VmState.STOPPING}
 
 def assemble(known: Known, now: datetime, before: State | None) -> State:
     """Return the state. Since when something is as it is, is known from the state before."""
+    storage = known.ceph.storage() if known.ceph else Storage(answers=False)
+    storage.external = any(node.get("ceph_external") for node in known.nodes.values())
     return State(
         at=now,
         quorum=known.pacemaker is not None and known.pacemaker.quorum,
         busy=known.pacemaker is not None and known.pacemaker.busy,
         nodes=list(since(nodes(known), before.nodes if before else [], now)),
         vms=list(since(Vms(known), before.vms if before else [], now)),
-        storage=known.ceph.storage() if known.ceph else Storage(answers=False),
+        storage=storage,
         routers=known.routers,
     )
 

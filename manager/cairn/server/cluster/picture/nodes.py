@@ -25,7 +25,7 @@ def nodes(known: Known) -> Iterator[Node]:
         osds = known.ceph.osds_of(name) if known.ceph else []
         yield Node(
             name=name,
-            state=state(machine, others.get(name) if known.pacemaker else None, known.pacemaker is not None),
+            state=state(machine, others.get(name), watched=known.pacemaker is not None, asleep=name in asleep),
             address=settings.get("ansible_host", ""),
             since=machine.booted if machine.answers else machine.seen,
             cpus=machine.cpus,
@@ -37,18 +37,18 @@ def nodes(known: Known) -> Iterator[Node]:
             osds=osds,
             links=list(links(machine, settings)),
             seen=machine.seen,
-            asleep=name in asleep,
+            witness=bool(settings.get("ha_witness")),
         )
 
 
-def state(machine: Machine, member: Mapping[str, Any] | None, watched: bool) -> NodeState:
+def state(machine: Machine, member: Mapping[str, Any] | None, *, watched: bool, asleep: bool) -> NodeState:
     """Return what a node does. One that Pacemaker has lost may still answer, while it boots."""
     if not watched:
         return NodeState.ONLINE if machine.answers else NodeState.SILENT
     if not member or member.get("unclean"):
         return NodeState.LOST
     if member.get("standby"):
-        return NodeState.DRAINED
+        return NodeState.ASLEEP if asleep else NodeState.DRAINED
     if not member.get("online"):
         return NodeState.LOST
     if not machine.answers:
@@ -58,6 +58,8 @@ def state(machine: Machine, member: Mapping[str, Any] | None, watched: bool) -> 
 
 def room(machine: Machine, settings: Mapping[str, Any], osds: int) -> int:
     """Return the memory for VMs, as preflight calculates it."""
+    if settings.get("ha_witness"):
+        return 0
     if settings.get("ceph_osd_placement") == "vm":
         osds = 0
     reserved, own = (settings.get(name) for name in ("libvirt_reserved_memory", "ceph_osd_memory"))

@@ -11,11 +11,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import res
 
 from cairn.models import Level, Loss, NodeState, Problem, State, VmState
 from cairn.server.cluster.news.known import Known
-from cairn.words import count, names
+from cairn.words import are, count, names
 
-AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED)
-# Checks of Ceph that are said in other words here, or follow from them.
+AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED, NodeState.ASLEEP)
 OTHERS = {"storage": "the storage", "watchdog": "its watchdog"}
+# Checks of Ceph that are said in other words here, or follow from them.
 SAID = ("OSD_DOWN", "OSD_HOST_DOWN", "OSD_ZONE_DOWN", "OSD_ROOT_DOWN", "MON_DOWN")
 
 
@@ -95,7 +95,7 @@ def _storage(known: Known, state: State) -> Iterator[Problem]:
             yield _problem("monitor", text, node.name, page="setup/storage", soon=True)
     checks = known.ceph.status["health"]["checks"] if known.ceph else {}
     for name, text in known.ceph.checks.items() if known.ceph else ():
-        if name not in SAID:
+        if name not in SAID or state.storage.external:
             soon = checks[name]["severity"] != "HEALTH_ERR"
             yield _problem(f"ceph.{name}", f"Ceph: {text[0].lower()}{text[1:]}.", page="setup/storage", soon=soon)
 
@@ -157,9 +157,7 @@ def _reserve(state: State, losses: Sequence[Loss]) -> Iterator[Problem]:
     off = count(len(worst.off), "VM")
     text = f"Losing {worst.node} would leave {off} off."
     if away:
-        text = (
-            f"Until {names(away)} {'is' if len(away) == 1 else 'are'} back, losing another node would leave {off} off."
-        )
+        text = f"Until {are(away)} back, losing another node would leave {off} off."
     yield _problem("reserve", text, page="recovery/availability", soon=True)
 
 

@@ -56,7 +56,8 @@ def acknowledge(view: Look, key: str) -> None:
 
 def losses(view: View) -> list[Loss]:
     """Return what the loss of each node would mean."""
-    return [view.parts.cluster.without(node.name) for node in view.state.nodes if node.state != NodeState.LOST]
+    gone = (NodeState.LOST, NodeState.ASLEEP)
+    return [view.parts.cluster.without(node.name) for node in view.state.nodes if node.state not in gone]
 
 
 @part("facts")

@@ -10,6 +10,7 @@ from fastapi.responses import Response
 
 from cairn.errors import Unavailable
 from cairn.models import NodeState
+from cairn.server.access import verbs_for
 from cairn.server.cluster.picture.networks import networks as describe
 from cairn.server.web.live import part
 from cairn.server.web.pages.vm import drawn
@@ -30,11 +31,13 @@ def node(view: Look, name: str, hours: str = "3") -> Response:
 def lead(view: View, name: str) -> dict[str, Any]:
     """Say what a node does, with what can be done about it."""
     found = view.node(name)
-    verbs = [verb for verb in view.parts.catalogue.verbs() if verb.about == "node" and view.may(verb.role)]
-    drained = found.state == NodeState.DRAINED
-    hidden = {"drain"} if drained else {"undrain"} if found.state == NodeState.ONLINE else set()
+    asleep = found.state == NodeState.ASLEEP
+    verbs = [
+        verb for verb in verbs_for(view.user, view.parts) if verb.about == "node" or (asleep and verb.name == "wake")
+    ]
+    hidden = {NodeState.DRAINED: "drain", NodeState.ONLINE: "undrain", NodeState.ASLEEP: "undrain"}.get(found.state)
     vms = [vm for vm in view.state.vms if vm.node == name]
-    return {"node": found, "verbs": [verb for verb in verbs if verb.name not in hidden], "vms": vms}
+    return {"node": found, "verbs": [verb for verb in verbs if verb.name != hidden], "vms": vms}
 
 
 @part("node-load", every=15, template="vm/load")
@@ -54,7 +57,7 @@ def storage(view: Look) -> Response:
 def ceph(view: View) -> dict[str, Any]:
     """Show pools and OSDs, and when they will be full."""
     view.check_whole()
-    verbs = [verb for verb in view.parts.catalogue.verbs() if verb.about == "disk" and view.may(verb.role)]
+    verbs = [verb for verb in verbs_for(view.user, view.parts) if verb.about == "disk"]
     full = None
     with suppress(Unavailable):
         full = view.parts.cluster.capacity(4 << 30, 2).storage_full

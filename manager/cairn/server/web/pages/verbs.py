@@ -9,7 +9,7 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Refused
 from cairn.models import Problem, Question, Verb
-from cairn.server.access import check_run
+from cairn.server.access import check_run, verbs_for
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import beneath
 from cairn.server.web.proposals import Answers
@@ -20,13 +20,6 @@ KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choi
 # A VM's page has buttons for its power. Clones and restored VMs are new VMs, which belong into the inventory.
 BETTER = ("power", "clone", "restore")
 router = APIRouter()
-
-
-def allowed(view: View) -> list[Verb]:
-    """Return the verbs that the user may use, without those for which the pages have a better way."""
-    known = [verb for verb in view.parts.catalogue.verbs() if verb.name not in BETTER]
-    verbs = [verb for verb in known if view.whole or (verb.about == "vm" and not verb.whole)]
-    return [verb for verb in verbs if view.parts.users.may(view.user.model_copy(update={"vms": None}), verb.role)]
 
 
 def question_field(view: View, question: Question, vm: str = "") -> Field:
@@ -55,7 +48,7 @@ def points(view: View, kind: str, vm: str) -> dict[str, str]:
 @router.get("/do")
 def index(view: Look) -> Response:
     """List what can be done."""
-    verbs = allowed(view)
+    verbs = [verb for verb in verbs_for(view.user, view.parts) if verb.name not in BETTER]
     groups = [(title, [verb for verb in verbs if verb.about == about]) for about, title in SUBJECTS.items()]
     return view.page("pages/verbs.html", groups=[group for group in groups if group[1]])
 
