@@ -37,7 +37,7 @@
       ansible.builtin.debug:
         msg: "{{ balance_found.balance | cairn.hci.balance_table }}"
 
-    - name: Say how to apply the plan
+    - name: Show how to apply the plan
       ansible.builtin.debug:
         msg: Nothing was moved. To migrate the VMs, run this again with -e apply=true.
       when: balance_found.balance.batches | length > 0 and not apply | default(false) | bool

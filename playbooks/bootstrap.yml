@@ -29,7 +29,7 @@
       loop: "{{ first_logins | map(attribute='address') }}"
       changed_when: false
 
-- name: Look at the servers, without changing them
+- name: Inspect the servers without changing them
   hosts: "{{ (restore is defined) | ternary('all:!all', 'first_servers') }}"
   gather_facts: false
   any_errors_fatal: true
@@ -48,7 +48,7 @@
         neighbors: "{{ first_is_new and inventory_hostname == ansible_play_hosts_all[0] }}"
       register: first_server
 
-    - name: Collect what was found
+    - name: Collect the facts of the server
       ansible.builtin.set_fact:
         first_found:
           address: "{{ inventory_hostname }}"
@@ -138,6 +138,6 @@
       retries: "{{ console_wait | default(300) | int // 5 }}"
       delay: 5
 
-    - name: Say how to go on
+    - name: Show the next steps
       ansible.builtin.debug:
         msg: "{{ lookup('ansible.builtin.template', 'first/end.j2') }}"

@@ -51,7 +51,7 @@
         name: ceph-mon.target
         state: started
 
-    - name: Start the managers
+    - name: Start the Ceph managers
       ansible.builtin.systemd_service:
         name: ceph-mgr.target
         state: started

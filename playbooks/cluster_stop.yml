@@ -109,7 +109,7 @@
         name: ceph-osd.target
         state: stopped
 
-    - name: Stop the managers
+    - name: Stop the Ceph managers
       ansible.builtin.systemd_service:
         name: ceph-mgr.target
         state: stopped

@@ -8,7 +8,7 @@
   vars:
     need_speaker: false
 
-- name: Check that the other nodes can do without it
+- name: Check that the cluster can do without the node
   ansible.builtin.import_playbook: node/check_removal.yml
 
 - name: Move the VMs away
@@ -48,13 +48,13 @@
   any_errors_fatal: true
   vars_files: [node/vars.yml]
   tasks:
-    - name: Remove its monitor, its manager and its CRUSH bucket
+    - name: Remove the node's monitor, Ceph manager and CRUSH bucket
       cairn.hci.ceph_host:
         hosts: "{{ node_names | cairn.hci.named }}"
       # Check mode has not removed the OSDs.
       when: not ansible_check_mode and cairn_node.ceph.external is none
 
-    - name: Remove its certificate
+    - name: Remove the node's certificate
       cairn.hci.tls_certificate:
         certificates: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
 
@@ -69,7 +69,7 @@
     - name: Remove the cluster from the node
       ansible.builtin.import_tasks: node/erase.yml
 
-- name: Let the other nodes forget it
+- name: Remove the node from the configuration of the others
   hosts: staying
   gather_facts: false
   any_errors_fatal: true
@@ -82,13 +82,13 @@
       vars:
         _preflight_leaving: "{{ node_names }}"
 
-    - name: Remove the password of its BMC
+    - name: Remove the node's BMC password
       ansible.builtin.file:
         path: /etc/pacemaker/cairn/bmc-{{ item }}
         state: absent
       loop: "{{ node_names }}"
 
-    - name: Remove it from OVN
+    - name: Remove the node from OVN
       ansible.builtin.include_role:
         name: cairn.hci.ovn
         tasks_from: forget

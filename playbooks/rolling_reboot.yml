@@ -25,7 +25,7 @@
     speaker: "{{ groups['speakers'] | difference([inventory_hostname]) | first }}"
     rolling_mark: "{{ rolling_own.nodes[0].attributes[campaign] | default('') }}"
   tasks:
-    - name: Check whether this node is still to do
+    - name: Check whether this node is already done
       cairn.hci.cluster_node_info:
         name: "{{ inventory_hostname }}"
       delegate_to: "{{ speaker }}"

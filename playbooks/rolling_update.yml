@@ -32,7 +32,7 @@
       {{ inventory_hostname in groups['with_storage_vm'] | default([])
          and (rolling_storage_pending is changed or rolling_storage_before.outdated.values() is any) }}
   tasks:
-    - name: Check whether this node is still to do
+    - name: Check whether this node is already done
       cairn.hci.cluster_node_info:
         name: "{{ inventory_hostname }}"
       delegate_to: "{{ speaker }}"

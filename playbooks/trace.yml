@@ -18,7 +18,7 @@
       run_once: true
       register: trace_result
 
-    - name: Show its way
+    - name: Show the packet's path
       ansible.builtin.debug:
         msg: "{{ trace_result.lines }}"
       run_once: true

@@ -7,7 +7,7 @@
   ignore_unreachable: true # The next play reports it.
   tasks:
     # Ansible would keep using python3.11, which it finds at the start.
-    - name: Use the Python that stays
+    - name: Use a Python path that survives the upgrade
       ansible.builtin.set_fact:
         ansible_python_interpreter: /usr/bin/python3
 

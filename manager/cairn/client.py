@@ -180,7 +180,7 @@ class Cairn:
         return self._send(Change, "changes", Proposal(edits=list(edits), title=title))
 
     def apply(self, change: str) -> Run:
-        """Write a change to the inventory, and start the run that establishes it."""
+        """Write a change to the inventory, and start the run that applies it."""
         return self._send(Run, f"changes/{change}/apply")
 
     def revert(self, change: str) -> Change:

@@ -47,7 +47,7 @@ class NodeState(StrEnum):
     """What a node does."""
 
     ONLINE = "online"
-    DRAINED = "in maintenance"
+    DRAINED = "drained"
     ASLEEP = "asleep"  # out of service because of ha_sleep, also while it shuts down or boots
     UNWATCHED = "not watched"
     LOST = "lost"

@@ -45,7 +45,7 @@
   delay: 4
   when: first_user.msg is not defined
 
-- name: Remove a user that is of no use
+- name: Remove the unusable BMC user
   cairn.hci.bmc_user:
     name: "{{ first_bmc.user }}"
     state: absent

@@ -66,7 +66,7 @@
   when: erase_zone.stat.exists
 
 # Their keys and the metadata server go with the storage.
-- name: Remove the units that serve others
+- name: Remove the units of the storage services
   cairn.hci.config_file:
     files: "{{ erase_units | map('regex_replace', '^', '/etc/systemd/system/') | cairn.hci.named({'state': 'absent'}, 'path') }}"
   vars:

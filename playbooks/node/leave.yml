@@ -1,6 +1,6 @@
 ---
 # Ceph and Corosync can't change the address of a member. So the node leaves, and site.yml lets it join again with its OSDs.
-- name: Fail if the monitors need this one
+- name: Fail if the quorum needs this monitor
   cairn.hci.ceph_mon:
     name: "{{ inventory_hostname }}"
     state: absent
@@ -28,7 +28,7 @@
   ansible.builtin.include_tasks: ../rolling/healthy.yml
   when: not (cairn_node.ha.running or cairn_node.ha.remote) and cairn_node.ceph.osds_run
 
-- name: Remove its manager and its monitor
+- name: Remove the node's Ceph manager and monitor
   ansible.builtin.include_role:
     name: cairn.hci.ceph
     tasks_from: retire

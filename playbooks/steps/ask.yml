@@ -65,7 +65,7 @@
       when: ask_speaks and not ha_witness | default(false) | bool
 
     # The first of the group imports, exports and restores disks.
-    - name: Add a witness to them last
+    - name: Add a witness last to the nodes that run cluster commands
       ansible.builtin.group_by:
         key: speakers
       changed_when: false

@@ -22,7 +22,7 @@
         # Several, because some may be lost or new.
         - inventory_hostname in wake_others[:3] + wake_others[-1:]
 
-    - name: Say why nodes did not wake up
+    - name: Report why nodes did not wake up
       ansible.builtin.debug:
         msg: "{{ wake_errors | join('\n') or wake_late | join(', ') ~ ' did not wake up earlier; check the BMC and the console.' }}"
       vars:

@@ -5,7 +5,7 @@ verbs:
   - name: power
     title: Start, stop, pause or restart VMs
     playbook: vm/power.yml
-    help: Stopping is a clean shutdown. Only the inventory makes it last, so site.yml establishes vm_power again.
+    help: Stopping is a clean shutdown. The next run of site.yml restores the state in vm_power, so set that, too.
     page: vms/virtual-machines
     about: vm
     done: "{vms}: {power}"
@@ -24,7 +24,7 @@ verbs:
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: to, title: Node, type: node, help: Pacemaker chooses one by default.}
-      - {name: migrate_timeout, title: Seconds that it may take, type: integer, default: 3600, advanced: true}
+      - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
       - &lock
         name: cluster_lock
         title: Respect the cluster's lock
@@ -168,14 +168,14 @@ verbs:
         title: Old machine
         required: true
         help: Such as /srv/web9.ova, node1:/srv/web9.ova, a URL, libvirt://root@old1/web9 or proxmox://root@pve1/100.
-      - {name: network, title: Network, help: The bridge for its interfaces. Needed if none of the cluster's has the old name.}
+      - {name: network, title: Network, help: The bridge for its interfaces. Needed if no bridge of the cluster has the old name.}
       - {name: bus, title: Disk drivers, type: choice, choices: [virtio, scsi, sata], help: Virtio if the old machine used it; otherwise SATA., advanced: true}
       - {name: firmware, title: Firmware, type: choice, choices: [bios, uefi], help: The default is that of the old machine., advanced: true}
       - {name: memory, title: Memory, help: "With its unit, such as 4GiB. The default is that of the old machine.", advanced: true}
-      - {name: vcpus, title: Processors, type: integer, advanced: true}
+      - {name: vcpus, title: CPUs, type: integer, advanced: true}
       - {name: url_username, title: User for the URL, advanced: true}
       - {name: url_password, title: Password for the URL, type: secret, advanced: true}
-      - {name: shutdown_timeout, title: Seconds that the old machine may take to shut down, type: integer, default: 300, advanced: true}
+      - {name: shutdown_timeout, title: Seconds to wait for the old machine to shut down, type: integer, default: 300, advanced: true}
       - *lock
 
   - name: export
@@ -220,7 +220,7 @@ verbs:
         type: bool
         default: false
         help: They go down with the node. Otherwise, they block this until you shut them down.
-      - {name: drain_timeout, title: Seconds that moving the VMs may take, type: integer, default: 3600, advanced: true}
+      - {name: drain_timeout, title: Seconds to wait for the VMs to move, type: integer, default: 3600, advanced: true}
       - *lock
 
   - name: undrain
@@ -232,21 +232,21 @@ verbs:
     done: "{node}: back in service"
     questions:
       - {name: node, title: Node, type: node, required: true}
-      - {name: undrain_timeout, title: Seconds that moving the VMs may take, type: integer, default: 3600, advanced: true}
+      - {name: undrain_timeout, title: Seconds to wait for the VMs to move, type: integer, default: 3600, advanced: true}
       - *lock
 
   - name: balance
     title: Balance the nodes
     playbook: balance.yml
-    help: Proposes few live migrations that even out memory, vcpus and load, and carries them out if you say so.
+    help: Proposes a few live migrations that even out memory, CPUs and load, and carries them out if you say so.
     page: maintenance/balance
     done: "All nodes: balance"
     questions:
       - {name: apply, title: Migrate the VMs, type: bool, default: false, help: "Otherwise, the plan is only shown."}
-      - {name: most, title: Most migrations, type: integer, help: There is no limit by default.}
+      - {name: most, title: Maximum number of migrations, type: integer, help: There is no limit by default.}
       - {name: tolerance, title: Imbalance to leave alone, type: integer, default: 5, help: In percentage points., advanced: true}
       - {name: measure_seconds, title: Seconds to measure the load, type: integer, default: 10, advanced: true}
-      - {name: migrate_timeout, title: Seconds that it may take, type: integer, default: 3600, advanced: true}
+      - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
       - *lock
 
   - name: wake
@@ -264,7 +264,7 @@ verbs:
     done: "All nodes: updates, one node at a time"
     questions:
       - *leave
-      - &rolling {name: rolling_timeout, title: Seconds that each step may take, type: integer, default: 3600, advanced: true}
+      - &rolling {name: rolling_timeout, title: Seconds to wait for each step, type: integer, default: 3600, advanced: true}
       - *lock
 
   - name: rolling_reboot
@@ -305,13 +305,13 @@ verbs:
         default: false
         help: Takes the old disk out of use and stops there. Swap the disks, then run this again without this option.
       - {name: wipe, title: Erase the new disk, type: bool, default: false, help: Needed to use the same disk again.}
-      - &filling {name: osd_timeout, title: Seconds that moving the data may take, type: integer, default: 86400, advanced: true}
+      - &filling {name: osd_timeout, title: Seconds to wait for the data to move, type: integer, default: 86400, advanced: true}
       - *lock
 
   - name: remove_osd
     title: Remove an OSD
     playbook: remove_osd.yml
-    help: Its data moves to other disks first. Exclude the disk from ceph_osd_devices before, or site.yml creates a new OSD on it.
+    help: Its data moves to other disks first. Exclude the disk from ceph_osd_devices first, or site.yml creates a new OSD on it.
     page: maintenance/replace-disk
     about: disk
     role: change
@@ -353,7 +353,7 @@ verbs:
         type: bool
         default: false
         help: Only needed for a dead node in a cluster without fencing.
-      - {name: drain_timeout, title: Seconds that moving the VMs may take, type: integer, default: 3600, advanced: true}
+      - {name: drain_timeout, title: Seconds to wait for the VMs to move, type: integer, default: 3600, advanced: true}
       - *filling
       - *lock
 
@@ -377,7 +377,7 @@ verbs:
     done: "{vms}: given to the second cluster"
     questions:
       - &mirrored {name: vms, title: VMs, type: vms, required: true}
-      - &copying {name: mirror_timeout, title: Seconds that copying the last changes may take, type: integer, default: 3600, advanced: true}
+      - &copying {name: mirror_timeout, title: Seconds to wait for the last changes to be copied, type: integer, default: 3600, advanced: true}
       - *lock
 
   - name: promote
@@ -422,7 +422,7 @@ verbs:
         default: false
         help: For example when the air conditioning has failed. Everything starts by itself when the servers are powered on.
       - name: stop_timeout
-        title: Seconds that the VMs may take
+        title: Seconds to wait for the VMs to shut down
         type: integer
         help: 1800 by default, or 300 in an emergency.
         advanced: true
@@ -437,13 +437,13 @@ verbs:
     done: "Cluster: started"
     questions:
       - {name: wait, title: Seconds to wait for the nodes, type: integer, default: 300}
-      - {name: start_timeout, title: Seconds that starting the VMs may take, type: integer, default: 1800, advanced: true}
+      - {name: start_timeout, title: Seconds to wait for the VMs to start, type: integer, default: 1800, advanced: true}
       - *lock
 
   - name: site
     title: Apply the inventory
     playbook: site.yml
-    help: Makes the cluster what the inventory says. A check predicts all changes.
+    help: Makes the cluster match the inventory. A check predicts all changes.
     page: setup/install
     role: change
     done: "Cluster: as declared"

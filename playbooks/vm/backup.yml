@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: ../steps/whole.yml
 
 # One node writes down what is wanted. If it doesn't answer, the next one does.
-- name: Ask for backups
+- name: Request backups
   hosts: nodes
   gather_facts: false
   serial: 1
@@ -20,7 +20,7 @@
         quiet: true
       run_once: true
 
-    - name: Ask for the backups
+    - name: Request the backups
       cairn.hci.vm_backup:
         name: "{{ backup_names }}"
         wait: 0

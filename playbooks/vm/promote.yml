@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
 
 # If a cluster is lost in the middle of a copy, rbd-mirror waits for it for ever, keeps its lock on the disk, and can't be stopped.
-- name: Let go of the lost cluster
+- name: Disconnect from the lost cluster
   hosts: answering
   gather_facts: false
   tasks:
@@ -12,7 +12,7 @@
       when: lost | default('', true) | length > 0 and vms | default('', true) | length > 0
       block:
         # systemd would only start it again three times in half an hour.
-        - name: Reset the count of its restarts
+        - name: Reset the restart counter of rbd-mirror
           ansible.builtin.command: systemctl reset-failed ceph-rbd-mirror@*
           changed_when: false
 

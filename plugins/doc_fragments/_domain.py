@@ -105,12 +105,12 @@ options:
     type: bool
   pinned_cpus: &pinned_cpus
     description:
-      - Processors of the node on which alone the domain runs, such as V(2-5,8). Each of its first vCPUs gets one of
+      - CPUs of the node to which the domain is pinned, such as V(2-5,8). Each of its first vCPUs gets one of
         them.
       - By default, and with an empty string, it runs on all.
     type: str
   numa_nodes: &numa_nodes
-    description: NUMA nodes from which alone the memory comes, such as V(0). By default, it comes from all.
+    description: NUMA nodes to which the memory is bound, such as V(0). By default, it comes from all.
     type: str
   hugepages: &hugepages
     description:

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = """
 name: renamed
 short_description: Read a variable under its new or its old name
-version_added: 0.2.0
+version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Warns if the old name is used, and fails if the two names have different values.

@@ -58,7 +58,7 @@ def node_state(name: str, ha: Object | None) -> str:
     if ha is None:
         return "up"
     state = ha["nodes"].get(name, {})
-    for key, text in (("unclean", "TO BE FENCED"), ("maintenance", "in maintenance"), ("standby", "drained")):
+    for key, text in (("unclean", "TO BE FENCED"), ("maintenance", "in maintenance mode"), ("standby", "drained")):
         if state.get(key):
             return text
     return "online" if state.get("online") else "OFFLINE"
@@ -198,7 +198,7 @@ def status(
         *headline(ceph),
         *ha_headline(ha),
         *node_headline(nodes),
-        *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MANAGER", "OSDS", "VMS"), node_rows),
+        *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MGR", "OSDS", "VMS"), node_rows),
         *sleep_table(ha),
         *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
         *table(("POOL", "COPIES", "STORED", "AVAILABLE"), pool_rows),

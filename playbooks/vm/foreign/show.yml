@@ -27,7 +27,7 @@
   changed_when: true
   failed_when: false
 
-- name: Fail if it still runs
+- name: Fail if the old machine is still running
   ansible.builtin.assert:
     that: import_stop.rc == 0
     fail_msg: >-

@@ -241,7 +241,7 @@ def usable_nodes(shown: Element) -> list[str]:
         raise ResourceError("Pacemaker is in maintenance mode, so no VM can move; see 'crm_mon -1'.")
     found = sorted(name for name, node in cli.nodes(shown).items() if moves.takes_vms(node))
     if not found:
-        raise ResourceError("No node can take VMs, because all are drained or in maintenance; see 'crm_mon -1'.")
+        raise ResourceError("No node can take VMs, because all are drained or in maintenance mode; see 'crm_mon -1'.")
     return found
 
 

@@ -89,7 +89,7 @@ def why_unusable(node: Object) -> str:
         return "offline"
     if node.get("witness"):
         return "a witness"
-    return "drained" if node.get("standby") else "in maintenance" if node.get("maintenance") else "to be fenced"
+    return "drained" if node.get("standby") else "in maintenance mode" if node.get("maintenance") else "to be fenced"
 
 
 def allowed_nodes(cib: Element, vm: str) -> set[str] | None:

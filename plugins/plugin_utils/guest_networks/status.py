@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
 HEADERS = {
     "networks": ("ISOLATED NETWORK", "RANGE", "ROUTER", "OUTSIDE", "THROUGH"),
     "interfaces": ("VM", "NETWORK", "ADDRESS", "FLOATING", "GROUPS"),
-    "groups": ("GROUP", "ALLOWS"),
+    "groups": ("SECURITY GROUP", "ALLOWS"),
     "balancers": ("BALANCER", "ADDRESS", "VMS"),
 }
 SILENT = "OVN's databases don't answer; VMs keep their network."

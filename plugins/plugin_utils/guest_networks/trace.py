@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwor
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
-OUTSIDE = "the site's network"
+OUTSIDE = "the outside network"
 
 
 @dataclass(frozen=True)

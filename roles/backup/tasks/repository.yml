@@ -40,7 +40,7 @@
         quiet: true
 
     # Otherwise, the next run would try again.
-    - name: Note that the repository works
+    - name: Record that the repository works
       cairn.hci.config_file:
         path: /etc/cairn/backup.opened
         secret: "{{ backup_access }}"

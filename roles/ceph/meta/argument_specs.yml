@@ -11,7 +11,7 @@ argument_specs:
         type: list
         elements: str
         description:
-          - The nodes that run a monitor and a manager, an odd number of them. By default, these are the nodes that already have one, and
+          - The nodes that run a Ceph monitor and manager, an odd number of them. By default, these are the nodes that already have one, and
             then the first others by name, up to three, or up to five in a cluster of at least five nodes. They are spread over the
             failure domains (C(ha_failure_domain)), but existing ones only move for C(ha_survive=domain).
           - A node that you add gets a monitor. A node that you remove keeps its monitor until you remove that with M(cairn.hci.ceph_mon).

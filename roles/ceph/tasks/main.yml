@@ -38,11 +38,11 @@
   ansible.builtin.import_tasks: config.yml
   when: inventory_hostname in cairn_plan.nodes
 
-- name: Set up the managers
+- name: Set up the Ceph managers
   ansible.builtin.import_tasks: mgr.yml
 
 # Only now, when the new ones run, unless --limit has left those out.
-- name: Remove the manager and the monitor that are no longer needed
+- name: Remove the Ceph manager and monitor that are no longer needed
   ansible.builtin.include_tasks:
     file: retire.yml
     apply: {throttle: 1}

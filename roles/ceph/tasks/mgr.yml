@@ -1,5 +1,5 @@
 ---
-- name: Run the managers
+- name: Run the Ceph managers
   cairn.hci.ceph_mgr:
     name: "{{ inventory_hostname }}"
     substitutes:

@@ -6,7 +6,7 @@
     state: absent
 
 # Before the monitor, whose key it needs.
-- name: Remove the manager
+- name: Remove the Ceph manager
   cairn.hci.ceph_mgr:
     name: "{{ inventory_hostname }}"
     keyring: "{{ ceph_mon_keyring }}"

@@ -3,6 +3,6 @@
   ansible.builtin.include_tasks: knot.yml
   when: cairn_plan.dns is not none
 
-- name: Stop serving them
+- name: Stop serving the DNS zone
   ansible.builtin.include_tasks: stop.yml
   when: cairn_plan.dns is none and '/etc/knot/cairn.zone' in cairn_node.files

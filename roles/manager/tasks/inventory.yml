@@ -13,7 +13,7 @@
         src: "{{ manager_inventory.path }}"
         dest: "{{ _manager_folder.path }}"
 
-    - name: Let the service read it
+    - name: Let the service read the inventory
       ansible.builtin.file:
         path: "{{ _manager_folder.path }}"
         owner: cairn

@@ -231,7 +231,7 @@ groups:
           summary: >-
             There is no new backup of {{ if eq $labels.vm "/cluster" }}the cluster's configuration{{ else }}{{ $labels.vm }}{{ end }}: the last one
             failed, or is late.
-          action: The console says why. Backups are tried again by themselves, so look at the repository first.
+          action: The console says why. Backups are retried automatically, so look at the repository first.
           page: recovery/backup-alerts#a-backup-fails-or-is-late
       - alert: BackupDoesNotStart
         expr: min by (vm) (cairn_backup_test_failed) == 1

@@ -82,7 +82,7 @@ argument_specs:
       network_bgp:
         type: dict
         description:
-          - How the site's routers learn the ways to the ranges that no router translates, which are all with C(nat=false), and global IPv6 ranges.
+          - How your own routers learn the routes to the ranges without NAT, which are those with C(nat=false) and global IPv6 ranges.
             Every node announces them over BGP, with the address of the VMs' router as the next hop, and learns nothing.
         options:
           asn:
@@ -93,7 +93,7 @@ argument_specs:
             type: list
             elements: dict
             required: true
-            description: The site's routers.
+            description: Your own routers.
             options:
               address:
                 type: str

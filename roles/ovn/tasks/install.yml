@@ -82,6 +82,6 @@
     cairn_node.ovn_databases and inventory_hostname not in cairn_plan.ovn.central
     and ovn_lacking | difference(ansible_play_hosts) | length == 0
 
-- name: Announce the networks to the site's routers
+- name: Announce the networks to your own routers
   ansible.builtin.include_tasks: bgp.yml
   when: network_bgp | default({}, true) | length > 0

@@ -17,7 +17,7 @@
     loop_var: ovn_stopped
   when: _ovn_leaves.results | selectattr('stderr', 'search', 'cannot connect') | length > 0
 
-- name: Wait until the other members know
+- name: Wait until the node has left OVN's databases
   ansible.builtin.command: ovsdb-client --timeout=60 wait unix:/run/ovn/ovn{{ item.name }}_db.sock {{ item.schema }} removed
   loop: "{{ _ovn_leaves.results | rejectattr('stderr', 'search', 'cannot connect') | map(attribute='item') }}"
   changed_when: false

@@ -9,7 +9,7 @@ argument_specs:
       services_clients:
         type: dict
         default: {}
-        description: "Those whom the cluster serves, by name, such as C({k8s: {type: kubernetes, quota: 1TiB}, photos: {type: s3}})."
+        description: "The clients of the cluster's storage, by name, such as C({k8s: {type: kubernetes, quota: 1TiB}, photos: {type: s3}})."
       services_shares:
         type: dict
         default: {}

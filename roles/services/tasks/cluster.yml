@@ -24,7 +24,7 @@
   register: _services_cib
   when: cairn_plan.ha is not none
 
-- name: Wait until Pacemaker has started or stopped them
+- name: Wait until Pacemaker has started or stopped the gateways
   cairn.hci.ha_info:
     wait: "{{ _services_timeout }}"
   when: cairn_plan.ha is not none and (_services_cib is changed or _services_stopping | length > 0) and not ansible_check_mode

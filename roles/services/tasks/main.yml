@@ -7,6 +7,6 @@
   run_once: true
   when: cairn_plan.services is not none
 
-- name: Serve others
+- name: Set up the storage services
   ansible.builtin.include_tasks: "{{ (ansible_play_hosts is superset(cairn_plan.services.servers)) | ternary('serve.yml', 'limited.yml') }}"
   when: cairn_plan.services is not none

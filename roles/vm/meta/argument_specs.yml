@@ -277,7 +277,7 @@ argument_specs:
         type: dict
         default: {}
         description:
-          - "How many snapshots of the VM are taken and kept by themselves, such as C({hourly: 24, daily: 7}). Others are never removed."
+          - "How many snapshots of the VM are taken and kept automatically, such as C({hourly: 24, daily: 7}). Others are never removed."
           - If you delete the variable, its snapshots stay. C(0) removes them.
         options:
           hourly: {type: int, description: The number of hourly snapshots.}
@@ -336,11 +336,11 @@ argument_specs:
       vm_pinned_cpus:
         type: str
         default: ""
-        description: The node's processors on which alone the VM runs, such as V(2-5). Each of its vCPUs gets its own, as long as there are enough.
+        description: The node's CPUs to which the VM is pinned, such as V(2-5). Each of its vCPUs gets its own, as long as there are enough.
       vm_numa_nodes:
         type: str
         default: ""
-        description: The NUMA nodes from which alone the VM's memory comes, such as V(0). Choose O(vm_pinned_cpus) from the same ones.
+        description: The NUMA nodes to which the VM's memory is bound, such as V(0). Choose O(vm_pinned_cpus) from the same ones.
       vm_hugepages:
         type: str
         description: >-

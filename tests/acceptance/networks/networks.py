@@ -207,10 +207,10 @@ def groups(lab: Networks) -> str:
 
 def outside(lab: Networks) -> str:
     """The way out with the router's address, and the way in to a floating address."""
-    expect(lab.reaches("db1", ON_LAN, 80) == "lan1", "db1 can't reach the site's network")
+    expect(lab.reaches("db1", ON_LAN, 80) == "lan1", "db1 can't reach the outside network")
     found = subprocess.run(["python3", STAND_IN, "ask", FLOATING, "80"], capture_output=True, text=True, check=False)
     expect(found.stdout.strip() == "web1", f"{FLOATING} does not lead to web1: {found.stderr[-200:]}")
-    return f"db1 reaches the site's network, and {FLOATING} leads to web1"
+    return f"db1 reaches the outside network, and {FLOATING} leads to web1"
 
 
 def balanced(lab: Networks) -> str:
@@ -326,7 +326,7 @@ def site_server(lab: Networks) -> Iterator[None]:
 def announced(lab: Networks) -> str:
     """A router of the site learns the way to a network without NAT, and uses it. Others get out with NAT for IPv6."""
     with site_server(lab):
-        expect(lab.reaches("web2", SITE6, 80) == "site", "web2 can't reach the site's network with IPv6")
+        expect(lab.reaches("web2", SITE6, 80) == "site", "web2 can't reach the outside network with IPv6")
         expect(not lab.reaches("site", lab.addresses["open1"], 80), "the site knows the way without BGP")
         lab.on(SITE_NODE, "install -d -o frr /run/frr/site; cat > /run/frr/site/bgpd.conf", stdin=SITE_FRR)
         for daemon, settings in (("zebra", "/dev/null"), ("bgpd", "/run/frr/site/bgpd.conf")):

@@ -64,7 +64,7 @@ def change(change: str, parts: Parts, user: CurrentUser) -> Change:
 
 @router.post("/changes/{change}/apply", status_code=202)
 def apply(change: str, parts: Parts, user: CurrentUser) -> Run:
-    """Write a change to the inventory, and start the run that establishes it."""
+    """Write a change to the inventory, and start the run that applies it."""
     _check(parts, user, change)
     return parts.changes.apply(change, user)
 

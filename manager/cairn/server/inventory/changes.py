@@ -144,7 +144,7 @@ class Changes:
     # -- apply
 
     def apply(self, change: str, user: User, why: str = "") -> Run:
-        """Make a change part of the main branch, and start the run that establishes it. The commit says `why`."""
+        """Make a change part of the main branch, and start the run that applies it. The commit says `why`."""
         with self._lock:
             now = self.get(change)
             record = self.history.get(change)

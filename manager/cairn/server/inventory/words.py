@@ -9,7 +9,7 @@ from cairn.models import Edit
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.findings import some
 
-NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "most CPUs", "vm_memory_max": "most memory", "ansible_host": "address"}
+NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
 POWER = {"running": "started", "stopped": "stopped", "paused": "paused"}
 
 

@@ -37,7 +37,7 @@ def headline(state: State) -> Headline:
     elif first:
         text = first.text
     elif away:
-        text = f"Everything runs. {are(away)} in maintenance."
+        text = f"Everything runs. {are(away)} drained."
     elif asleep:
         text = f"Everything runs. {are(asleep)} asleep."
     return Headline(text, first, away[0] if away else "")

@@ -120,7 +120,7 @@ def box(node: Node, vms: list[Vm], clock: Clock, busy: Mapping[str, str]) -> Box
         return Box(node, here, f"lost{since}", "gone")
     back = {0: "", 1: " Its VM comes back when maintenance ends."}
     text = back.get(len(elsewhere), f" These {len(elsewhere)} come back when maintenance ends.")
-    return Box(node, here, f"in maintenance{since}", "away", f"Takes no VMs, and still stores data.{text}")
+    return Box(node, here, f"drained{since}", "away", f"Takes no VMs, and still stores data.{text}")
 
 
 def now(state: State, clock: Clock, busy: Mapping[str, str] = NOTHING) -> list[Box]:

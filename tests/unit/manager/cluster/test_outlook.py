@@ -112,7 +112,7 @@ def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:
     sized(healthy, 12000)
     healthy.cib(drained("node1"))
     assert list(places(healthy, "web1")) == [
-        (False, "In maintenance. web1 returns when it ends"),
+        (False, "Drained. web1 returns afterwards"),
         (False, "Has only 8.8 GiB free"),
         (False, "Runs here. If node3 is lost, it stays off"),
     ]

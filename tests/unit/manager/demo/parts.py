@@ -78,7 +78,7 @@ class DemoCluster(_Part):
 
     def places(self, vm: str) -> list[Place]:
         here = next(each.node for each in self.now.vms if each.name == vm)
-        texts = {"node1": "54 GiB free", "node2": f"In maintenance. {vm} returns when it ends", "node3": "50 GiB free"}
+        texts = {"node1": "54 GiB free", "node2": f"Drained. {vm} returns afterwards", "node3": "50 GiB free"}
         return [
             Place(node=node, possible=node not in {here, "node2"}, text="Runs here" if node == here else text)
             for node, text in texts.items()

@@ -26,7 +26,7 @@ PAGES = {
     "/vms/erp1/console/screen": "erp1 has no screen.",
     "/vms/legacy1/console/serial": "legacy1 is off.",
     "/vms/mail1": "Waits for a restart: CPU model.",
-    "/nodes/node2": "In maintenance",
+    "/nodes/node2": "Drained",
     "/storage": "osd.8",
     "/networks": "192.0.2.0/24",
     "/history": "node2: drained for maintenance",

@@ -52,7 +52,7 @@ def test_the_smallest_vms_become_one_block() -> None:
 def test_a_drained_node_shows_what_comes_back() -> None:
     state = cluster(vm("erp1", "node1", 16, home="node2"), node2=NodeState.DRAINED)
     box = picture.now(state, CLOCK)[1]
-    assert (box.kind, box.note) == ("away", "in maintenance since 09:42")
+    assert (box.kind, box.note) == ("away", "drained since 09:42")
     assert [(one.name, one.note) for one in box.blocks] == [("erp1", "on node1")]
 
 
@@ -74,7 +74,7 @@ KNOWN = LOST.model_copy(update={"acknowledged": "ops1"})
     ("problems", "drained", "sentence"),
     [
         ([], False, "Everything runs, and would go on without any one node."),
-        ([], True, "Everything runs. node2 is in maintenance."),
+        ([], True, "Everything runs. node2 is drained."),
         ([RESERVE], False, "Everything runs, but losing node1 would leave 2 VMs off."),
         ([LOST, RESERVE], False, "node1 is lost."),
         (

@@ -296,7 +296,7 @@ def test_what_pacemaker_knows() -> None:
     ("state", "text"),
     [
         ({"online": True, "unclean": True}, "TO BE FENCED"),
-        ({"online": True, "maintenance": True}, "in maintenance"),
+        ({"online": True, "maintenance": True}, "in maintenance mode"),
         ({"online": False}, "OFFLINE"),
         (None, "OFFLINE"),
     ],

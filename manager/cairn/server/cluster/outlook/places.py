@@ -49,7 +49,7 @@ class Places:
             return
         if node not in self.room.free:
             reason = self.unusable(node)
-            yield f"{reason}. {name} returns when it ends" if self.vm.home == node else reason
+            yield f"{reason}. {name} returns afterwards" if self.vm.home == node else reason
             return
         if needs.among is not None and node not in needs.among:
             yield self.excluded(self.known.vms.get(name, {}), self.known.nodes.get(node, {}), node) or (
@@ -70,7 +70,7 @@ class Places:
         """Say why a node takes no VMs at all."""
         if node in sleep.in_stage(self.status.cib, *sleep.OUT):
             return "Asleep"
-        reasons = {"witness": "A witness runs no VMs", "standby": "In maintenance", "maintenance": "Not watched"}
+        reasons = {"witness": "A witness runs no VMs", "standby": "Drained", "maintenance": "Not watched"}
         return next((text for key, text in reasons.items() if self.status.nodes.get(node, {}).get(key)), "Lost")
 
     @staticmethod

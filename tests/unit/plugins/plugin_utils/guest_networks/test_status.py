@@ -34,9 +34,9 @@ VM    NETWORK  ADDRESS      FLOATING    GROUPS
 web1  blue     10.1.0.2     192.0.2.60  web
 db1   lan      192.0.2.102  -           db
 
-GROUP  ALLOWS
-web    tcp/80, tcp/5432 from db
-db     nothing
+SECURITY GROUP  ALLOWS
+web             tcp/80, tcp/5432 from db
+db              nothing
 
 BALANCER  ADDRESS            VMS
 www       192.0.2.70 tcp/80  web1, web2

@@ -134,7 +134,7 @@ def test_other_machines(ask: Follow, world: Any) -> None:
     ask(BLUE, GREEN | {"floating": "192.0.2.61"}, "22")
     trace = Trace(world.inventory(), {})
     assert follow(trace, ("203.0.113.5", "192.0.2.61"), "22")["lines"][0] == (
-        "203.0.113.5 (203.0.113.5) -> the site's network -> lan -> router main -> green -> db1 (192.0.2.61)"
+        "203.0.113.5 (203.0.113.5) -> the outside network -> lan -> router main -> green -> db1 (192.0.2.61)"
     )
     assert follow(trace, ("web1", "203.0.113.5"), "443")["arrives"]
     with pytest.raises(ResourceError, match="web9 is not in the group vms; did you mean web1"):
@@ -156,7 +156,7 @@ def test_nodes_need_no_floating_address(ask: Follow, world: Any) -> None:
     """Ansible logs in through them."""
     ask(BLUE, {"network": "green", "address": "10.2.0.11"}, "22")
     assert follow(Trace(world.inventory(), {}), ("192.0.2.12", "db1"), "22")["lines"] == [
-        "192.0.2.12 (192.0.2.12) -> the site's network -> lan -> router main -> green -> db1 (10.2.0.11)",
+        "192.0.2.12 (192.0.2.12) -> the outside network -> lan -> router main -> green -> db1 (10.2.0.11)",
         "tcp/22 arrives. db1 has no security group, so everything reaches it.",
     ]
     # They have no route to the second network with the same range.
@@ -175,7 +175,7 @@ def test_balancers(ask: Follow, world: Any) -> None:
         return follow(Trace(world.inventory(), {}), (source, "192.0.2.70"), port)["lines"]
 
     assert lines("203.0.113.5", "80") == [
-        "203.0.113.5 (203.0.113.5) -> the site's network -> lan -> router main -> blue -> web1 (192.0.2.70)",
+        "203.0.113.5 (203.0.113.5) -> the outside network -> lan -> router main -> blue -> web1 (192.0.2.70)",
         "The balancer www passes it to any of web1, db1.",
         "tcp/80 arrives. The security group web allows tcp/80-90.",
     ]
