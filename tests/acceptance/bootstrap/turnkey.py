@@ -50,7 +50,7 @@ timeout 600 sh -c 'until ss -Hltn sport = 443 | grep .; do sleep 2; done'
 """
 # Where the run is interrupted: after this text, and up to so many seconds.
 MOMENTS = (
-    *(("Look at the servers", 12), ("everything as it is:", 0.5), ("Authorize the SSH keys", 4)),
+    *(("Inspect the servers", 12), ("everything as it is:", 0.5), ("Authorize the SSH keys", 4)),
     *(("Set up fencing", 3), ("Set up fencing", 6), ("Prepare the nodes", 40), ("Set up Ceph", 60)),
     *(("Run the VMs", 50), ("Set up the manager", 30), ("Install the collection|Configure the manager", 30)),
 )
