@@ -11,8 +11,6 @@ bugfixes:
   - domain, vm - Added vCPUs are switched on through the guest agent, and a warning names VMs whose system does not use them.
   - Ansible no longer prints cryptography's warning about DSA with each command. ``requirements.txt`` keeps cryptography below version 51.
   - ansible-core 2.22 no longer warns of each fact that a playbook reads as a variable. ``ansible.cfg`` now allows it.
-  - manager - A form that is shown again, after a wrong answer or by "Run again", keeps its answers. It used to turn each "no" into "yes".
-  - manager - The cluster's page opens even if a node with VMs has not answered since the manager started.
   - ha - The connections to remote nodes are spread over the members. ``ha_remote_timeout`` sets how long a remote node may be silent.
   - Ceph's monitors elected for ever if their disks or processors were slow. They get longer timeouts for a while now.
   - systemd cut the shutdown of a node short after 30 minutes, even if VMs were still migrating.

@@ -35,7 +35,7 @@ breaking_changes:
   - preflight - A node with no more than 5 % of its system disk left is refused. Free some space.
   - >-
     preflight - A VM called ``localhost``, or like a group of the playbooks (``answering``, ``staying``, ``monitors`` ...), is refused. Shut
-    it down, and rename it with ``vm/rename.yml``.
+    it down, and run ``vm/rename.yml``.
   - >-
     preflight - Dots in the names of disks are refused, because they could be those of another VM's disks. Before you upgrade, stop such a
     VM, rename the image with ``rbd rename``, and change ``name`` in ``vm_disks`` to match.
