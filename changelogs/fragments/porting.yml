@@ -34,8 +34,8 @@ breaking_changes:
   - preflight - A ``device_class`` that too few nodes have is refused. Add such disks, or remove it from the pool.
   - preflight - A node with no more than 5 % of its system disk left is refused. Free some space.
   - >-
-    preflight - A VM called ``localhost``, or like a group of the playbooks (``answering``, ``staying``, ``monitors`` ...), is refused. Shut
-    it down, and run ``vm/rename.yml``.
+    preflight - A VM called ``localhost``, or like a group of the playbooks (``answering``, ``staying``, ``monitors`` ...), is refused.
+    Rename it in the inventory, and run ``vm/rename.yml``.
   - >-
     preflight - Dots in the names of disks are refused, because they could be those of another VM's disks. Before you upgrade, stop such a
     VM, rename the image with ``rbd rename``, and change ``name`` in ``vm_disks`` to match.
