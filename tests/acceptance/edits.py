@@ -56,6 +56,7 @@ NETWORK = frozenset(
         "cairn.hci.network : Change the network of this node",
     }
 )
+RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Import images, clone and grow disks"})
 SEEDS = frozenset({"cairn.hci.vm : Write the cloud-init seeds"})
@@ -110,10 +111,10 @@ EDITS = (
     Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
-        NETWORK | SEEDS | DOMAINS,
+        NETWORK | SEEDS | DOMAINS | RULES,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
-        {XML: "bridge='blue'"},
+        {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
     ),
     Edit(
         "an interface on a second bridge",

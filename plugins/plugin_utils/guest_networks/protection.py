@@ -93,17 +93,27 @@ def accept_rules(group: list[Object], nics: list[Object]) -> Iterator[str]:
 
 
 def plan(inventory: Inventory) -> Object | None:
-    """The plan; None if no VM on a bridge has a security group."""
+    """The plan; None if no VM on a bridge has a security group, and no overlay can be protected."""
+    overlays = protected_overlays(inventory)
     if not inventory.cluster("network_security_groups"):
-        return None
+        return protection_of([], {}, overlays)
     networks = VmNetworks(inventory)
-    return protection_of(protected_interfaces(inventory, networks), parse_groups(inventory, networks))
+    return protection_of(protected_interfaces(inventory, networks), parse_groups(inventory, networks), overlays)
 
 
-def protection_of(nics: list[Object], groups: dict[str, list[Object]]) -> Object | None:
+def protected_overlays(inventory: Inventory) -> Object | None:
+    """Who may send into which overlays. Without a storage network, nothing tells nodes from guests."""
+    storage, overlays = inventory.cluster("network_storage"), inventory.cluster("network_overlays")
+    if not storage or not overlays:
+        return None
+    (peers,) = matches("saddr", [ip.network(storage["cidr"], "network_storage.cidr")])
+    return {"peers": peers, "vnis": sorted(options["vni"] for options in overlays.values())}
+
+
+def protection_of(nics: list[Object], groups: dict[str, list[Object]], overlays: Object | None) -> Object | None:
     """The plan for these interfaces. Those with `tap` can only use their own addresses."""
     members = [nic for nic in nics if not nic["isolated"]]
-    if not members:
+    if not members and not overlays:
         return None
     return {
         "members": [nic["mac"] for nic in members],
@@ -114,6 +124,7 @@ def protection_of(nics: list[Object], groups: dict[str, list[Object]]) -> Object
             if (macs := [nic["mac"] for nic in members if name in nic["groups"]])
         },
         "bound": own_addresses([nic for nic in members if nic["tap"]]),
+        "overlays": overlays,
     }
 
 

@@ -36,7 +36,7 @@
   # In check mode, the unit may not be installed yet.
   failed_when: _libvirt_guests is failed and not ansible_check_mode
 
-- name: Set up the security groups of VMs on bridges
+- name: Protect VMs on bridges and overlays
   ansible.builtin.include_tasks: protection.yml
   when: cairn_plan.protection is not none or cairn_node.services['cairn-protection.service'].enabled
 

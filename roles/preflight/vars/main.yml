@@ -10,6 +10,7 @@ _preflight_packages: >-
       (backup_repository | default('', true) | length > 0) | ternary(_preflight_base.base_backup_packages, []),
       (backup_repository | default('', true)).startswith('nfs:') | ternary(['nfs-common'], []),
       (lookup('cairn.hci.renamed', 'network_security_groups') | default({}, true) | length > 0) | ternary(['nftables'], []),
+      (network_overlays | default({}, true) | length > 0) | ternary(['nftables'], []),
       (network_dns | default({}, true) | length > 0) | ternary(['knot'], []),
       (mirror_sites is defined) | ternary(_preflight_base.base_mirror_packages, []),
       (network_isolated | default({}, true) | length > 0) | ternary(_preflight_base.base_ovn_packages, []),

@@ -1,4 +1,4 @@
-"""The nftables rules for VMs on plain bridges and for the tunnels of OVN, tried with packets in network namespaces."""
+"""The nftables rules for VMs on plain bridges and for tunnels, tried with packets in network namespaces."""
 
 from __future__ import annotations
 
@@ -61,7 +61,11 @@ def ruleset() -> str:
         }
         for vm, names in groups.items()
     ]
-    plan = protection.protection_of(nics, GROUPS)
+    return rendered(protection.protection_of(nics, GROUPS, None))
+
+
+def rendered(plan: Object | None) -> str:
+    """The rules of a plan."""
     return Environment(trim_blocks=True).from_string(TEMPLATE.read_text()).render(cairn_plan={"protection": plan})
 
 
@@ -386,3 +390,40 @@ def test_tunnels_of_the_storage_network(node: str) -> None:
             client.bind((source, 0))
             client.sendto(b"packet", ("10.9.0.1", port))
             assert receives(server) == arrives
+
+
+@pytest.mark.parametrize(
+    ("version", "lan", "storage", "prefix"), [(4, "10.0.0.", "10.8.0.", 24), (6, "fd00::", "fd08::", 64)]
+)
+def test_overlays_take_frames_only_from_the_storage_network(
+    node: str, version: int, lan: str, storage: str, prefix: int
+) -> None:
+    """VXLAN listens on all addresses. Here, `bound` and `db1` stand for nodes, and `other` for a guest."""
+    link, flags = f"storage{version}", "nodad" * (version == 6)
+    for name, command in (
+        ("bound", f"link add {link} up type veth peer name {link} netns db1-{node}"),
+        ("db1", f"link set {link} up"),
+        ("bound", f"address add {storage}1/{prefix} dev {link} {flags}"),
+        ("db1", f"address add {storage}2/{prefix} dev {link} {flags}"),
+        ("other", f"address add {storage}2 dev lo {flags}"),
+        ("other", "link set lo up"),
+    ):
+        run("ip", "-n", f"{name}-{node}", *command.split())
+    inside = ("ip", "netns", "exec", f"bound-{node}")
+    run(*inside, "sysctl", "--quiet", "--write", "net.ipv4.conf.all.rp_filter=0", "net.ipv4.conf.eth0.rp_filter=0")
+    overlays = {"peers": f"{protection.FAMILIES[version]} saddr {storage}0/{prefix}", "vnis": [7, 70000]}
+    run(*inside, "nft", "-f", "-", stdin=rendered(protection.protection_of([], {}, overlays)))
+    for sender, source, target, vni, arrives in (
+        ("db1", f"{storage}2", f"{storage}1", 7, True),
+        ("other", f"{lan}3", f"{lan}4", 8, True),  # It is not one of ours.
+        ("other", f"{lan}3", f"{lan}4", 7, False),
+        ("other", f"{storage}2", f"{lan}4", 70000, False),
+    ):
+        with (
+            opened("bound", node, socket.SOCK_DGRAM, version) as server,
+            opened(sender, node, socket.SOCK_DGRAM, version) as client,
+        ):
+            server.bind((target, 4789))
+            client.bind((source, 0))
+            client.sendto(struct.pack(">II", 1 << 27, vni << 8) + bytes(60), (target, 4789))
+            assert server.recv(99) if arrives else not receives(server), (source, vni)

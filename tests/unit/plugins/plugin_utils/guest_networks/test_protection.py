@@ -50,3 +50,10 @@ def test_groups_span_bridges_and_isolated_networks(world: Any, plan: Plan) -> No
     world.hosts["db1"] |= {"ansible_host": "db1", "vm_nics": [{"network": "blue", "groups": ["db"]}]}
     rule = plan()["ovn"]["groups"]["db"][0]
     assert (rule["group"], rule["cidrs"]) == ("web", [world.hosts["web1"]["ansible_host"]])
+
+
+def test_overlays_are_protected_if_there_is_a_storage_network(world: Any, plan: Plan) -> None:
+    world.nodes["network_overlays"] = {"blue": {"vni": 7}}
+    assert plan()["protection"]["overlays"] == {"peers": "ip saddr { 10.10.0.0/24 }", "vnis": [7]}
+    del world.nodes["network_storage"]
+    assert plan()["protection"] is None
