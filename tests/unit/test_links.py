@@ -63,3 +63,9 @@ def test_nothing_leads_nowhere(kind: Callable[[], Links]) -> None:
 def test_the_handbook_lists_every_page() -> None:
     listed = {to.resolve() for file, to, _anchor in links() if file == ROOT / "docs/handbook.md"}
     assert {*HANDBOOK.rglob("*.md")} - listed == set()
+
+
+def test_the_threat_model_names_tests_that_exist() -> None:
+    named = re.findall(r"\[(\w+)\]\((\S+\.py)\)", (HANDBOOK / "security.md").read_text())
+    assert named
+    assert [name for name, file in named if f"def test_{name}(" not in (HANDBOOK / file).read_text()] == []
