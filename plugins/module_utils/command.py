@@ -38,7 +38,7 @@ def say(text: object, *, problem: bool = False) -> None:
     output.flush()
 
 
-def printable(text: object) -> str:
+def excerpt(text: object) -> str:
     """Return the beginning of what a guest has written, with escapes for what would control a terminal."""
     return "".join(one if one.isprintable() else ascii(one)[1:-1] for one in str(text)[:QUOTED])
 

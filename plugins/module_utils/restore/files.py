@@ -23,7 +23,7 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.command import output, printable, run, say, start
+from ansible_collections.cairn.hci.plugins.module_utils.command import excerpt, output, run, say, start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.disk_file import (
     NOBODY,
@@ -72,7 +72,7 @@ class Extended:
         harmless = re.compile(r"debugfs \d|.*changing ownership|.*not found")
         faults = [line for line in errors.splitlines() if not harmless.match(line)]
         if faults:
-            raise ResourceError(f"{words[-1]}: {printable(faults[-1])}")
+            raise ResourceError(f"{words[-1]}: {excerpt(faults[-1])}")
         return shown
 
     def kind(self, path: str) -> str:
@@ -186,7 +186,7 @@ def look(systems: list[Extended | Mounted], path: str, target: Path | None) -> b
                     raise ResourceError(f"{copy} exists already; choose another folder.")
                 system.copy(path, target)
             elif kind == "directory":
-                say("\n".join(map(printable, system.list(path))))
+                say("\n".join(map(excerpt, system.list(path))))
             else:
                 say(path)
             return True

@@ -18,7 +18,7 @@ from dataclasses import replace
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, printable, run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, excerpt, run, wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -94,7 +94,7 @@ class Stillness:
             self.clean = domain.fsFreeze() > 0
             self.why = "" if self.clean else "the guest agent found no file system to freeze"
         except self.libvirt.libvirtError as error:
-            self.why = f"the guest agent failed: {printable(error.get_error_message())}"
+            self.why = f"the guest agent failed: {excerpt(error.get_error_message())}"
         if not self.clean:
             # It may still freeze them later.
             self._release()
@@ -146,7 +146,7 @@ class Stillness:
             try:
                 thawed = let_go(self.vm.domain, command)
             except self.libvirt.libvirtError as error:
-                failure = printable(error)
+                failure = excerpt(error)
                 self.vm = replace(self.vm, domain=None)
                 return False
             if self.clean and not thawed:
