@@ -6,6 +6,9 @@ SHELL := /bin/bash
 VENV := build/venv
 INVENTORY ?= inventories/lab/hosts
 LAB := python3 lab/lab.py
+LINES_OF := python tests/acceptance/field.py
+# Ends a test that hangs; field.py has a limit for each of its lines.
+LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
 APT := $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o DPkg::Lock::Timeout=300
@@ -19,7 +22,8 @@ OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installe
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
-.PHONY: help venv lab nodes guest-image demo installer installer-pxe test lint types units console newest artifact galaxy sanity sanity-newest molecule last-release passthrough-smoke test-passthrough test-kernel test-vlans test-ovn test-faults test-field test-acceptance test-api test-nodes test-data test-networks test-bootstrap test-installer test-fourth test-manager test-years bench docs changelog pins clean
+# Every target with a description, but for those that the rule bench-% makes.
+.PHONY: nodes guest-image artifact $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -132,88 +136,70 @@ sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
 molecule: venv ## install a cluster on a separate lab, check idempotence, and verify it
-	molecule test
+	$(LIMITED) molecule test
 
 last-release: export LAB_PACKAGES ?= roles
 last-release: venv ## let the last release build a cluster, and this one take it over
-	python tests/acceptance/field.py --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
+	$(LINES_OF) --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
-	molecule test --scenario-name passthrough_smoke
+	$(LIMITED) molecule test --scenario-name passthrough_smoke
 
 test-passthrough: venv ## test storage VMs on three emulated nodes; takes hours
-	molecule test --scenario-name passthrough
-
 test-kernel: venv ## test LVM and watchdogs on emulated nodes; takes hours
-	molecule test --scenario-name kernel
-
 test-vlans: venv ## test bonds, VLANs and the names of network cards on emulated nodes
-	molecule test --scenario-name vlans
-
 test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes; takes an hour
-	molecule test --scenario-name ovn
+test-passthrough test-kernel test-vlans test-ovn:
+	$(LIMITED) molecule test --scenario-name $(@:test-%=%)
 
-test-faults: FAULTS = molecule/default/hosts
+# The following tests have the inventory HOSTS, or a copy if they edit it. ONLY selects lines. A lab stays if its test fails.
+copy = rm -f $(HOSTS)-now; install -D -m 644 $(1) $(HOSTS)
+new_cluster = $(MAKE) clean lab INVENTORY=$(HOSTS); $(LIMITED) ansible-playbook -i $(HOSTS) playbooks/site.yml
+lines = $(LINES_OF) $(1) $(HOSTS) $(ONLY); $(LAB) down -i $(HOSTS)
+
+test-faults test-field test-manager: HOSTS = molecule/default/hosts
 test-faults: venv ## inject every fault of tests/faults into a separate lab; takes two hours
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/faults/run.py $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(new_cluster)
+	$(LIMITED) python tests/faults/run.py $(HOSTS) $(ONLY)
+	$(MAKE) clean INVENTORY=$(HOSTS)
 
-test-field: FAULTS = molecule/default/hosts
 test-field: venv ## test outages, manual edits, expired certificates and leaked secrets; takes hours
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/acceptance/field.py $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(new_cluster)
+	$(call lines)
 
 # The inventory of the demo with other addresses, so that a running demo is left alone.
-test-acceptance: FAULTS = build/acceptance/hosts
+test-acceptance: HOSTS = build/acceptance/hosts
 test-acceptance: venv ## test edits, the operator's playbooks, bad input and killed runs; takes hours
-	mkdir -p $(dir $(FAULTS))
-	sed 's/10\.77\./10.91./g' inventories/lab/hosts > $(FAULTS)
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/acceptance/field.py --work $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	mkdir -p $(dir $(HOSTS))
+	sed 's/10\.77\./10.91./g' inventories/lab/hosts > $(HOSTS)
+	$(new_cluster)
+	$(call lines,--work)
 
-# In a copy, because the test edits the inventory.
-test-nodes: FAULTS = build/nodes/hosts
+test-nodes: HOSTS = build/nodes/hosts
 test-nodes: venv ## test servers that are added, removed and replaced, and that differ; takes hours
-	mkdir -p $(dir $(FAULTS))
-	rm -f $(FAULTS)-now
-	cp tests/acceptance/hosts $(FAULTS)
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	python tests/acceptance/field.py --nodes $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call copy,tests/acceptance/hosts)
+	$(MAKE) clean lab INVENTORY=$(HOSTS)
+	$(call lines,--nodes)
 
-test-data: FAULTS = build/data/hosts
+test-data: HOSTS = build/data/hosts
 test-data: venv ## test snapshots, backups and restores, with lost nodes and full disks; takes hours
-	mkdir -p $(dir $(FAULTS))
-	rm -f $(FAULTS)-now
-	cp tests/acceptance/sites/hosts $(FAULTS)
-	for site in east west; do python3 lab/lab.py down -i tests/acceptance/sites/$$site; done
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/acceptance/field.py --data $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call copy,tests/acceptance/sites/hosts)
+	for site in east west; do $(LAB) down -i tests/acceptance/sites/$$site; done
+	$(new_cluster)
+	$(call lines,--data)
 
-test-networks: FAULTS = build/networks/hosts
+test-networks: HOSTS = build/networks/hosts
 test-networks: export LAB_GUEST_PACKAGES = netplan.io
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
-	mkdir -p $(dir $(FAULTS))
-	cp tests/acceptance/networks/hosts $(FAULTS)
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/acceptance/field.py --networks $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call copy,tests/acceptance/networks/hosts)
+	$(new_cluster)
+	$(call lines,--networks)
 
-test-bootstrap: FAULTS = tests/acceptance/bootstrap/hosts
+test-bootstrap: HOSTS = tests/acceptance/bootstrap/hosts
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager; takes up to two hours
-	python tests/acceptance/field.py --bootstrap $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call lines,--bootstrap)
 
-test-installer: FAULTS = tests/acceptance/bootstrap/empty/hosts
+test-installer: HOSTS = tests/acceptance/bootstrap/empty/hosts
 test-installer: export LAB_DRIVER = qemu
 test-installer: export LAB_MEMORY = 6500M
 test-installer: export LAB_PACKAGES ?= roles
@@ -221,24 +207,19 @@ test-installer: export LAB_SSH_TIMEOUT = 120
 test-installer: export ANSIBLE_TIMEOUT = 120
 test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; takes hours without KVM
-	python tests/acceptance/field.py --installer $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call lines,--installer)
 
-test-fourth: FAULTS = tests/acceptance/bootstrap/fourth
+test-fourth: HOSTS = tests/acceptance/bootstrap/fourth
 test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console; takes hours without KVM
-	python tests/acceptance/field.py --fourth $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(call lines,--fourth)
 
-test-manager: FAULTS = molecule/default/hosts
 test-manager: venv console ## test the console in a browser, its API, and a manager that is killed; takes an hour
 	$(MAKE) test-api
-	$(MAKE) clean lab INVENTORY=$(FAULTS)
-	ansible-playbook -i $(FAULTS) playbooks/site.yml
-	python tests/acceptance/field.py --manager $(FAULTS)
-	$(MAKE) clean INVENTORY=$(FAULTS)
+	$(new_cluster)
+	$(call lines,--manager)
 
-test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes, or only the lines in ONLY; takes hours
-	python tests/acceptance/field.py --years tests/acceptance/years/labs $(ONLY)
+test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes; takes hours
+	$(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
 
 ##### Upkeep
 
@@ -265,10 +246,10 @@ bench-placement: ## compare an OSD in a storage VM with one on the node; needs t
 bench-encryption: ## measure what encrypted storage traffic costs
 
 bench-placement bench-encryption: venv
-	python benchmarks/storage.py $(@:bench-%=%)
+	$(LIMITED) python benchmarks/storage.py $(@:bench-%=%)
 
 bench-%: venv
-	python benchmarks/$*.py
+	$(LIMITED) python benchmarks/$*.py
 
 docs: venv ## generate the reference pages
 	python docs/generate.py

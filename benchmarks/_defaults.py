@@ -12,7 +12,8 @@ import re
 from collections.abc import Iterable
 from xml.etree import ElementTree
 
-from cluster import Cluster, Failure, wait
+from _harness import Failure, wait
+from cluster import Cluster
 
 PACKAGES = "corosync pacemaker pacemaker-cli-utils resource-agents fence-agents-ipmilan"
 INSTALL = f"DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {PACKAGES}"

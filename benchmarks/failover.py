@@ -16,12 +16,12 @@ import json
 import math
 import re
 import statistics
-import subprocess
 import sys
 from pathlib import Path
 
-from _bench import INVENTORY, OUTPUT, ROOT, Bench, Object, ansible
+from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
 from _defaults import install
+from _harness import lab
 from _timeline import EVENTS, svg
 from cluster import Cluster
 from run import Trial, play, row
@@ -127,7 +127,7 @@ def measure(kind: str, count: int) -> None:
     """Run all faults on the lab; for the baseline, recreate the lab first."""
     if kind == "baseline":
         for verb in ("down", "up"):
-            subprocess.run([sys.executable, ROOT / "lab/lab.py", verb, "-i", INVENTORY], check=True, stdout=sys.stderr)
+            lab(INVENTORY, verb)
         ansible("playbooks/site.yml", "-e", "ha_enabled=false")
     with Cluster(INVENTORY) as cluster:
         cluster.install_witness()

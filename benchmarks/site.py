@@ -7,20 +7,13 @@ converged.
 from __future__ import annotations
 
 import subprocess
-import sys
 import time
 
 from _bench import INVENTORY, ROOT, Bench, Object, ansible
+from _harness import lab
 
 PLAYBOOK = "playbooks/site.yml"
 RUNS = 5
-
-
-def lab(verb: str) -> float:
-    """Run a command of lab.py; return the seconds."""
-    start = time.monotonic()
-    subprocess.run([sys.executable, ROOT / "lab/lab.py", verb, "-i", INVENTORY], check=True, stdout=sys.stderr)
-    return time.monotonic() - start
 
 
 def site() -> tuple[float, list[Object]]:
@@ -57,16 +50,18 @@ def changed(results: list[Object]) -> int:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("site")
-    lab("down")
-    image = lab("guest-image")
-    nodes = lab("up")
+    lab(INVENTORY, "down")
+    start = time.monotonic()
+    for verb in ("guest-image", "up"):
+        lab(INVENTORY, verb)
+    created = time.monotonic() - start
     total, results = site()
     for name, taken in phases(results).items():
         bench.add(f"first run, {name}", [taken], "s")
     bench.add("first run of site.yml", [total], "s")
     bench.add(
         "bare machine to running VMs",
-        [image + nodes + total],
+        [created + total],
         "s",
         target="360 s",
         note="with warm caches, including the lab",

@@ -1,6 +1,6 @@
 """Run site.yml with bad input; it must report each mistake in one sentence before it changes anything. Needs a lab.
 
-    python tests/acceptance/bad_input.py INVENTORY [--bare HOSTS] [CASE ...]
+    PYTHONPATH=tests/faults python tests/acceptance/bad_input.py INVENTORY [--bare HOSTS] [CASE ...]
 
 INVENTORY is a converged lab of three nodes, which is not changed. `--bare` is a second lab without a cluster, for the
 cases that damage and repair a node; without it, they are skipped. CASE selects cases by a part of their name. Wrong
@@ -24,8 +24,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from _harness import ROOT, command_line
 
-ROOT = Path(__file__).resolve().parents[2]
 Object = dict[str, Any]
 Change = Callable[[Object], None]
 WEB, NODES = "vms.hosts.web1", "nodes.vars"
@@ -470,9 +470,7 @@ class Lab:
             arguments = [self.fill(argument) for argument in case.arguments]
             # Several cases run at once.
             arguments += ["-e", "cluster_lock=false"]
-            status, output = self.run(
-                "ansible-playbook", "playbooks/site.yml", "-i", str(self.variant(case)), *arguments
-            )
+            status, output = self.run(*command_line(self.variant(case), "site", *arguments))
         finally:
             if case.damage:
                 self.shell("node2", case.repair)

@@ -2,14 +2,13 @@
 
     PYTHONPATH=tests/faults:. python tests/acceptance/console.py INVENTORY STEP
 
-The lab of INVENTORY must be converged. STEPS lists the steps.
+The lab of INVENTORY must be converged.
 """
 
 from __future__ import annotations
 
 import os
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -18,11 +17,10 @@ from functools import partial
 from itertools import cycle
 from pathlib import Path
 
-from _path import ROOT
+from _harness import ROOT, expect, main, succeed, wait
 from cairn.client import Cairn
 from cairn.errors import Refused, Unavailable
 from cairn.models import Run, RunState
-from cluster import Failure, wait
 from login import Manager, find_manager
 
 from lab import Lab
@@ -33,12 +31,6 @@ PATIENCE = 600.0
 AWAY = 300.0
 PICTURES = ROOT / "build/field"
 VM = "web2"
-
-
-def expect(condition: object, what: str) -> None:
-    """Raise Failure unless the condition is true."""
-    if not condition:
-        raise Failure(what)
 
 
 def done(run: Run) -> None:
@@ -112,11 +104,10 @@ def ways(inventory: Path) -> str:
             finished = subprocess.run(words, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
             expect(finished.returncode == 0, f"{' '.join(words)}: {finished.stdout[-500:]} {finished.stderr[-500:]}")
 
-        playbook = ("ansible-playbook", "-i", str(inventory), "playbooks/vm/migrate.yml", "-e", f"vms={VM}", "-e")
         by: dict[str, Callable[[str], object]] = {
             "API": lambda node: done(cairn.wait(cairn.start("migrate", {"vms": [VM], "to": node}))),
             "command line": lambda node: command("cairn", "vm", "migrate", VM, "--to", node),
-            "ansible-playbook": lambda node: command(*playbook, f"to={node}"),
+            "ansible-playbook": lambda node: succeed(inventory, "vm/migrate", "-e", f"vms={VM} to={node}"),
         }
         nodes = cycle(sorted(node.name for node in cairn.nodes()))
         for way, migrate in by.items():
@@ -128,18 +119,5 @@ def ways(inventory: Path) -> str:
     return f"{', '.join(by)} and console: each moved {VM}"
 
 
-STEPS: dict[str, Callable[[Path], str]] = {step.__name__: step for step in (life, killed, ways)}
-
-
-def main(inventory: Path, step: str) -> int:
-    """Run a step; the last line of the output is its figure, or what went wrong."""
-    try:
-        print(STEPS[step](inventory), flush=True)
-    except (AssertionError, Failure, Refused) as failure:
-        print(" ".join(str(failure).split()), flush=True)
-        return 1
-    return 0
-
-
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
+    main(life, killed, ways)

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from cluster import benchmark, wait
-from nodes import Site, expect
+from _harness import expect, wait
+from cluster import benchmark
+from nodes import Site
 
 PORT, FOLDER = 8000, "/srv/cairn-backup-test"
 PASSWORD = "a secret of the lab"
@@ -162,8 +162,8 @@ def refusals(site: Site) -> str:
     ):
         before = {name: values[name] for name in change}
         values |= change
-        status, output = site.play("site", "--tags", "backup")
-        expect(status and sentence in output, f"site.yml with {list(change)} does not say {sentence!r}")
+        done = site.play("site", "--tags", "backup")
+        expect(done.status and sentence in done.text, f"site.yml with {list(change)} does not say {sentence!r}")
         values |= before
     site.succeed("site", "--tags", "backup")
     return "4 mistakes, each in a sentence"
@@ -369,7 +369,4 @@ def cost(site: Site) -> str:
     return figure
 
 
-STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step
-    for step in (backup, refusals, full, unreadable, changed_disks, clock, night, controllers, foreign, cost)
-}
+STEPS = (backup, refusals, full, unreadable, changed_disks, clock, night, controllers, foreign, cost)

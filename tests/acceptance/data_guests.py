@@ -10,10 +10,10 @@ import re
 import struct
 from pathlib import Path
 
-from cluster import wait
+from _harness import expect, wait
 from counter import ORIGIN, SECTOR
 from data_life import COPY_SECONDS, clear_console, home, incomplete, live_through, remove, shows
-from nodes import Site, expect
+from nodes import Site
 
 NAME = "cd1"
 CD = Path(__file__).with_name("remote") / "cd.sh"
@@ -126,4 +126,4 @@ def adopted(site: Site) -> str:
     return "boots from RBD, also without the file"
 
 
-STEPS = {step.__name__: step for step in (guests, rescued, renamed, adopted)}
+STEPS = (guests, rescued, renamed, adopted)

@@ -6,9 +6,9 @@ import re
 import time
 from typing import Any
 
-from cluster import wait
+from _harness import expect, wait
 from data_life import LOGIN, clear_console, end_witness, live_through, shows
-from nodes import Site, expect
+from nodes import Site
 
 FOLDER = "/var/tmp/cairn-acceptance"
 OLD, NEW, MOVED, POOL = "web1", "ova1", "db1", "fast"
@@ -89,4 +89,4 @@ def grown(site: Site) -> str:
     return f"/ has grown from {before} to {size()} MiB"
 
 
-STEPS = {step.__name__: step for step in (ova, broken, disks, grown)}
+STEPS = (ova, broken, disks, grown)

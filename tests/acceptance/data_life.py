@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 import time
 
-from cluster import wait
-from nodes import FENCED_SECONDS, Site, expect
+from _harness import expect, wait
+from nodes import FENCED_SECONDS, Site
 
 # An emulated guest takes minutes to start.
 BOOT_SECONDS = 1200.0

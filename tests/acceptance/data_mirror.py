@@ -11,11 +11,9 @@ import json
 import re
 import subprocess
 import time
-from collections.abc import Callable
 
 import counter
-from _path import ROOT
-from cluster import Failure, wait
+from _harness import ROOT, Failure, succeed, wait
 from host import ssh_command
 from nodes import Site
 
@@ -50,12 +48,7 @@ class Side:
 
     def play(self, playbook: str, *words: str) -> str:
         """Run a playbook that must succeed; return its output."""
-        line = ("ansible-playbook", f"playbooks/{playbook}.yml", "-i", str(self.inventory), *words)
-        done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
-        print(f"\n$ {' '.join(line)}\n{(done.stdout + done.stderr)[-6000:]}", flush=True)
-        if done.returncode:
-            raise Failure(f"{playbook}.yml failed in {self.name}")
-        return done.stdout
+        return succeed(self.inventory, playbook, *words).stdout
 
     def ask(self, command: str, stdin: str = "") -> str:
         """Run a command on the server; empty if it fails."""
@@ -194,6 +187,4 @@ def cluster_back(_site: Site) -> str:
     )
 
 
-STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step for step in (mirrored, moved_over, cluster_lost, cluster_back)
-}
+STEPS = (mirrored, moved_over, cluster_lost, cluster_back)

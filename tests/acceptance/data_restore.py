@@ -10,9 +10,9 @@ from typing import Any
 
 import data_snapshots
 import yaml
-from _path import ROOT
+from _harness import ROOT, expect, wait
 from acks import lost
-from cluster import FILE, wait
+from cluster import FILE
 from data_backup import PORT, Backups
 from data_life import (
     BOOT_SECONDS,
@@ -28,7 +28,7 @@ from data_life import (
     shows,
 )
 from data_mirror import FOLDER
-from nodes import Site, expect
+from nodes import Site
 
 from lab import Lab
 
@@ -185,4 +185,4 @@ def elsewhere(site: Site) -> str:
         other.cluster.lab.down()
 
 
-STEPS = {step.__name__: step for step in (records, boot, killed, away, elsewhere)}
+STEPS = (records, boot, killed, away, elsewhere)

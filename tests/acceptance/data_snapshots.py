@@ -6,15 +6,15 @@ import base64
 import json
 import re
 import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import witness
+from _harness import expect, wait
 from acks import lost
-from cluster import PROGRAM, wait
+from cluster import PROGRAM
 from data_life import BOOT_SECONDS, home, remove
-from nodes import Site, expect
+from nodes import Site
 
 VM, CLONE = "db1", "db1-clone"
 NAME = "acceptance"
@@ -115,7 +115,7 @@ def rollback_killed(site: Site) -> str:
     most = min(written(site))
     for node in site.hosts:
         site.cluster.on(node, 'systemd-run --quiet --collect --unit=cairn-kill python3 -c "$(cat)"', stdin=KILL)
-    status, _output = site.play("vm/rollback", "-e", f"vm={VM}", "-e", f"snapshot={NAME}")
+    status = site.play("vm/rollback", "-e", f"vm={VM}", "-e", f"snapshot={NAME}").status
     for node in site.hosts:
         site.cluster.on(node, "systemctl stop cairn-kill")
     expect(status, "the rollback was not interrupted")
@@ -179,4 +179,4 @@ def cloned(site: Site) -> str:
     return f"cloned and started in {took:.0f} s"
 
 
-STEPS: dict[str, Callable[[Site], str]] = {step.__name__: step for step in (rolled_back, rollback_killed, cloned)}
+STEPS = (rolled_back, rollback_killed, cloned)

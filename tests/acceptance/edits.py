@@ -1,6 +1,6 @@
 """Edit the inventory of a running cluster, run site.yml, and check that it changes exactly what was edited.
 
-    python tests/acceptance/edits.py INVENTORY
+    PYTHONPATH=tests/faults python tests/acceptance/edits.py INVENTORY
 
 The inventory needs at least three nodes and the bridge lan. The edits concern the VM ``app`` (or $GUEST), which has
 vm_node and a disk of 4GiB; if it is missing, it is created first.
@@ -23,11 +23,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from _harness import play
+from host import ssh_command
 
-REPOSITORY = Path(__file__).resolve().parents[2]
-KEY = str(REPOSITORY / "build/lab/id_ed25519")
 GUEST, HOME, AWAY = os.environ.get("GUEST", "app"), 1, 2
-SSH = ("ssh", "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR")
 BOOT, UUID = "cat /proc/sys/kernel/random/boot_id", 36
 
 
@@ -254,14 +253,13 @@ class Cluster:
 
     def ask(self, user: str, address: str, command: str) -> str:
         """Run a command on a node or guest and return its output."""
-        line = [*SSH, "-o", "ConnectTimeout=20", "-i", KEY, f"{user}@{address}", command]
+        line = [*ssh_command(address, user), command]
         done = subprocess.run(line, capture_output=True, text=True, check=False)
         return done.stdout + done.stderr
 
     def play(self) -> str:
         """Run site.yml and return its output."""
-        line = ["ansible-playbook", "playbooks/site.yml", "-i", str(self.path), "--diff", *sys.argv[3:]]
-        return subprocess.run(line, cwd=REPOSITORY, capture_output=True, text=True, check=False).stdout
+        return play(self.path, "site", "--diff", *sys.argv[3:]).stdout
 
 
 def changed(output: str) -> tuple[list[str], list[str]]:
@@ -322,8 +320,10 @@ def main(inventory: Path, first: int = 0) -> int:
         print(f"{number:2} {'FAIL' if problems else 'ok':5} {seconds:4.0f} s  {edit.title}", flush=True)
         for line in (*tasks, *(f"  {line}" for line in lines), *(f"! {problem}" for problem in problems)):
             print(f"       {line}", flush=True)
+    print(f"{len(EDITS) - first} edits, {bad} failed")
     return bad
 
 
 if __name__ == "__main__":
+    os.environ.setdefault("LAB_SSH_TIMEOUT", "20")
     sys.exit(bool(main(Path(sys.argv[1]).resolve(), int(sys.argv[2]) if len(sys.argv) > 2 else 0)))

@@ -2,11 +2,8 @@
 
     python tests/acceptance/field.py INVENTORY [--KIND] [NUMBER...]
 
-With --work, test what administrators do: edits, the operator's playbooks, mistakes. With --nodes, test servers that
-come and go. With --manager, test the console and its API. With --data, test snapshots, backups and
-restores. With --networks, test isolated networks and security groups. With --bootstrap, test bootstrap.yml, and
-with --installer, the same on empty machines. With --fourth, test PXE from the manager. These three make their own lab.
-So does --years, for which INVENTORY is the folder of its labs.
+--help lists the kinds. --bootstrap, --installer and --fourth make their own lab. So does --years, for which INVENTORY
+is the folder of its labs.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -176,6 +173,10 @@ KINDS = {
     "years": ("upgrades, balance, growth and other storage", YEARS),
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
+# Hours after which a line counts as hanging. Emulated nodes, upgrades of Debian and 100 nodes need longer.
+HOURS = dict.fromkeys(LINES, 3) | dict.fromkeys((35, 85, *METAL, *FOURTH, *YEARS), 6)
+# SIGINT lets the program clean up, and its traceback shows where it hung.
+TIMEOUT = ("timeout", "--foreground", "--verbose", "--signal=INT", "--kill-after=5m")
 
 
 def labs_of(number: int, inventory: Path) -> list[Path]:
@@ -193,7 +194,7 @@ def attempt(number: int, inventory: Path) -> tuple[bool, str]:
     log.parent.mkdir(parents=True, exist_ok=True)
     start = time.monotonic()
     with log.open("w", encoding="utf-8") as output:
-        command = (sys.executable, program, str(inventory), *words)
+        command = (*TIMEOUT, f"{HOURS[number]}h", sys.executable, "-u", program, str(inventory), *words)
         environment = os.environ | {"PYTHONPATH": f"{ROOT / FAULTS}{os.pathsep}{ROOT}"}
         done = subprocess.run(command, cwd=ROOT, env=environment, stdout=output, stderr=subprocess.STDOUT, check=False)
         good = not done.returncode

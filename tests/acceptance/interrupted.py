@@ -25,8 +25,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-LAB = [sys.executable, str(ROOT / "lab/lab.py")]
+import host
+from _harness import ROOT, Failure, command_line, lab
+
 # Files and their permissions, packages, daemons, open ports, guests, and leftovers of interrupted runs.
 NODE = r"""
 find /etc/ceph /etc/pki /etc/systemd/network /etc/libvirt/qemu /etc/sysctl.d /etc/chrony -type f \
@@ -67,16 +68,12 @@ rbd trash ls vms
 """
 
 
-class Failure(Exception):
-    """An error; one sentence."""
-
-
 class Run:
     """A run of site.yml in its own process group; `lines` has its output with the seconds since the start."""
 
     def __init__(self, inventory: Path) -> None:
         """Start site.yml."""
-        command = ["ansible-playbook", "-i", str(inventory), str(ROOT / "playbooks/site.yml")]
+        command = command_line(inventory, "site")
         self.start = time.monotonic()
         self.lines: list[tuple[float, str]] = []
         self.new: queue.Queue[str | None] = queue.Queue()
@@ -145,23 +142,9 @@ def task_of(line: str) -> str:
     return found[1] if found else ""
 
 
-def shell(*command: str, check: bool = True) -> str:
-    """Run a command and return its standard output."""
-    done = subprocess.run(command, cwd=ROOT, check=False, text=True, capture_output=True, stdin=subprocess.DEVNULL)
-    if check and done.returncode:
-        raise Failure(f"{' '.join(command)[:200]} failed: {done.stderr.strip()[-2000:]} {done.stdout.strip()[-2000:]}")
-    return done.stdout
-
-
-def lab(inventory: Path, *verb: str) -> str:
-    """Run a command of lab.py."""
-    return shell(*LAB, verb[0], "-i", str(inventory), *verb[1:])
-
-
 def nodes(inventory: Path) -> list[str]:
     """Return the names of the nodes."""
-    listed: dict[str, Any] = json.loads(shell("ansible-inventory", "-i", str(inventory), "--list"))
-    return list(listed["nodes"]["hosts"])
+    return list(host.read_inventory(inventory)["nodes"]["hosts"])
 
 
 def state(inventory: Path) -> dict[str, list[str]]:
@@ -170,10 +153,10 @@ def state(inventory: Path) -> dict[str, list[str]]:
     texts = {"cluster": lab(inventory, "ssh", names[0], CLUSTER)}
     texts |= {name: lab(inventory, "ssh", name, NODE) for name in names}
     # site.yml only waits for VMs that it has started itself, not for those of an earlier run.
-    shell(
+    host.run(
         "ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.wait_for_connection", "-a", "timeout=900 sleep=2"
     )
-    ping = shell("ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.ping")
+    ping = host.run("ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.ping")
     texts["vms"] = "\n".join(sorted(line.split(" => ")[0] for line in ping.splitlines() if " | " in line))
     again = [line for _rest, line in Run(inventory).end() if "changed=" in line]
     texts["changed by the next run"] = "\n".join(re.sub(r"ok=.*(changed=\d+).*", r"\1", line) for line in again)
@@ -213,8 +196,8 @@ def moments(times: list[list[Any]], seconds: float, kills: int, draw: random.Ran
 def cut_power(inventory: Path, node: str) -> str:
     """Cut a node's power while dpkg is running there, then start it again."""
     run = Run(inventory)
-    working = "ls /var/lib/dpkg/updates | grep -q '^[0-9]'"
-    while subprocess.run([*LAB, "ssh", "-i", str(inventory), node, working], check=False).returncode:
+    working = "ls /var/lib/dpkg/updates | grep '^[0-9]'"
+    while not lab(inventory, "ssh", node, working, check=False):
         if run.process.poll() is not None:
             return "site.yml ended before dpkg was seen"
     lab(inventory, "kill", node)
@@ -267,13 +250,9 @@ def main() -> int:
     top.add_argument("--reference", type=Path)
     options = top.parse_args()
     inventory = options.inventory.resolve()
-    try:
-        known = reference(inventory, options.reference)
-        disturbed(inventory, options, known)
-        same = compare(known["state"], state(inventory))
-    except Failure as failure:
-        print(failure, file=sys.stderr)
-        return 1
+    known = reference(inventory, options.reference)
+    disturbed(inventory, options, known)
+    same = compare(known["state"], state(inventory))
     print("\nsame final state" if same else "\nDIFFERENT final states")
     return 0 if same else 1
 

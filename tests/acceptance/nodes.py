@@ -10,19 +10,17 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
-import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
 import yaml
-from _path import ROOT
-from cluster import Cluster, Failure, wait
-from plan import LabError
+from _harness import Played, expect, expect_no_change, main, play, wait
+from cluster import Cluster
 from sampler import ran_twice
 
 ANSWER_SECONDS = 600.0
@@ -57,12 +55,6 @@ NO_SINGLE_COPY = (
 )
 
 
-def expect(condition: object, what: str) -> None:
-    """Raise Failure unless the condition is true."""
-    if not condition:
-        raise Failure(what)
-
-
 class Site:
     """The lab, and the inventory of the cluster as it is now."""
 
@@ -87,26 +79,24 @@ class Site:
         """Write the inventory, also for the next step."""
         self.path.write_text(yaml.safe_dump(self.tree, sort_keys=False))
 
-    def play(self, playbook: str, *words: str) -> tuple[int, str]:
-        """Run a playbook with the present inventory; return its exit status, and its output in one line."""
+    def play(self, playbook: str, *words: str) -> Played:
+        """Run a playbook with the present inventory."""
         self.save()
-        line = ("ansible-playbook", f"playbooks/{playbook}.yml", "-i", str(self.path), *words)
-        done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
-        self.shown = output = done.stdout + done.stderr
-        print(f"\n$ {' '.join(line)}\n{output[-6000:]}", flush=True)
-        return done.returncode, re.sub(r"\s+", " ", output.replace("''", "'"))
+        done = play(self.path, playbook, *words)
+        self.shown = done.stdout + done.stderr
+        return done
 
     def succeed(self, playbook: str, *words: str) -> str:
-        """Run a playbook that must succeed."""
-        status, output = self.play(playbook, *words)
-        expect(status == 0, f"{playbook}.yml {' '.join(words)} failed")
-        return output
+        """Run a playbook that must succeed; return its output in one line."""
+        done = self.play(playbook, *words)
+        expect(not done.status, f"{playbook}.yml {' '.join(words)} failed")
+        return done.text
 
     def refuse(self, sentence: str, playbook: str, *words: str) -> None:
         """Run a playbook that must refuse with a sentence before it changes anything."""
-        status, output = self.play(playbook, *words)
-        expect(status and re.search(sentence, output), f"{playbook}.yml {' '.join(words)} does not say {sentence!r}")
-        expect(not re.search(r"changed=[1-9]", output), f"{playbook}.yml {' '.join(words)} has changed something")
+        done, what = self.play(playbook, *words), f"{playbook}.yml {' '.join(words)}"
+        expect(done.status and re.search(sentence, done.text), f"{what} does not say {sentence!r}")
+        expect(not done.changed, f"{what} has changed something")
 
     def adopt(self) -> None:
         """Add the lines to the inventory that the last playbook has shown for it."""
@@ -116,8 +106,8 @@ class Site:
 
     def unchanged(self) -> None:
         """Check that site.yml has nothing to change."""
-        output = self.succeed("site")
-        expect(not re.search(r"changed=[1-9]", output), "site.yml still has something to change")
+        self.save()
+        expect_no_change(self.path, "site")
 
     def ask(self, command: str) -> Any:
         """Run a Ceph command on a member and return its parsed answer."""
@@ -161,6 +151,17 @@ class Site:
         self.cluster.kill_bmc(name)
         self.cluster.kill(name)
         wait(unfenced, FENCED_SECONDS)
+
+
+@contextmanager
+def watched_site(inventory: Path) -> Iterator[Site]:
+    """Watch the guests during a step, and keep its inventory for the next one."""
+    site = Site(inventory)
+    with site.cluster:
+        try:
+            yield site
+        finally:
+            site.save()
 
 
 # -- steps
@@ -398,28 +399,7 @@ def crowd(site: Site) -> str:
     return f"{CROWD} started in {started - start:.0f} s; {len(there)} left a node in {emptied - started:.0f} s"
 
 
-STEPS: dict[str, Callable[[Site], str]] = {
-    step.__name__: step
-    for step in (
-        *(one, three, five, mixed, lost, together, crowd),
-        *(refused, alive, minority, dead, added, replaced, address),
-    )
-}
-
-
-def main(steps: dict[str, Callable[[Site], str]], inventory: Path, step: str) -> int:
-    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
-    site = Site(inventory)
-    with site.cluster:
-        try:
-            print(steps[step](site), flush=True)
-        except (Failure, LabError) as failure:
-            print(failure, flush=True)
-            return 1
-        finally:
-            site.save()
-    return 0
-
+STEPS = (one, three, five, mixed, lost, together, crowd, refused, alive, minority, dead, added, replaced, address)
 
 if __name__ == "__main__":
-    sys.exit(main(STEPS, Path(sys.argv[1]).resolve(), sys.argv[2]))
+    main(*STEPS, given=watched_site)

@@ -1,6 +1,6 @@
 """Check that no accident creates a second Ceph cluster: a reinstalled node, nodes cut off, a new controller.
 
-    python tests/acceptance/one_cluster.py INVENTORY [FIRST]
+    PYTHONPATH=tests/faults python tests/acceptance/one_cluster.py INVENTORY [FIRST]
 
 The lab of INVENTORY must be converged and have three nodes. Each case breaks something and runs site.yml. Then either
 the node must have joined the existing cluster, or the run must have stopped with the reason. The cluster's fsid must
@@ -9,19 +9,16 @@ never change. FIRST is the number of the first case to run.
 
 from __future__ import annotations
 
-import json
-import os
 import re
-import subprocess
 import sys
 import tempfile
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-LAB = (sys.executable, str(ROOT / "lab/lab.py"))
+from _harness import ROOT, lab, play
+from host import read_inventory, run
+
 # After a node has joined, quorum, OSDs, health and guests must be as before.
 # Ceph keeps warning about slow heartbeats for 15 minutes.
 HEALTH = (
@@ -108,20 +105,13 @@ class Cluster:
     def __init__(self, inventory: Path) -> None:
         """Read the nodes' names and the healthy state."""
         self.inventory = inventory
-        listed: dict[str, Any] = json.loads(self.run("ansible-inventory", "-i", str(inventory), "--list").stdout)
-        self.nodes = list(listed["nodes"]["hosts"])
+        self.nodes = list(read_inventory(inventory)["nodes"]["hosts"])
         self.fsid = self.state()[0].splitlines()[0]
         self.healthy = self.state()
 
-    def run(self, *command: str, **options: Any) -> subprocess.CompletedProcess[str]:
-        """Run a command."""
-        return subprocess.run(command, text=True, capture_output=True, check=False, **options)
-
     def lab(self, verb: str, *arguments: str) -> str:
         """Run a command of lab.py; `{0}` stands for the first node's name, and so on."""
-        words = [word.format(*self.nodes) for word in arguments]
-        done = self.run(*LAB, verb, "-i", str(self.inventory), *words)
-        return done.stdout
+        return lab(self.inventory, verb, *(word.format(*self.nodes) for word in arguments), check=False)
 
     def state(self) -> list[str]:
         """Return the state of the cluster, and the running guests on all nodes."""
@@ -132,17 +122,16 @@ class Cluster:
         """Return the fsids of all clusters that the nodes know."""
         return set(re.findall(r"[0-9a-f-]{36}", "".join(self.lab("ssh", name, FSID) for name in self.nodes)))
 
-    def site(self, *arguments: str, root: Path = ROOT, **environment: str) -> str:
+    def site(self, *arguments: str) -> str:
         """Run site.yml and return its output."""
-        command = ["ansible-playbook", "-i", str(self.inventory), "playbooks/site.yml", *arguments]
-        return self.run(*[word.format(*self.nodes) for word in command], cwd=root, env=os.environ | environment).stdout
+        return play(self.inventory, "site", *(word.format(*self.nodes) for word in arguments)).stdout
 
     def elsewhere(self) -> str:
         """Run site.yml from a fresh clone with an empty home directory."""
         with tempfile.TemporaryDirectory() as home:
             clone = Path(home) / "clone"
-            self.run("git", "clone", "-q", str(ROOT), str(clone))
-            return self.site(root=clone, HOME=home)
+            run("git", "clone", "-q", ROOT, clone)
+            return play(self.inventory, "site", clone=clone, HOME=home).stdout
 
 
 def wrong(case: Case, output: str, cluster: Cluster) -> list[str]:
@@ -187,6 +176,7 @@ def main(inventory: Path, first: int = 0) -> int:
         bad += bool(problems)
         print(f"{number:2} {'FAIL' if problems else 'ok':5} {seconds:4.0f} s  {case.title}", flush=True)
         print("".join(f"       ! {problem}\n" for problem in problems), end="", flush=True)
+    print(f"{len(CASES) - first} cases, {bad} failed")
     return bad
 
 

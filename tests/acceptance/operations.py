@@ -1,6 +1,6 @@
 """Test the operator's playbooks on a running cluster, and measure how long they take.
 
-    python tests/acceptance/operations.py INVENTORY [TITLE]
+    PYTHONPATH=tests/faults python tests/acceptance/operations.py INVENTORY [TITLE]
 
 The lab needs three nodes, the guest ``web1`` (Debian, on the lab's bridge) and others. The group ``small``, or else all
 others, are migrated together, so one node must have room for them; the comparison of parallel migrations needs ten or
@@ -21,15 +21,14 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-REPOSITORY = Path(__file__).resolve().parents[2]
-KEY = str(REPOSITORY / "build/lab/id_ed25519")
-SSH = ("ssh", "-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR")
+from _harness import Failure, expect, lab, play, start, succeed, wait
+from host import read_inventory, ssh_command
+
 BUSY = "nohup sh -c 'while :; do dd if=/dev/zero of=/dev/shm/x bs=1M count=48; sync; done' >/dev/null 2>&1 &"
 PING_SECONDS, BOOT_SECONDS = 0.05, 180.0
 GUEST, MANY = "web1", 10
@@ -40,8 +39,7 @@ class Cluster:
 
     def __init__(self, inventory: Path) -> None:
         self.inventory = inventory
-        line = ("ansible-inventory", "-i", str(inventory), "--list")
-        found = json.loads(subprocess.run(line, cwd=REPOSITORY, capture_output=True, check=True, text=True).stdout)
+        found = read_inventory(inventory)
         self.vars: dict[str, Any] = found["_meta"]["hostvars"]
         self.nodes: list[str] = found["nodes"]["hosts"]
         others = [name for name in found["vms"]["hosts"] if name != GUEST]
@@ -50,24 +48,8 @@ class Cluster:
     def ask(self, host: str, command: str) -> str:
         """Run a command on a node or guest and return its output."""
         own = self.vars[host]
-        login = f"{own['ansible_user']}@{own['ansible_host']}"
-        line = (*SSH, "-o", "ConnectTimeout=20", "-i", KEY, login, command)
+        line = (*ssh_command(own["ansible_host"], own["ansible_user"]), command)
         return subprocess.run(line, capture_output=True, text=True, check=False).stdout
-
-    def lab(self, *words: str) -> None:
-        """Run a command of lab.py."""
-        line = (sys.executable, "lab/lab.py", *words, "-i", str(self.inventory))
-        subprocess.run(line, cwd=REPOSITORY, check=True, capture_output=True)
-
-    def line(self, playbook: str, *words: str) -> list[str]:
-        """Return the command line for a playbook."""
-        return ["ansible-playbook", f"playbooks/{playbook}.yml", "-i", str(self.inventory), *words]
-
-    def play(self, playbook: str, *words: str) -> tuple[int, str, float]:
-        """Run a playbook; return its exit status, output and duration in seconds."""
-        start = time.monotonic()
-        done = subprocess.run(self.line(playbook, *words), cwd=REPOSITORY, capture_output=True, text=True, check=False)
-        return done.returncode, done.stdout + done.stderr, time.monotonic() - start
 
     def speaker(self) -> str:
         """Return a node that answers."""
@@ -123,25 +105,11 @@ def pinging(address: str) -> Iterator[list[float]]:
     gap.append(max(later - earlier for earlier, later in itertools.pairwise([*times, time.monotonic()])))
 
 
-def expect(condition: object, what: str) -> None:
-    """Raise AssertionError unless the condition is true."""
-    if not condition:
-        raise AssertionError(what)
-
-
-def succeed(cluster: Cluster, playbook: str, *words: str) -> tuple[str, float]:
-    """Run a playbook that must succeed; return its output and duration."""
-    status, output, seconds = cluster.play(playbook, *words)
-    expect(status == 0, f"{playbook} {' '.join(words)} failed:\n{output[-3000:]}")
-    return output, seconds
-
-
 def refuse(cluster: Cluster, sentence: str, playbook: str, *words: str) -> None:
     """Run a playbook that must refuse with a message and not move any VM."""
     before = cluster.where()
-    status, output, _seconds = cluster.play(playbook, *words)
-    flat = re.sub(r"\s+", " ", output.replace("''", "'"))
-    expect(status != 0 and re.search(sentence, flat), f"no {sentence!r} in\n{output[-3000:]}")
+    done = play(cluster.inventory, playbook, *words)
+    expect(done.status and re.search(sentence, done.text), f"{playbook}.yml does not say {sentence!r}")
     expect(cluster.where() == before, "a VM has moved")
 
 
@@ -155,7 +123,7 @@ def migration(cluster: Cluster) -> str:
     gaps = []
     for node in [*cluster.nodes, cluster.nodes[0]]:
         with pinging(cluster.vars[GUEST]["ansible_host"]) as gap:
-            succeed(cluster, "vm/migrate", "-e", f"vms={GUEST}", "-e", f"to={node}")
+            succeed(cluster.inventory, "vm/migrate", "-e", f"vms={GUEST}", "-e", f"to={node}")
         expect(cluster.where()[GUEST] == node, f"{GUEST} is not on {node}")
         gaps += gap
     expect(cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id") == boot, "the guest was restarted")
@@ -165,7 +133,7 @@ def migration(cluster: Cluster) -> str:
 
 def gather(cluster: Cluster, node: str) -> None:
     """Migrate all small VMs to one node."""
-    succeed(cluster, "vm/migrate", "-e", f"vms={','.join(cluster.small)}", "-e", f"to={node}")
+    succeed(cluster.inventory, "vm/migrate", "-e", f"vms={','.join(cluster.small)}", "-e", f"to={node}")
 
 
 def in_parallel(cluster: Cluster) -> str:
@@ -174,10 +142,10 @@ def in_parallel(cluster: Cluster) -> str:
     for limit in (1, 2, 5):
         gather(cluster, node)
         cluster.ask(cluster.nodes[0], f"crm_attribute --type crm_config --name migration-limit --update {limit}")
-        output, _seconds = succeed(cluster, "drain", "-e", f"node={node}")
+        output = succeed(cluster.inventory, "drain", "-e", f"node={node}").text
         expect(node not in {cluster.where().get(vm) for vm in cluster.small}, f"{node} is not empty")
         found[limit] = max(int(seconds) for seconds in re.findall(r"after (\d+) s", output))
-        succeed(cluster, "undrain", "-e", f"node={node}")
+        succeed(cluster.inventory, "undrain", "-e", f"node={node}")
         expect({cluster.where()[vm] for vm in cluster.small} == {node}, "not all VMs were migrated back")
     cluster.ask(cluster.nodes[0], "crm_attribute --type crm_config --name migration-limit --delete")
     # One faster limit is enough, because emulated CPUs saturate before the network. A few VMs are too quick to compare.
@@ -197,18 +165,10 @@ def bad_input(cluster: Cluster) -> str:
     refuse(cluster, "can't move to delta: this cluster has only", "vm/migrate", "-e", f"vms={GUEST}", "-e", "to=delta")
     for node in (second, third):
         refuse(cluster, "would be no quorum", "drain", "-e", f"node={node},{first}")
-    succeed(cluster, "drain", "-e", f"node={second}")
+    succeed(cluster.inventory, "drain", "-e", f"node={second}")
     refuse(cluster, f"{second} is drained, so only 1 of 3 nodes would be left", "drain", "-e", f"node={third}")
-    refuse(
-        cluster,
-        f"can't move to {second}: that node is drained",
-        "vm/migrate",
-        "-e",
-        f"vms={GUEST}",
-        "-e",
-        f"to={second}",
-    )
-    succeed(cluster, "undrain", "-e", f"node={second}")
+    refuse(cluster, f"can't move to {second}: that node is drained", "vm/migrate", "-e", f"vms={GUEST} to={second}")
+    succeed(cluster.inventory, "undrain", "-e", f"node={second}")
     only = f'<rsc_location id="cairn-nodes-{GUEST}" rsc="vm-{GUEST}"><rule id="only" score="-INFINITY"><expression '
     only += f'id="one" attribute="#uname" operation="ne" value="{cluster.where()[GUEST]}"/></rule></rsc_location>'
     cluster.ask(first, f"cibadmin --create --scope constraints --xml-text '{only}'")
@@ -220,16 +180,16 @@ def bad_input(cluster: Cluster) -> str:
 def failed_migration(cluster: Cluster) -> str:
     """Let a live migration fail; the playbook must report the reason, and the VM must run afterwards."""
     vm, (first, second, _third) = cluster.small[0], cluster.nodes
-    succeed(cluster, "vm/migrate", "-e", f"vms={vm}", "-e", f"to={first}")
+    succeed(cluster.inventory, "vm/migrate", "-e", f"vms={vm}", "-e", f"to={first}")
     certificate = "/etc/pki/qemu/server-cert.pem"
     cluster.ask(second, f"mv {certificate} {certificate}.away")
-    status, output, _seconds = cluster.play("vm/migrate", "-e", f"vms={vm}", "-e", f"to={second}")
+    done = play(cluster.inventory, "vm/migrate", "-e", f"vms={vm}", "-e", f"to={second}")
     cluster.ask(second, f"mv {certificate}.away {certificate}")
-    expect(f"{vm}: migrate_to failed on {first}" in output, output[-3000:])
+    expect(f"{vm}: migrate_to failed on {first}" in done.text, "migrate.yml does not give the reason")
     node = cluster.speaker()
     cluster.ask(node, f"crm_resource --cleanup --resource vm-{vm}; crm_resource --wait")
     expect(vm in cluster.where(), f"{vm} does not run")
-    return f"reported, exit status {status}"
+    return f"reported, exit status {done.status}"
 
 
 def boots(cluster: Cluster) -> dict[str, str]:
@@ -240,11 +200,8 @@ def boots(cluster: Cluster) -> dict[str, str]:
 def rolling_reboot(cluster: Cluster) -> str:
     """Kill a rolling reboot at the second node and repeat it; each node must reboot once, and no VM may restart."""
     before, guest = boots(cluster), cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id")
-    start = time.monotonic()
-    second = cluster.nodes[1]
-    with subprocess.Popen(
-        cluster.line("rolling_reboot"), cwd=REPOSITORY, stdout=subprocess.DEVNULL, start_new_session=True
-    ) as run:
+    begin, second = time.monotonic(), cluster.nodes[1]
+    with start(cluster.inventory, "rolling_reboot") as run:
         while run.poll() is None and boots(cluster)[second] == before[second]:
             time.sleep(2)
         os.killpg(run.pid, signal.SIGKILL)
@@ -252,21 +209,18 @@ def rolling_reboot(cluster: Cluster) -> str:
     expect(middle[cluster.nodes[0]] != before[cluster.nodes[0]], "the first node was not rebooted")
     wait_up(cluster, second)
     middle = boots(cluster)
-    succeed(cluster, "rolling_reboot")
+    succeed(cluster.inventory, "rolling_reboot")
     after = boots(cluster)
     expect(all(after[node] != before[node] for node in cluster.nodes), "a node was not rebooted")
     expect(after[cluster.nodes[0]] == middle[cluster.nodes[0]], "the first node was rebooted twice")
     expect(after[second] == middle[second], "the second node was rebooted twice")
     expect(cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id") == guest, f"{GUEST} was restarted")
-    return f"{time.monotonic() - start:.0f} s for three nodes, interrupted once"
+    return f"{time.monotonic() - begin:.0f} s for three nodes, interrupted once"
 
 
 def wait_up(cluster: Cluster, node: str) -> None:
     """Wait until a node answers on SSH."""
-    deadline = time.monotonic() + BOOT_SECONDS
-    while not cluster.ask(node, "echo up"):
-        expect(time.monotonic() < deadline, f"{node} does not answer after {BOOT_SECONDS:.0f} s")
-        time.sleep(2)
+    wait(lambda: [] if cluster.ask(node, "echo up") else [f"{node} does not answer"], BOOT_SECONDS)
 
 
 def rolling_update(cluster: Cluster) -> str:
@@ -275,7 +229,7 @@ def rolling_update(cluster: Cluster) -> str:
     node = cluster.nodes[2]
     cluster.ask(node, "f=$(ls /usr/lib/x86_64-linux-gnu/libvirt.so.0.*); cp $f $f.new && mv $f.new $f")
     started = cluster.ask(node, "systemctl show -p ActiveEnterTimestampMonotonic libvirtd")
-    _output, seconds = succeed(cluster, "rolling_update")
+    seconds = succeed(cluster.inventory, "rolling_update").seconds
     expect(boots(cluster) == before, "a node was rebooted")
     expect(
         cluster.ask(node, "systemctl show -p ActiveEnterTimestampMonotonic libvirtd") != started,
@@ -287,12 +241,12 @@ def rolling_update(cluster: Cluster) -> str:
 def stop_and_start(cluster: Cluster) -> str:
     """Stop and power off the cluster; starting it must be refused with too few nodes, and then succeed."""
     vms = set(cluster.where())
-    _output, stopping = succeed(cluster, "cluster_stop", "-e", "poweroff=true")
-    cluster.lab("start", cluster.nodes[0])
+    stopping = succeed(cluster.inventory, "cluster_stop", "-e", "poweroff=true").seconds
+    lab(cluster.inventory, "start", cluster.nodes[0])
     wait_up(cluster, cluster.nodes[0])
     refuse(cluster, "Nothing was started: of 3 nodes only .* 2 are needed", "cluster_start", "-e", "wait=10")
-    cluster.lab("start", "all")
-    _output, starting = succeed(cluster, "cluster_start")
+    lab(cluster.inventory, "start", "all")
+    starting = succeed(cluster.inventory, "cluster_start").seconds
     expect(set(cluster.where()) == vms, "not all VMs run")
     return f"stopped and off in {stopping:.0f} s, started in {starting:.0f} s"
 
@@ -300,9 +254,9 @@ def stop_and_start(cluster: Cluster) -> str:
 def power_cut(cluster: Cluster) -> str:
     """Cut the power of all nodes, and start the cluster again."""
     vms = set(cluster.where())
-    cluster.lab("kill", "all")
-    cluster.lab("start", "all")
-    _output, seconds = succeed(cluster, "cluster_start")
+    lab(cluster.inventory, "kill", "all")
+    lab(cluster.inventory, "start", "all")
+    seconds = succeed(cluster.inventory, "cluster_start").seconds
     expect(set(cluster.where()) == vms, "not all VMs run")
     return f"all VMs run after {seconds:.0f} s"
 
@@ -310,53 +264,47 @@ def power_cut(cluster: Cluster) -> str:
 def site(cluster: Cluster) -> str:
     """Check that site.yml does not undo a drain."""
     node = cluster.nodes[1]
-    succeed(cluster, "drain", "-e", f"node={node}")
-    _output, seconds = succeed(cluster, "site", "--tags", "ha,vm")
+    succeed(cluster.inventory, "drain", "-e", f"node={node}")
+    seconds = succeed(cluster.inventory, "site", "--tags", "ha,vm").seconds
     expect(node not in cluster.where().values(), f"{node} has VMs again")
-    succeed(cluster, "undrain", "-e", f"node={node}")
+    succeed(cluster.inventory, "undrain", "-e", f"node={node}")
     return f"{seconds:.0f} s"
 
 
 DOMAIN = "<domain type='qemu'><name>alone</name><memory unit='MiB'>32</memory><os><type>hvm</type></os></domain>"
 
 
-@dataclass(frozen=True)
-class Try:
-    """A test; its function returns the result for the table."""
-
-    title: str
-    function: Callable[[Cluster], str]
-
-
 TRIES = (
-    Try("live migration of a busy guest", migration),
-    Try("drain with parallel migrations", in_parallel),
-    Try("bad input", bad_input),
-    Try("site.yml and a drained node", site),
-    Try("failed live migration", failed_migration),
-    Try("rolling reboot, interrupted", rolling_reboot),
-    Try("rolling update", rolling_update),
-    Try("stop and start", stop_and_start),
-    Try("power cut", power_cut),
+    ("live migration of a busy guest", migration),
+    ("drain with parallel migrations", in_parallel),
+    ("bad input", bad_input),
+    ("site.yml and a drained node", site),
+    ("failed live migration", failed_migration),
+    ("rolling reboot, interrupted", rolling_reboot),
+    ("rolling update", rolling_update),
+    ("stop and start", stop_and_start),
+    ("power cut", power_cut),
 )
 
 
 def main(inventory: Path, first: str | None) -> int:
     """Run the tests from the title `first` on; return the number of failures."""
     cluster, bad = Cluster(inventory), 0
-    titles = [one.title for one in TRIES]
-    for one in TRIES[titles.index(first) if first else 0 :]:
-        start = time.monotonic()
+    titles = [title for title, _test in TRIES]
+    for title, test in TRIES[titles.index(first) if first else 0 :]:
+        begin = time.monotonic()
         try:
-            figure = one.function(cluster)
+            figure = test(cluster)
             left = cluster.leftovers()
             expect(not left, f"left behind: {', '.join(left)}")
-            print(f"ok    {time.monotonic() - start:4.0f} s  {one.title}: {figure}", flush=True)
-        except AssertionError as error:
+            print(f"ok    {time.monotonic() - begin:4.0f} s  {title}: {figure}", flush=True)
+        except Failure as error:
             bad += 1
-            print(f"FAIL  {time.monotonic() - start:4.0f} s  {one.title}: {error}", flush=True)
+            print(f"FAIL  {time.monotonic() - begin:4.0f} s  {title}: {error}", flush=True)
+    print(f"{bad} tests failed")
     return bad
 
 
 if __name__ == "__main__":
+    os.environ.setdefault("LAB_SSH_TIMEOUT", "20")
     sys.exit(bool(main(Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else None)))

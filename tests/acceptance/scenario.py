@@ -9,13 +9,16 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+from pathlib import Path
+
+from _harness import lab
 
 SUMMARY = re.compile(r"\d+ (passed|failed|error).* in [\d.]+s")
 
 
 def main(inventory: str, scenario: str) -> int:
     """Run all steps of the scenario and return their exit code."""
-    subprocess.run((sys.executable, "lab/lab.py", "kill", "-i", inventory, "all"), check=True)
+    lab(Path(inventory), "kill", "all")
     destroy = ("molecule", "destroy", "--scenario-name", scenario)
     subprocess.run(destroy, check=True)
     summary = "the tests were not reached"

@@ -10,14 +10,13 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Self
 from xml.etree import ElementTree
 
 import witness
-from _path import ROOT
+from _harness import ROOT, Failure, wait
 from acks import PORT, Acks, lost
 from host import read_inventory, ssh_command
 from locks import Locks
@@ -28,7 +27,6 @@ from scenarios import FAST_CLOCK, SLOW_DISK
 
 from lab import Lab
 
-POLL_SECONDS = 0.25
 COMMAND_SECONDS = 30.0
 OFF_SECONDS = 300.0
 ON_SECONDS = 120.0
@@ -61,20 +59,6 @@ RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
 RIG_LIBRARY = "/usr/local/lib/monitor.so"
 RIG_SOURCE = Path(__file__).with_name("monitor.c")
 RESTART_MONITOR = "systemctl daemon-reload && systemctl restart ceph-mon@$(hostname)"
-
-
-class Failure(Exception):
-    """Something that was expected did not happen; one sentence."""
-
-
-def wait(what: Callable[[], list[str]], seconds: float) -> float:
-    """Wait until `what` returns no more problems; return the seconds that it took."""
-    start = time.monotonic()
-    while left := what():
-        if time.monotonic() - start > seconds:
-            raise Failure(f"after {seconds:.0f} s {'; '.join(left)}")
-        time.sleep(POLL_SECONDS)
-    return time.monotonic() - start
 
 
 def benchmark(name: str, inventory: Path) -> dict[str, float]:

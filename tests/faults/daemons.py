@@ -2,7 +2,7 @@
 
     python tests/faults/daemons.py INVENTORY [NAME...]
 
-Prints a table. The exit status is 1 if a check failed. The output of the playbooks is in build/faults.
+Prints a table. The exit status is 1 if a check failed.
 """
 
 from __future__ import annotations
@@ -11,8 +11,6 @@ import argparse
 import datetime
 import json
 import os
-import re
-import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -20,7 +18,7 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from _path import ROOT
+from _harness import Failure, expect, expect_no_change, play, succeed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
 from host import run, ssh_command
 from network import IN, OUT
@@ -39,10 +37,6 @@ OUTAGE_SECONDS = 4
 HEALTHY_SECONDS = 120
 
 
-class Wrong(Exception):
-    """A check failed; one sentence."""
-
-
 class Machines:
     """The lab's nodes."""
 
@@ -58,26 +52,6 @@ class Machines:
         """Run a command on a node and return its output."""
         return run(*ssh_command(self.nodes[name].address.partition("/")[0]), command, stdin=stdin)
 
-    def play(self, playbook: str, *options: str) -> tuple[int, str, float]:
-        """Run a playbook; return its exit status, output and duration in seconds."""
-        start = time.monotonic()
-        command = ["ansible-playbook", "-i", str(self.inventory), f"playbooks/{playbook}", *options]
-        done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
-        log = ROOT / f"build/faults/daemons-{time.time():.0f}.log"
-        log.parent.mkdir(parents=True, exist_ok=True)
-        log.write_text(done.stdout)
-        return done.returncode, done.stdout, time.monotonic() - start
-
-    def converge(self, *options: str, changes: bool = True) -> float:
-        """Run site.yml; return its duration. Raise Wrong if it fails, or changes something without `changes`."""
-        status, text, seconds = self.play("site.yml", *options)
-        if status:
-            raise Wrong(f"site.yml failed: {' '.join(text.split('fatal: ')[-1].split())[:300]}")
-        changed = [line.split()[0] for line in text.splitlines() if re.search(r"changed=[1-9]", line)]
-        if changed and not changes:
-            raise Wrong(f"site.yml changed {', '.join(changed)} again")
-        return seconds
-
     def place(self, guest: str) -> str:
         """Return the node that runs a guest."""
         return next((name for name in self.nodes if guest in self.on(name, "virsh list --name").split()), "")
@@ -90,7 +64,7 @@ def restarted(machines: Machines) -> str:
     try:
         machines.on(node, "systemctl restart libvirtd.service && systemctl start cairn-guests.service")
         if "cairn-off" in machines.on(node, "virsh list --name"):
-            raise Wrong(f"the restart of libvirtd started a guest on {node} that was off")
+            raise Failure(f"the restart of libvirtd started a guest on {node} that was off")
     finally:
         machines.on(node, "virsh destroy cairn-off 2>/dev/null; virsh undefine cairn-off")
     return f"the guest on {node} stayed off"
@@ -101,15 +75,15 @@ def hangs(machines: Machines) -> str:
     node = machines.second
     machines.on(node, "systemctl kill --signal=STOP libvirtd.service")
     try:
-        status, text, seconds = machines.play("site.yml")
-        _status, table, _seconds = machines.play("status.yml")
+        done = play(machines.inventory, "site")
+        table = play(machines.inventory, "status").stdout
     finally:
         machines.on(node, "systemctl kill --signal=CONT libvirtd.service")
-    if not status or f"{node}: libvirtd hangs" not in text:
-        raise Wrong(f"site.yml did not report that the libvirtd of {node} hangs")
+    if not done.status or f"{node}: libvirtd hangs" not in done.stdout:
+        raise Failure(f"site.yml did not report that the libvirtd of {node} hangs")
     if "hangs" not in table:
-        raise Wrong(f"status.yml did not report that the libvirtd of {node} hangs")
-    return f"reported after {seconds:.0f} s"
+        raise Failure(f"status.yml did not report that the libvirtd of {node} hangs")
+    return f"reported after {done.seconds:.0f} s"
 
 
 def over(machines: Machines) -> str:
@@ -125,11 +99,11 @@ def over(machines: Machines) -> str:
     machines.on(machines.first, "crm_resource --fail --resource fence-storage --node $(hostname)")
     machines.on(machines.first, "ceph crash post -i -", stdin=json.dumps(crash))
     try:
-        seconds = machines.converge("--tags", "verify")
+        seconds = succeed(machines.inventory, "site", "--tags", "verify").seconds
     finally:
         machines.on(machines.first, f"ceph crash rm {crash['crash_id']}")
     if seconds > HEALTHY_SECONDS:
-        raise Wrong(f"verify took {seconds:.0f} s")
+        raise Failure(f"verify took {seconds:.0f} s")
     return f"verify succeeded after {seconds:.0f} s"
 
 
@@ -152,15 +126,14 @@ def grow_old(machines: Machines, left: datetime.timedelta) -> None:
 def renewed(machines: Machines, left: datetime.timedelta) -> str:
     """Let site.yml renew an old authority; then guests must migrate in both directions."""
     grow_old(machines, left)
-    seconds = machines.converge()
-    machines.converge(changes=False)
+    seconds = succeed(machines.inventory, "site").seconds
+    expect_no_change(machines.inventory, "site")
     resources = machines.on(machines.first, "crm_resource --list-raw").split()
     guest = next(name.removeprefix("vm-") for name in resources if name.startswith("vm-"))
     home = machines.place(guest)
     for target in (next(name for name in machines.nodes if name != home), home):
-        status, text, _seconds = machines.play("vm/migrate.yml", "-e", f"vms={guest}", "-e", f"to={target}")
-        if status or machines.place(guest) != target:
-            raise Wrong(f"{guest} did not migrate to {target}: {text[-500:]}")
+        succeed(machines.inventory, "vm/migrate", "-e", f"vms={guest} to={target}")
+        expect(machines.place(guest) == target, f"{guest} did not migrate to {target}")
     return f"renewed in {seconds:.0f} s, a second run changed nothing, {guest} migrated there and back"
 
 
@@ -177,7 +150,7 @@ def attempt(trial: Callable[[Machines], Any], machines: Machines) -> tuple[bool,
     """Run a trial; return whether it succeeded, and its result."""
     try:
         return True, trial(machines)
-    except (Wrong, LabError) as error:
+    except (Failure, LabError) as error:
         return False, str(error)
 
 

@@ -12,8 +12,9 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from cluster import Cluster, Failure
-from edited import Site, changes
+from _harness import Failure
+from cluster import Cluster
+from edited import Site
 
 FIRST_UUID = "virsh secret-list | awk '/ceph/ {print $1; exit}'"
 
@@ -76,7 +77,7 @@ def succeeds(cluster: Cluster, node: str, command: str) -> bool:
 def repair(site: Site) -> tuple[list[str], list[str]]:
     """Run site.yml; return the hosts that it changed, and what went wrong."""
     done = site.play(site.tree())
-    return changes(done.stdout), [f"site.yml failed:\n{done.stdout[-3000:]}"] if done.returncode else []
+    return done.changed, ["site.yml failed"] if done.status else []
 
 
 def main(inventory: Path) -> int:
@@ -102,7 +103,4 @@ def main(inventory: Path) -> int:
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main(Path(sys.argv[1]).resolve()))
-    except Failure as failure:
-        sys.exit(f"drift: {failure}")
+    sys.exit(main(Path(sys.argv[1]).resolve()))

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import re
-import subprocess
 from pathlib import Path
 from typing import Any
 
 import yaml
-from _path import ROOT
+from _harness import Played, play
 
 
 class Site:
@@ -23,16 +21,10 @@ class Site:
         """Return the parsed inventory for editing."""
         return yaml.safe_load(self.inventory.read_text())
 
-    def play(self, tree: Any) -> subprocess.CompletedProcess[str]:
+    def play(self, tree: Any) -> Played:
         """Run site.yml with an edited inventory."""
         self.edited.write_text(yaml.safe_dump(tree, sort_keys=False))
-        line = ["ansible-playbook", "playbooks/site.yml", "-i", str(self.edited)]
         try:
-            return subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
+            return play(self.edited, "site")
         finally:
             self.edited.unlink()
-
-
-def changes(output: str) -> list[str]:
-    """Return the hosts on which a run changed something, according to its recap."""
-    return re.findall(r"^(\S+) +: ok=\d+ +changed=[1-9]", output, re.MULTILINE)

@@ -6,30 +6,29 @@ python tests/faults/field_members.py INVENTORY
 from __future__ import annotations
 
 import sys
-import time
 from collections.abc import Iterator
 from ipaddress import ip_network
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster, Failure, wait
-from edited import Site, changes
+from _harness import wait
+from cluster import Cluster
+from edited import Site
 
 HEALTHY_SECONDS = 900.0
 REFUSED = "Nothing was changed."
 
 
-def expect(site: Site, title: str, hosts: dict[str, Any], says: str, *, refused: bool) -> Iterator[str]:
+def trial(site: Site, title: str, hosts: dict[str, Any], says: str, *, refused: bool) -> Iterator[str]:
     """Run site.yml with these hosts in the group nodes, print the result, and yield the problems."""
-    tree, start = site.tree(), time.monotonic()
+    tree = site.tree()
     tree["nodes"]["hosts"] = hosts
     done = site.play(tree)
-    changed, output = changes(done.stdout), done.stdout + done.stderr
-    found = [f"the output lacks {says!r}"] if says not in " ".join(output.split()) else []
-    found += [f"it changed something on {', '.join(changed)}"] if changed else []
-    if bool(done.returncode) != refused or (REFUSED in output) != refused:
-        found.append(f"it was {'not ' if refused else ''}refused:\n{output[-3000:]}")
-    print(f"{'FAIL' if found else 'ok':5} {time.monotonic() - start:5.0f} s  {title}", flush=True)
+    found = [f"the output lacks {says!r}"] if says not in done.text else []
+    found += [f"it changed something on {', '.join(done.changed)}"] if done.changed else []
+    if bool(done.status) != refused or (REFUSED in done.text) != refused:
+        found.append(f"it was {'not ' if refused else ''}refused")
+    print(f"{'FAIL' if found else 'ok':5} {done.seconds:5.0f} s  {title}", flush=True)
     yield from found
 
 
@@ -40,18 +39,18 @@ def trials(cluster: Cluster, site: Site) -> Iterator[str]:
     first, *others = hosts
     rest = {name: hosts[name] for name in others}
     own = hosts[first] | {"network_storage_address": str(network[-2])}
-    yield from expect(
+    yield from trial(
         site, "nodes in another order", {**rest, first: hosts[first]}, "the cluster matches", refused=False
     )
-    yield from expect(site, "a running node omitted", rest, f"{first} is a running node", refused=True)
-    yield from expect(site, "a changed address", hosts | {first: own}, "its storage address is", refused=True)
+    yield from trial(site, "a running node omitted", rest, f"{first} is a running node", refused=True)
+    yield from trial(site, "a changed address", hosts | {first: own}, "its storage address is", refused=True)
     cluster.kill_bmc(first)
     cluster.kill(first)
     wait(cluster.silent, HEALTHY_SECONDS)
-    yield from expect(site, "a dead node omitted", rest, f"{first} is down and not in the inventory", refused=False)
+    yield from trial(site, "a dead node omitted", rest, f"{first} is down and not in the inventory", refused=False)
     cluster.start(first)
     wait(cluster.ill, HEALTHY_SECONDS)
-    yield from expect(site, "all nodes again", hosts, "the cluster matches", refused=False)
+    yield from trial(site, "all nodes again", hosts, "the cluster matches", refused=False)
 
 
 def main(inventory: Path) -> int:
@@ -65,7 +64,4 @@ def main(inventory: Path) -> int:
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main(Path(sys.argv[1]).resolve()))
-    except Failure as failure:
-        sys.exit(f"field_members: {failure}")
+    sys.exit(main(Path(sys.argv[1]).resolve()))

@@ -16,7 +16,8 @@ from threading import Event, Thread
 from typing import Any
 from xml.etree import ElementTree
 
-from cluster import Cluster, Failure, wait
+from _harness import wait
+from cluster import Cluster
 from edited import Site
 from sampler import ran_twice
 
@@ -90,7 +91,7 @@ def main(inventory: Path) -> int:
         problems = wrong(cluster, watch, changes, runs)
         problems += [f"{guest} {one}" for guest in runs for one in ran_twice(cluster.sampler.seen[guest], start)]
         stall = max(cluster.acks.stall(guest, start, start + seconds) for guest in cluster.guests)
-    problems += [f"site.yml failed:\n{done.stdout[-3000:]}"] if done.returncode else []
+    problems += ["site.yml failed"] if done.status else []
     print("\n".join(f"{moment - clock:6.1f} s  {name} changed its network" for moment, name in changes))
     print(f"{seconds:6.1f} s  site.yml finished; guests waited at most {stall:.1f} s for their disks")
     print("\n".join([*(f"  ! {problem}" for problem in problems), "FAIL" if problems else "ok"]))
@@ -98,7 +99,4 @@ def main(inventory: Path) -> int:
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main(Path(sys.argv[1]).resolve()))
-    except Failure as failure:
-        sys.exit(f"field_network: {failure}")
+    sys.exit(main(Path(sys.argv[1]).resolve()))

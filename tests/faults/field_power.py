@@ -8,15 +8,14 @@ driver dummy-ups reads the state of a UPS from a file. At boot, each node has ma
 
 from __future__ import annotations
 
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from _path import ROOT
-from cluster import Cluster, Failure, wait
+from _harness import Failure, expect, succeed, wait
+from cluster import Cluster
 from edited import Site
 
 # The file of the driver; systemd-tmpfiles copies the other one to it at boot.
@@ -49,13 +48,6 @@ def edited(tree: Any, nodes: list[str]) -> Any:
     tree["nodes"]["hosts"][nodes[-1]]["ha_ups"] = [ups]
     tree["vms"]["hosts"]["db1"] = (tree["vms"]["hosts"]["db1"] or {}) | {"vm_priority": 10}
     return tree
-
-
-def play(site: Site, tree: Any) -> None:
-    """Run site.yml."""
-    done = site.play(tree)
-    if done.returncode:
-        raise Failure(f"site.yml failed:\n{done.stdout[-3000:]}")
 
 
 def restarted(cluster: Cluster, runs: dict[str, str]) -> list[str]:
@@ -117,9 +109,8 @@ def all_nodes(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iter
 
 def by_hand(cluster: Cluster, nodes: list[str], _runs: dict[str, str]) -> Iterator[str]:
     """An administrator stops everything in a hurry."""
-    line = ["ansible-playbook", "playbooks/cluster_stop.yml", "-i", str(cluster.inventory)]
-    line += ["-e", f"emergency=true stop_timeout={SECONDS}"]
-    yield from stops(cluster, nodes, lambda: subprocess.run(line, cwd=ROOT, check=True))
+    hurry = f"emergency=true stop_timeout={SECONDS}"
+    yield from stops(cluster, nodes, lambda: succeed(cluster.inventory, "cluster_stop", "-e", hurry))
 
 
 TRIALS = {
@@ -153,19 +144,16 @@ def main(inventory: Path) -> int:
             cluster.on(name, f"echo '{BOOT_RULE}' > /etc/tmpfiles.d/lab-ups.conf")
         for path in (AT_BOOT, STATE):
             write(cluster, list(cluster.nodes), MAINS, path)
-        play(site, edited(site.tree(), list(cluster.nodes)))
+        expect(not site.play(edited(site.tree(), list(cluster.nodes))).status, "site.yml failed")
         try:
             problems = list(trials(cluster))
         finally:
             tree = site.tree()
             tree["nodes"]["vars"]["ha_ups"] = []
-            play(site, tree)
+            expect(not site.play(tree).status, "site.yml failed")
     print("\n".join([*(f"  ! {problem}" for problem in problems), "FAIL" if problems else "ok"]))
     return 1 if problems else 0
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main(Path(sys.argv[1]).resolve()))
-    except Failure as failure:
-        sys.exit(f"field_power: {failure}")
+    sys.exit(main(Path(sys.argv[1]).resolve()))

@@ -25,7 +25,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from _path import ROOT
+from _harness import ROOT
 from host import read_inventory, ssh_command
 
 SHORTEST = 8

@@ -9,14 +9,13 @@ work.
 
 from __future__ import annotations
 
-import re
 import subprocess
 import sys
 import time
 from pathlib import Path
 from typing import Any
 
-from _path import ROOT
+from _harness import Played, play
 from host import read_inventory, ssh_command
 
 CLIENTS = ("client.admin", "client.fence", "client.libvirt", "client.crash", "client.bootstrap-osd")
@@ -57,14 +56,11 @@ class Cluster:
         tries = {client: CEPH.format(client) for client in CLIENTS} | {"certificate": TLS.format(second)}
         return {what: self.on(first, command) for what, command in tries.items()}
 
-    def rotate(self) -> tuple[str, float]:
-        """Run the playbook for the secrets that existed at the first call; return its output and duration."""
+    def rotate(self) -> Played:
+        """Run the playbook for the secrets that existed at the first call."""
         start = time.monotonic()
         self.start = self.start or start
-        old = f"older_than={start - self.start:.0f}"
-        line = ("ansible-playbook", "-i", str(self.inventory), "playbooks/rotate_secrets.yml", "-e", old)
-        done = subprocess.run(line, cwd=ROOT, text=True, capture_output=True, check=False)
-        return done.stdout, time.monotonic() - start
+        return play(self.inventory, "rotate_secrets", "-e", f"older_than={start - self.start:.0f}")
 
 
 def main(inventory: Path) -> int:
@@ -72,12 +68,11 @@ def main(inventory: Path) -> int:
     cluster = Cluster(inventory)
     cluster.on(cluster.nodes[0], STEAL)
     before, boots, ring = cluster.opened(), cluster.boots(), cluster.on(cluster.nodes[0], RING)
-    output, seconds = cluster.rotate()
-    again, _seconds = cluster.rotate()
+    first, again = cluster.rotate(), cluster.rotate()
     after, rings = cluster.opened(), [cluster.on(node, RING) for node in cluster.nodes]
     results = {
-        f"the playbook succeeds after {seconds:.0f} s": not re.search("(failed|unreachable)=[1-9]", output),
-        "a second run changes nothing": not re.search("(failed|unreachable|changed)=[1-9]", again),
+        f"the playbook succeeds after {first.seconds:.0f} s": not first.status,
+        "a second run changes nothing": not again.status and not again.changed,
         f"before, the stolen secrets worked {before}": set(before.values()) == {"0"},
         f"now, none of them works {after}": "0" not in after.values(),
         f"no guest was restarted {boots}": "" not in boots.values() and boots == cluster.boots(),
@@ -87,8 +82,6 @@ def main(inventory: Path) -> int:
     }
     for line, fine in results.items():
         print(f"{'ok' if fine else 'FAIL':5} {line}", flush=True)
-    if not all(results.values()):
-        print(output[-4000:], again[-2500:], sep="\n----\n")
     cluster.on(cluster.nodes[0], "rm -r /root/stolen")
     return list(results.values()).count(False)
 

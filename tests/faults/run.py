@@ -18,7 +18,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from cluster import Cluster, Failure, wait
+from _harness import Failure, wait
+from cluster import Cluster
 from locks import returned
 from network import IN, OUT, SILENT
 from plan import MANAGEMENT, STORAGE, LabError

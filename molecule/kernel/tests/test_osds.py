@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 from pathlib import Path
 from typing import Any
 
+from _harness import ROOT, succeed
 from testinfra.host import Host
 
 testinfra_hosts = ["ansible://nodes"]
-ROOT = Path(__file__).resolve().parents[3]
 INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/kernel")) / "hosts"
 
 
@@ -74,11 +73,8 @@ def test_a_disk_is_replaced_and_its_osd_keeps_its_id(host: Host) -> None:
     before = of(host, "block")
     disk = before[0]["devices"][0]
     ids = sorted(volume["tags"]["ceph.osd_id"] for volume in before if volume["devices"][0] == disk)
-    command = ["ansible-playbook", "-i", str(INVENTORY), "playbooks/replace_disk.yml"]
     # Use the same disk again, wiped, instead of a new one.
-    command += ["-e", f"osd={','.join(ids)}", "-e", f"device={disk}", "-e", "wipe=true"]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False, text=True)
-    assert done.returncode == 0, done.stdout[-3000:]
+    succeed(INVENTORY, "replace_disk", "-e", f"osd={','.join(ids)} device={disk} wipe=true")
     after = [volume for volume in of(host, "block") if volume["devices"][0] == disk]
     assert sorted(volume["tags"]["ceph.osd_id"] for volume in after) == ids
     old = {volume["tags"]["ceph.osd_fsid"] for volume in before}

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import subprocess
-import time
-from pathlib import Path
-
 import pytest
-from cluster import Cluster, wait
+from _harness import succeed, wait
+from cluster import Cluster
 
-ROOT = Path(__file__).resolve().parents[3]
 # An emulated node takes minutes for everything.
 SECONDS = 1800.0
 
@@ -21,12 +17,7 @@ def features(cluster: Cluster, node: str) -> set[str]:
 
 def move(cluster: Cluster, guest: str, node: str) -> float:
     """Migrate a guest, and return the seconds that it took."""
-    start = time.monotonic()
-    command = ["ansible-playbook", "-i", str(cluster.lab.inventory), "playbooks/vm/migrate.yml"]
-    command += ["-e", f"vms={guest}", "-e", f"to={node}"]
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False, text=True)
-    assert done.returncode == 0, done.stdout[-3000:]
-    return time.monotonic() - start
+    return succeed(cluster.lab.inventory, "vm/migrate", "-e", f"vms={guest} to={node}").seconds
 
 
 def test_a_guest_moves_everywhere_and_back(cluster: Cluster, capsys: pytest.CaptureFixture[str]) -> None:

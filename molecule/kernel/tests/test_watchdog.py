@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 import qmp
-from cluster import Cluster, wait
+from _harness import wait
+from cluster import Cluster
 from locks import returned
 from network import OUT
 

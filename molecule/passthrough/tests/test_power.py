@@ -6,7 +6,8 @@ import json
 import time
 
 import pytest
-from cluster import Cluster, wait
+from _harness import wait
+from cluster import Cluster
 from testinfra.host import Host
 from testinfra.utils.ansible_runner import AnsibleRunner
 

@@ -5,15 +5,14 @@ from __future__ import annotations
 import json
 import os
 import re
-import subprocess
 import tempfile
 from pathlib import Path
 from typing import Any
 
 import pytest
+from _harness import ROOT, play
 from testinfra.host import Host
 
-ROOT = Path(__file__).resolve().parents[3]
 INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/passthrough_smoke")) / "hosts"
 # Network interfaces are the only class with more than one device.
 NETWORK = "class=0200"
@@ -85,9 +84,8 @@ def test_bad_input(addresses: dict[str, str], name: str, change: dict[str, Any],
     with tempfile.NamedTemporaryFile("w", dir=INVENTORY.parent, suffix=".yml", encoding="utf-8") as wrong:
         wrong.write(text)
         wrong.flush()
-        command = ["ansible-playbook", "playbooks/site.yml", "-i", str(INVENTORY), "-i", wrong.name]
-        done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False, text=True)
-    assert done.returncode, name
+        done = play(INVENTORY, "site", "-i", wrong.name)
+    assert done.status, name
     said = re.sub(r"\s+", " ", done.stdout)
     assert re.search(sentence, said), said[-2000:]
     assert "Nothing was changed." in said

@@ -11,7 +11,6 @@ from __future__ import annotations
 import json
 import os
 import socket
-import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -22,9 +21,9 @@ from typing import Any
 
 import pytest
 import qmp
+from _harness import ROOT, play
 from testinfra.host import Host
 
-ROOT = Path(__file__).resolve().parents[3]
 INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/vlans")) / "hosts"
 JUMBO = 9000 - 28  # payload without the headers of IPv4 and ICMP
 LAB = Path.home() / ".cache/cairn-lab/labs"
@@ -176,17 +175,15 @@ def test_a_change_that_cuts_the_node_off_is_taken_back(
     # eno4 connects the nodes with each other, but not with the controller.
     wrong = known["network_bridges"]
     wrong["lan"]["ports"], wrong["dmz"]["ports"] = ["eno4"], ["bond0"]
-    command = ["ansible-playbook", "-i", str(INVENTORY), "playbooks/site.yml", "--limit", known["inventory_hostname"]]
     # Not with -e, which would also apply to the node with a single card.
     own = {"network_bridges": wrong, "network_rollback_timeout": ROLLBACK}
     (tmp_path / "wrong.json").write_text(json.dumps({"all": {"hosts": {known["inventory_hostname"]: own}}}))
-    command += ["-i", str(tmp_path / "wrong.json")]
     probe = Probe(known["ansible_host"])
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False, text=True)
+    done = play(INVENTORY, "site", "--limit", known["inventory_hostname"], "-i", str(tmp_path / "wrong.json"))
     probe.close()
     with capsys.disabled():
         print(f"\n{known['inventory_hostname']} was unreachable for {probe.silence:.0f} s")
-    assert done.returncode == 2, done.stdout[-3000:]
+    assert done.status == 2, done.stdout[-3000:]
     assert "was rolled back to the previous configuration" in done.stdout, done.stdout[-3000:]
     assert SILENT_AT_LEAST < probe.silence <= SILENT_AT_MOST
     assert link(node, "bond0")["master"] == "lan"

@@ -13,16 +13,12 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
-from _path import ROOT
-from cairn.errors import Refused
-from cluster import Failure, wait
+from _harness import ROOT, expect, main, succeed, wait
 from host import run, ssh_command
 from login import find_manager
-from plan import LabError
 from qemu import KERNEL_OPTIONS
 from qmp import execute
 from stock import empty
-from turnkey import expect
 
 from lab import Lab
 from tests.console.steps import Console, start_browser
@@ -42,7 +38,7 @@ def served(room: Path) -> str:
     Lab(room).down()
     Lab(room / CLUSTER).up()
     empty.build_image(KERNEL_OPTIONS)
-    run("ansible-playbook", "-i", room / CLUSTER, "playbooks/site.yml", "-e", f"manager_pxe_source={empty.IMAGE}")
+    succeed(room / CLUSTER, "site", "-e", f"manager_pxe_source={empty.IMAGE}")
     start = time.monotonic()
     Lab(room).up()
     return f"it answers over SSH after {(time.monotonic() - start) / 60:.1f} min"
@@ -96,16 +92,6 @@ def replaced(room: Path) -> str:
     return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
 
 
-def main(room: Path, step: str) -> int:
-    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
-    os.environ.update(LAB_NAME=str(room), LAB_OSD_SIZE="120G")
-    try:
-        print({"served": served, "added": added, "replaced": replaced}[step](room), flush=True)
-    except (AssertionError, Failure, LabError, Refused) as failure:
-        print(" ".join(str(failure).split()), flush=True)
-        return 1
-    return 0
-
-
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
+    os.environ.update(LAB_NAME=str(Path(sys.argv[1]).resolve()), LAB_OSD_SIZE="120G")
+    main(served, added, replaced)

@@ -10,16 +10,15 @@ from __future__ import annotations
 
 import shlex
 import shutil
-import sys
 import time
-from pathlib import Path
+from contextlib import nullcontext
 
-from cluster import wait
+from _harness import expect, main, wait
 from guest_image import ensure
 from host import ssh_key
 from person import Laptop
 from qemu import EMULATED
-from turnkey import PLACE, Room, expect, main
+from turnkey import PLACE, Room
 
 HOME = PLACE / "metal"
 # Where nodes are emulated, the manager is a VM in a VM.
@@ -74,4 +73,4 @@ def installed(room: Room) -> str:
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), {"booted": booted, "installed": installed}[sys.argv[2]]))
+    main(booted, installed, given=lambda lab: nullcontext(Room(lab)))

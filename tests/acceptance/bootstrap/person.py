@@ -13,8 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pexpect
-from _path import ROOT
-from cluster import Failure
+from _harness import ROOT, Failure
 
 # ssh finds its folder by /etc/passwd, so the laptop's is mounted over that, for these processes only.
 INSIDE = ("unshare", "--mount", "sh", "-c", 'mkdir -p ~/.ssh && mount --bind "$0" ~/.ssh && exec "$@"')

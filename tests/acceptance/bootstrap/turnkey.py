@@ -13,23 +13,20 @@ import random
 import re
 import shlex
 import signal
-import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
-from _path import ROOT
+from _harness import ROOT, expect, main, wait
 from cairn.client import Cairn
 from cairn.models import Edit, RunState
-from cluster import Failure, wait
 from container import MANAGER
 from guest_image import NAME_WITH_PACKAGES, ensure
 from host import BUILD, read_variables, require, run, ssh_command
 from login import Manager
 from network import link
 from person import Laptop, Session
-from plan import LabError
 
 from lab import Lab
 
@@ -54,12 +51,6 @@ MOMENTS = (
     *(("Set up fencing", 3), ("Set up fencing", 6), ("Prepare the nodes", 40), ("Set up Ceph", 60)),
     *(("Run the VMs", 50), ("Set up the manager", 30), ("Install the collection|Configure the manager", 30)),
 )
-
-
-def expect(condition: object, what: str) -> None:
-    """Raise Failure unless the condition is true."""
-    if not condition:
-        raise Failure(what)
 
 
 class Room:
@@ -292,20 +283,5 @@ def unattended(room: Room) -> str:
     return "no question; all BMCs with the given account; preflight accepts the inventory"
 
 
-STEPS: dict[str, Callable[[Room], str]] = {
-    step.__name__: step for step in (refused, first_run, again, taken, restored, interrupted, unattended)
-}
-
-
-def main(inventory: Path, step: Callable[[Room], str]) -> int:
-    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
-    try:
-        print(step(Room(inventory)), flush=True)
-    except (Failure, LabError) as failure:
-        print(failure, flush=True)
-        return 1
-    return 0
-
-
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), STEPS[sys.argv[2]]))
+    main(refused, first_run, again, taken, restored, interrupted, unattended, given=lambda lab: nullcontext(Room(lab)))

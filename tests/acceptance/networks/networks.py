@@ -22,10 +22,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _path import ROOT
-from cluster import Failure, benchmark, wait
+from _harness import ROOT, command_line, expect, main, play, succeed, wait
+from cluster import benchmark
 from host import ssh_command
-from plan import LabError
 
 from lab import Lab
 
@@ -73,12 +72,6 @@ ASK = "timeout 5 bash -c 'head -c 3 < /dev/tcp/{}/{}' || echo nobody"
 LEFT = """
 pgrep -l 'ovn|knotd|bgpd'; pgrep -af 'ovn[ns]b_db'; dpkg -l | grep '^ii  ovn-'
 ovs-vsctl list-br | grep -v tunnel; nft list table bridge cairn_protection; true"""
-
-
-def expect(condition: object, what: str) -> None:
-    """Raise Failure unless the condition is true."""
-    if not condition:
-        raise Failure(what)
 
 
 class Networks:
@@ -169,11 +162,7 @@ class Networks:
         if change:
             change(tree)
         self.changed.write_text(yaml.safe_dump(tree, sort_keys=False))
-        line = ["ansible-playbook", "-i", str(self.changed), "playbooks/site.yml", *options]
-        done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)
-        print(done.stdout, done.stderr, flush=True)
-        expect(not done.returncode, "site.yml failed")
-        return done.stdout
+        return succeed(self.changed, "site", *options).stdout
 
 
 def isolated(lab: Networks) -> str:
@@ -284,15 +273,7 @@ def controllers_restarted(lab: Networks) -> str:
 def traced(lab: Networks) -> str:
     """playbooks/trace.yml says what really happens."""
     for port, says in (("5432", "tcp/5432 arrives"), ("22", "tcp/22 does NOT arrive")):
-        line = [
-            "ansible-playbook",
-            "-i",
-            str(lab.inventory),
-            "playbooks/trace.yml",
-            "-e",
-            f"from=web1 to=db1 port={port}",
-        ]
-        output = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False).stdout
+        output = play(lab.inventory, "trace", "-e", f"from=web1 to=db1 port={port}").stdout
         expect(says in output and "OVN says the same" in output, f"port {port}: {output[-300:]}")
     return "both answers are right, and OVN says the same"
 
@@ -410,7 +391,7 @@ def forged(lab: Networks) -> str:
 
 def migrated(lab: Networks) -> str:
     """The real guests, one of them on a bridge, move to another node."""
-    move = ["ansible-playbook", "-i", str(lab.changed), "playbooks/vm/migrate.yml", "-e"]
+    move = command_line(lab.changed, "vm/migrate", "-e")
     far = longest_silence(GUESTS["far1"]["floating"], [*move, "vms=far1"])
     near = longest_silence(GUESTS["near1"]["address"], [*move, "vms=near1"])
     expect(far <= max(GAP, 2 * near), f"{far:.2f} s without an answer, {near:.2f} s on a bridge")
@@ -458,27 +439,20 @@ VARIABLES = (
     "network_bgp",
 )
 # From `removed` on, the lab has no isolated networks.
-STEPS: dict[str, Callable[[Networks], str]] = {
-    step.__name__: step
-    for step in (
-        *(isolated, groups, outside, balanced, traced, named, announced, repeated, many),
-        *(controllers_restarted, no_databases, router_lost, real, forged, migrated, removed, unused),
-    )
-}
+STEPS = (
+    *(isolated, groups, outside, balanced, traced, named, announced, repeated, many),
+    *(controllers_restarted, no_databases, router_lost, real, forged, migrated, removed, unused),
+)
 
 
-def main(inventory: Path, step: str) -> int:
-    """Run one of the steps; the last line of the output is its figure, or what went wrong."""
-    try:
-        lab = Networks(inventory)
-        for vm in PLACES if step != "unused" else ():
-            lab.start(vm)
-        print(STEPS[step](lab), flush=True)
-    except (Failure, LabError) as failure:
-        print(failure, flush=True)
-        return 1
-    return 0
+@contextmanager
+def stand_ins(inventory: Path) -> Iterator[Networks]:
+    """Start the stand-ins, except for the step that has no networks for them."""
+    lab = Networks(inventory)
+    for vm in PLACES if sys.argv[2] != "unused" else ():
+        lab.start(vm)
+    yield lab
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2]))
+    main(*STEPS, given=stand_ins)

@@ -14,11 +14,11 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from _path import ROOT
-from cluster import Cluster, wait
+from _harness import ROOT, expect, expect_no_change, lab, main, play, succeed, wait
+from cluster import Cluster
 from host import ssh_command
 from network import SILENT
-from years import PERIOD, expect, expect_no_change, lab, main, play
+from years import PERIOD
 
 from lab import Lab
 
@@ -74,13 +74,6 @@ def shell(address: str, script: str) -> str:
     return done.stdout
 
 
-def run(inventory: Path, playbook: str, *words: str) -> str:
-    """Fail unless a playbook succeeds; return its output."""
-    status, text = play(inventory, playbook, *words)
-    expect(not status, f"{playbook}.yml fails")
-    return text
-
-
 class Tenant(Cluster):
     """A cluster without an administrator's key."""
 
@@ -121,9 +114,9 @@ def foreign(inventory: Path) -> None:
 def refused(inventory: Path) -> None:
     """NAT, as between two labs, and wrong pools are refused before a node gets a key."""
     pools = json.dumps({"ceph_pools": {"cairn": {}, "vms": {}, "typo": {}}})
-    status, text = play(inventory, "site", "--tags", "ceph", "-e", pools)
+    done = play(inventory, "site", "--tags", "ceph", "-e", pools)
     said = ("could not be fenced", "may not write to the pool vms", "no RBD pool typo")
-    expect(status and all(one in text for one in said), "they were not all reported")
+    expect(done.status and all(one in done.text for one in said), "they were not all reported")
     expect("ceph" not in shell(NODE, "ls /etc/ceph"), "a node has got files")
     print("NAT, another client's pool and a missing pool reported in one run")
 
@@ -132,7 +125,7 @@ def used(inventory: Path) -> None:
     """site.yml builds the cluster, with keys that can't harm others."""
     rule = f"insert rule ip cairn_lab_{Lab(inventory).plan.lab_id} postrouting ip daddr {THEIRS} accept"
     subprocess.run(("nft", rule), check=True)
-    text = run(inventory, "site", "--diff")
+    text = succeed(inventory, "site", "--diff").text
     expect(not re.search(r"AQ[\w+/]{36}==", text), "the output has a key")
     expect_no_change(inventory, "site")
     harm = (
@@ -199,21 +192,21 @@ def operated(inventory: Path) -> None:
     """The guest keeps running through a snapshot, a drain and new keys."""
     with Tenant(inventory) as cluster:
         (node,), before = cluster.places()[GUEST], cluster.acks.runs(GUEST)
-        run(inventory, "vm/snapshot", "-e", f"vms={GUEST} snapshot=mine")
+        succeed(inventory, "vm/snapshot", "-e", f"vms={GUEST} snapshot=mine")
         expect("mine" in shell(THEIRS, f"rbd snap ls cairn/{GUEST}.disk0"), "there is no snapshot")
         for playbook in ("drain", "undrain"):
-            run(inventory, playbook, "-e", f"node={node}")
+            succeed(inventory, playbook, "-e", f"node={node}")
         keyring = ""
         for client in ("client.cairn", "client.cairn-guests"):
             key = json.loads(shell(THEIRS, f"ceph auth get-or-create-pending {client} -f json"))[0]["pending_key"]
             keyring += f"[{client}]\nkey = {key}\n"
         (FILES / "cairn.keyring").write_text(keyring)
-        status, text = play(inventory, "site", "--check", "--tags", "ceph")
-        expect(status and "another key" in text, "check mode uses the new keys")
-        run(inventory, "rotate_secrets", "-e", "older_than=0")
+        done = play(inventory, "site", "--check", "--tags", "ceph")
+        expect(done.status and "another key" in done.text, "check mode uses the new keys")
+        succeed(inventory, "rotate_secrets", "-e", "older_than=0")
         expect("pending" not in shell(THEIRS, "ceph auth export"), "an old key is still valid")
         shell(THEIRS, "systemctl restart ceph-mon@node1")
-        expect("Ceph (external)" in run(inventory, "status"), "status.yml does not show Ceph")
+        expect("Ceph (external)" in succeed(inventory, "status").text, "status.yml does not show Ceph")
         records = cluster.records()
         expect(cluster.acks.runs(GUEST) == before, f"{GUEST} was restarted")
     print(f"snapshot, drain, undrain, new keys, restart of their monitor: no VM stopped, {records}")
@@ -226,9 +219,9 @@ def saved(inventory: Path) -> None:
     (FILES / "backup.json").write_text(json.dumps(given | {"backup_ssh_key": key, "backup_window": "00:00-23:59"}))
     more = ("-e", f"@{FILES}/backup.json")
     shell(THEIRS, "rbd bench --io-type write --io-size 1M --io-total 8M cairn/small.disk0")
-    run(inventory, "site", "--tags", "base,backup", *more)
-    run(inventory, "vm/backup", "-e", "vms=small", *more)
-    run(inventory, "vm/restore", "-e", "vm=small network=false", *more)
+    succeed(inventory, "site", "--tags", "base,backup", *more)
+    succeed(inventory, "vm/backup", "-e", "vms=small", *more)
+    succeed(inventory, "vm/restore", "-e", "vm=small network=false", *more)
     wait(lambda: re.findall("Migration", shell(NODE, "rbd --id cairn status cairn/small-restored.disk0")), 900)
     sums = {shell(THEIRS, f"rbd export cairn/{vm}.disk0 - | sha256sum") for vm in ("small", "small-restored")}
     expect(len(sums) == 1, "the restored disk differs")
@@ -238,12 +231,12 @@ def saved(inventory: Path) -> None:
 def left(inventory: Path) -> None:
     """Nothing outside the pool has changed, not even by stopping, starting and destroying the cluster."""
     for playbook in ("cluster_stop", "cluster_start"):
-        run(inventory, playbook)
+        succeed(inventory, playbook)
     (FILES / "restored").write_text("[vms]\nsmall-restored\n")
     destroy = ("destroy", "-i", f"{FILES}/restored", "-e")
-    status, text = play(inventory, *destroy, f"destroy_cluster={shell(THEIRS, 'ceph fsid')[:8]}")
-    expect(status, "the ID of Ceph, which other clusters share, counts as consent")
-    run(inventory, *destroy, "destroy_cluster=" + re.findall(r"ID is (\w+)", text)[0])
+    done = play(inventory, *destroy, f"destroy_cluster={shell(THEIRS, 'ceph fsid')[:8]}")
+    expect(done.status, "the ID of Ceph, which other clusters share, counts as consent")
+    succeed(inventory, *destroy, "destroy_cluster=" + re.findall(r"ID is (\w+)", done.text)[0])
     expect("ceph" not in shell(NODE, "ls /etc/ceph"), "a node has kept its keys")
     expect(f"{GUEST}.disk0" in shell(THEIRS, "rbd ls cairn"), "the disks are gone")
     expect(shell(THEIRS, REST) == (FILES / "rest").read_text(), "something outside the pool has changed")

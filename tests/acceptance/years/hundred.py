@@ -14,10 +14,9 @@ import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
-from _path import ROOT
-from cluster import benchmark, wait
+from _harness import ROOT, expect, lab, main, succeed, wait
+from cluster import benchmark
 from host import run, ssh_command
-from years import expect, lab, main, play
 
 # The cluster's own CRUSH map and rule, with 97 more nodes of four OSDs.
 MAP = """set -e; cd $(mktemp -d); timeout 60 ceph osd getcrushmap -o map
@@ -51,7 +50,7 @@ def grown(inventory: Path) -> None:
 
 def remote(inventory: Path) -> None:
     """A VM migrates to a remote node, and restarts elsewhere when that is killed."""
-    expect(not play(inventory, "vm/migrate", "-e", "vms=vm1 to=node17")[0], "migrate.yml fails")
+    succeed(inventory, "vm/migrate", "-e", "vms=vm1 to=node17")
     before = places()
     expect(before["vm-vm1"] == "node17", "vm1 has not moved")
     lab(inventory, "kill", "node17")

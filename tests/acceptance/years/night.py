@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from cluster import Cluster, wait
-from years import expect, lab, main, play, start
+from _harness import Played, expect, lab, main, play, succeed, wait
+from cluster import Cluster
 
 SLEEPERS = ("node4", "node5", "node6")
 LONG = 600
@@ -49,7 +49,7 @@ def undisturbed(inventory: Path) -> Iterator[Cluster]:
         expect(not wrong and before.keys() <= where(cluster).keys(), f"a VM was stopped, or a node fenced: {wrong}")
 
 
-def run(inventory: Path, playbook: str, *words: str, nodes: dict[str, Any] | None = None) -> tuple[int, str]:
+def run(inventory: Path, playbook: str, *words: str, nodes: dict[str, Any] | None = None) -> Played:
     """Run a playbook with one more VM, and more variables of nodes."""
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump({"vms": {"hosts": {"new": {}}}, "nodes": nodes or {}}, file)
@@ -91,7 +91,7 @@ def built(inventory: Path) -> None:
     with Cluster(inventory, group="none", slow=4) as cluster:
         # With LAB_PACKAGES, it has the packages of a full member. apt installs and starts the other kind instead.
         cluster.on("node6", "apt-get remove -y corosync pacemaker", seconds=LONG)
-    expect(not start(inventory, "site").wait(), "site.yml fails")
+    succeed(inventory, "site")
     print("6 nodes, of which 3 have no disks and 1 has no vote")
 
 
@@ -99,23 +99,23 @@ def balanced(inventory: Path) -> None:
     """A cluster whose node was drained, and came back empty, is balanced by one command."""
     with undisturbed(inventory) as cluster:
         node = where(cluster)["vm1"]
-        expect(not start(inventory, "drain", "-e", f"node={node}").wait(), "drain.yml fails")
+        succeed(inventory, "drain", "-e", f"node={node}")
         # As after a failure, its VMs don't return.
         cluster.ask("cibadmin --delete-all --force --xpath \"//rsc_location[starts-with(@id, 'drained-')]\"")
-        expect(not start(inventory, "undrain", "-e", f"node={node}").wait(), "undrain.yml fails")
+        succeed(inventory, "undrain", "-e", f"node={node}")
         before = where(cluster)
         expect(node not in before.values(), f"{node} is not empty")
         for words in ((), ("--check", "-e", "apply=true")):
-            text = play(inventory, "balance", "-e", "measure_seconds=0", *words)[1]
+            text = play(inventory, "balance", "-e", "measure_seconds=0", *words).text
             expect("the imbalance from" in text and where(cluster) == before, "there is no plan, or it moved VMs")
         since = time.monotonic()
-        status, text = play(inventory, "balance", "-e", "apply=true")
+        done = play(inventory, "balance", "-e", "apply=true")
         seconds, after = time.monotonic() - since, where(cluster)
-        planned = dict(re.findall(r"(vm\d) node\d (node\d)", text))
-        expect(not status and node in planned.values() and after == before | planned, f"{after} is not the plan")
-        status = play(inventory, "balance", "-e", "apply=true", "-e", "measure_seconds=0")[0]
+        planned = dict(re.findall(r"(vm\d) node\d (node\d)", done.text))
+        expect(not done.status and node in planned.values() and after == before | planned, f"{after} is not the plan")
+        status = play(inventory, "balance", "-e", "apply=true", "-e", "measure_seconds=0").status
         expect(not status and where(cluster) == after, "a second run fails, or moves more")
-    points = re.findall("imbalance (from .*?) points", text)[0]
+    points = re.findall("imbalance (from .*?) points", done.text)[0]
     print(f"{len(planned)} of {len(after)} VMs migrated in {seconds:.0f} s, imbalance {points}, no VM stopped")
 
 
@@ -123,9 +123,11 @@ def placed(inventory: Path) -> None:
     """A new VM starts where the planner says."""
     with Cluster(inventory, group="none", slow=4) as cluster:
         before = where(cluster)
-        status, text = run(inventory, "site", "--tags", "vm")
-        said = re.findall(r"(new starts on (node\d), which keeps .*?\)\.)", text)
-        expect(not status and said and where(cluster) == before | {"new": said[0][1]}, "it is not placed as explained")
+        done = run(inventory, "site", "--tags", "vm")
+        said = re.findall(r"(new starts on (node\d), which keeps .*?\)\.)", done.text)
+        expect(
+            not done.status and said and where(cluster) == before | {"new": said[0][1]}, "it is not placed as explained"
+        )
         expect("cairn-place" not in cluster.ask("cibadmin --query"), "its constraint is left")
     print(said[0][0])
 
@@ -138,7 +140,7 @@ def scheduled(inventory: Path) -> None:
         cluster.ask("crm_standby --node node2 --delete")
         expect("node2" not in where(cluster).values(), "node2 is not empty")
         nodes = {"vars": {"ha_balance": {"hours": hours(cluster, 0, 30), "measure_seconds": 1}}}
-        expect(not run(inventory, "site", "--tags", "ha", nodes=nodes)[0], "site.yml fails")
+        expect(not run(inventory, "site", "--tags", "ha", nodes=nodes).status, "site.yml fails")
         since = time.monotonic()
         command = "until journalctl -u cairn-move -o cat | grep 'The imbalance'; do sleep 5; done"
         said = cluster.on("node1", command, seconds=LONG).stdout.decode().strip()
@@ -150,15 +152,15 @@ def asleep(inventory: Path) -> None:
     """The remote node and one member go to sleep. The other member is needed for its vote."""
     with undisturbed(inventory) as cluster:
         nodes = {"hosts": {node: {"ha_sleep": hours(cluster, 0, 120)} for node in SLEEPERS}}
-        expect(not run(inventory, "site", "--tags", "ha", nodes=nodes)[0], "site.yml fails")
+        expect(not run(inventory, "site", "--tags", "ha", nodes=nodes).status, "site.yml fails")
         since = time.monotonic()
         await_stages(cluster, "asleep", "asleep", "needed")
         seconds, dark = time.monotonic() - since, off(cluster)
-        text = run(inventory, "status", nodes=nodes)[1]
+        text = run(inventory, "status", nodes=nodes).text
         expect(all(one in text for one in ("node6 asleep", "leave no quorum", "HEALTH_OK")), "status.yml is wrong")
         expect("DOES NOT" not in text and "node6 failed" not in text, "status.yml reports a problem")
-        status, text = run(inventory, "site", "--check", nodes=nodes)
-        expect(status and "node6 is asleep" in text and off(cluster) == dark, "check mode does not refuse")
+        done = run(inventory, "site", "--check", nodes=nodes)
+        expect(done.status and "node6 is asleep" in done.text and off(cluster) == dark, "check mode does not refuse")
     print(f"{' and '.join(dark)} off after {seconds:.0f} s, a third stays on for the quorum; no VM stopped")
 
 
@@ -198,10 +200,10 @@ def wanted(inventory: Path) -> None:
         await_stages(cluster, "asleep", "asleep", "needed")
         window = json.loads(cluster.ask("crm_attribute --node node6 --name cairn-sleep-hours --query --quiet"))
         nodes = {"hosts": {node: {"ha_sleep": window} for node in SLEEPERS}}
-        status, text = run(inventory, "site", "--tags", "ha,verify", nodes=nodes)
-        expect(not status and not off(cluster), "site.yml fails")
-        expect(re.findall("changed=([1-9]+)", text) == ["1"], "site.yml does more than wake the nodes")
-        expect(not run(inventory, "site", "--tags", "ha")[0], "site.yml fails without the variables")
+        done = run(inventory, "site", "--tags", "ha,verify", nodes=nodes)
+        expect(not done.status and not off(cluster), "site.yml fails")
+        expect(re.findall("changed=([1-9]+)", done.text) == ["1"], "site.yml does more than wake the nodes")
+        expect(not run(inventory, "site", "--tags", "ha").status, "site.yml fails without the variables")
         expect(cluster.on("node1", "systemctl is-active cairn-schedule.timer").returncode, "the timer is left")
     print("site.yml wakes 2 nodes and changes nothing else; without ha_sleep, it removes the timer")
 

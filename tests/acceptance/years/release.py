@@ -11,9 +11,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from _path import ROOT
-from cluster import Cluster, wait
-from years import expect, expect_no_change, lab, main, start
+from _harness import ROOT, expect, expect_no_change, lab, main, play, succeed, wait
+from cluster import Cluster
 
 from tests.unit.last_release import last_release
 
@@ -26,7 +25,7 @@ def build_with_last_release(inventory: Path, *words: str) -> None:
         lab(inventory, verb)
     with tempfile.TemporaryDirectory() as clone:
         subprocess.run(f"git archive {last_release()} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
-        expect(not start(inventory, "site", *words, clone=Path(clone)).wait(), "site.yml of the last release fails")
+        expect(not play(inventory, "site", *words, clone=Path(clone)).status, "site.yml of the last release fails")
 
 
 def inherited(inventory: Path) -> None:
@@ -35,11 +34,11 @@ def inherited(inventory: Path) -> None:
     with Cluster(inventory, group="none") as cluster:
         wait(lambda: [f"{vm} does not run" for vm in VMS if not cluster.sampler.pids(vm)], 60)
         before = list(map(cluster.sampler.pids, VMS))
-        expect(not start(inventory, "site").wait(), "site.yml fails")
+        succeed(inventory, "site")
         expect_no_change(inventory, "site")
         expect(list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted")
         other = min(cluster.nodes.keys() - cluster.sampler.nodes("vm1"))
-        expect(not start(inventory, "vm/migrate", "-e", f"vms=vm1 to={other}").wait(), "migrate.yml fails")
+        succeed(inventory, "vm/migrate", "-e", f"vms=vm1 to={other}")
         expect(other in cluster.sampler.nodes("vm1"), "vm1 has not moved")
     print(f"built by {last_release()}; no VM stopped, a second run changes nothing, and a VM migrates")
 

@@ -16,8 +16,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster, wait
-from years import expect, lab, main, play, start
+from _harness import expect, lab, main, play, succeed, wait
+from cluster import Cluster
 
 MIB = 1024**2
 DAY = 86400
@@ -47,9 +47,9 @@ def figures(inventory: Path, playbook: str, variables: str = "") -> tuple[int, s
     """Run a playbook; return its exit status, its output and its JSON."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "figures.json")
-        status, text = play(inventory, playbook, "-e", f"json_file={file} {variables}")
+        done = play(inventory, playbook, "-e", f"json_file={file} {variables}")
         expect(file.exists(), f"{playbook}.yml has written no figures")
-        return status, text, json.loads(file.read_text())
+        return done.status, done.text, json.loads(file.read_text())
 
 
 def write(cluster: Cluster, image: str, mib: int) -> None:
@@ -112,10 +112,13 @@ def built(inventory: Path) -> None:
     """A new cluster without a manager has a report at once."""
     for words in ("down", "up"):
         lab(inventory, words)
-    expect(not start(inventory, "site").wait(), "site.yml fails")
+    succeed(inventory, "site")
     since = time.monotonic()
-    status, text = play(inventory, "report", "--check")
-    expect(not status and "shop 2 1 3 192 MiB 4 GiB" in text and "again tomorrow" in text, "the report is wrong")
+    done = play(inventory, "report", "--check")
+    expect(
+        not done.status and "shop 2 1 3 192 MiB 4 GiB" in done.text and "again tomorrow" in done.text,
+        "the report is wrong",
+    )
     print(f"first report in {time.monotonic() - since:.0f} s, without a manager")
 
 
@@ -151,11 +154,11 @@ def full(inventory: Path) -> None:
         must(cluster, "rados -p vms rmomapkey cairn.usage $(date -u +%F) && ceph osd pool set-quota vms max_bytes 1M")
         try:
             wait(lambda: [] if "POOL_FULL" in cluster.ask("ceph health detail") else ["the pool is not full"], 120)
-            status, text = play(inventory, "report")
+            done = play(inventory, "report")
         finally:
             must(cluster, "ceph osd pool set-quota vms max_bytes 0")
         wait(lambda: ["the pool is full"] if "POOL_FULL" in cluster.ask("ceph health detail") else [], 120)
-    expect(not status and "quota of vms" in text and "NOW" in text, "the full pool is not reported")
+    expect(not done.status and "quota of vms" in done.text and "NOW" in done.text, "the full pool is not reported")
     print("a pool that takes no more writes is reported as full")
 
 
@@ -214,11 +217,13 @@ def unfit(inventory: Path) -> None:
         must(cluster, "systemctl stop ceph-osd.target", "node3")
         try:
             wait(lambda: [] if "OSD_DOWN" in cluster.ask("ceph health detail") else ["no OSD is down"], 120)
-            status, text = play(inventory, "benchmark")
-            expect(status and "no state for a benchmark (1 osds down" in text, "the benchmark does not refuse")
+            done = play(inventory, "benchmark")
+            expect(
+                done.status and "no state for a benchmark (1 osds down" in done.text, "the benchmark does not refuse"
+            )
             expect(not cluster.ask("pgrep -u nobody python"), "a probe still runs")
-            status, text = play(inventory, "report")
-            expect(not status and "OSDs are down" in text, "the report does not mention it")
+            done = play(inventory, "report")
+            expect(not done.status and "OSDs are down" in done.text, "the report does not mention it")
         finally:
             must(cluster, "systemctl start ceph-osd.target", "node3")
     print("with an OSD down, the benchmark refuses and leaves no process; the report works")

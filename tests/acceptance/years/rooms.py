@@ -20,10 +20,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _path import ROOT
-from cluster import Cluster, wait
+from _harness import ROOT, expect, expect_no_change, lab, main, succeed, wait
+from cluster import Cluster
 from host import ssh_command
-from years import expect, expect_no_change, lab, main, start
 
 VM, ARBITER = "idle", "arbiter"
 LONG = 600
@@ -126,7 +125,7 @@ def pair(inventory: Path) -> None:
     small = two_servers(inventory)
     lab(small, "up")
     since = time.monotonic()
-    expect(not start(small, "site").wait(), "site.yml fails")
+    succeed(small, "site")
     seconds = time.monotonic() - since
     expect_no_change(small, "site")
     print(f"two servers and a witness in {seconds:.0f} s; a second run changes nothing")
@@ -150,11 +149,11 @@ def grown(inventory: Path) -> None:
     lab(inventory, "up")
     with Rooms(inventory) as cluster, cluster.writing(cluster.home()):
         process = cluster.sampler.pids(VM)
-        expect(not start(inventory, "site").wait(), "site.yml fails")
+        succeed(inventory, "site")
         wait(lambda: unclean(cluster), LONG)
         if copies(cluster) != {(4, 2)}:
             # It raises min_size if the copies took longer than the first run.
-            expect(not start(inventory, "site", "--tags", "ceph").wait(), "site.yml fails")
+            succeed(inventory, "site", "--tags", "ceph")
         expect(copies(cluster) == {(4, 2)}, f"the pools have {copies(cluster)} copies")
         # Four copies on four nodes are right with any rule, so look at their order: a room's two come together.
         rooms = {one["id"]: one["hostname"][:4] for one in ceph(cluster, "osd metadata")}
@@ -170,7 +169,7 @@ def room_lost(inventory: Path) -> None:
         room = [name for name in cluster.nodes if name[:4] == cluster.home()[:4]]
         before = ceph(cluster, "osd crush dump"), copies(cluster)
         with cluster.without(*room) as seconds:
-            expect(not start(variant(inventory, *room), "site").wait(), "site.yml fails without the room")
+            succeed(variant(inventory, *room), "site")
             expect((ceph(cluster, "osd crush dump"), copies(cluster)) == before, "site.yml moves data")
     print(f"room and its BMCs lost, failover in {seconds:.0f} s; {cluster.figure()}")
 
@@ -183,7 +182,7 @@ def pools(inventory: Path) -> None:
     image = ROOT / "build/years/rooms/halt.raw"
     more = variant(inventory, disks=disks, ceph_pools=declared, vm_images={"halt": {"path": str(image)}})
     image.write_bytes((b"\xfa\xf4".ljust(510) + b"\x55\xaa").ljust(1 << 20))
-    expect(not start(more, "site", "--tags", "ceph,vm,verify").wait(), "site.yml fails")
+    succeed(more, "site", "--tags", "ceph,vm,verify")
     with Rooms(inventory) as cluster, cluster.writing(cluster.home(), "bulk"):
         for name in (f"{VM}.disk0", f"{VM}.disk2", "records"):
             found = json.loads(cluster.ask(f"timeout 30 rbd info --format json bulk/{name}"))
@@ -192,7 +191,7 @@ def pools(inventory: Path) -> None:
         expect((attached.count(b"bulk/"), attached.count(b"fast/")) == (2, 1), f"{VM} does not use the new pools")
         rule = ceph(cluster, "osd crush rule dump " + ceph(cluster, "osd pool get fast crush_rule")["crush_rule"])
         expect(rule["steps"][0]["item_name"] == "default~fast", "the pool fast does not keep to its class")
-        expect(not start(more, "vm/snapshot", "-e", f"vms={VM}").wait(), "snapshot.yml fails")
+        succeed(more, "vm/snapshot", "-e", f"vms={VM}")
         expect_no_change(more, "site", "--tags", "ceph,vm")
     print(f"disks moved to 2+2, cloned there, and by class; {cluster.figure()}")
 

@@ -18,8 +18,8 @@ from itertools import pairwise
 from pathlib import Path
 
 import yaml
-from cluster import Cluster, wait
-from years import expect, expect_no_change, lab, main, play, start
+from _harness import expect, expect_no_change, lab, main, play, succeed, wait
+from cluster import Cluster
 
 ADDRESS, HERE, GUEST, LONG = "10.112.0.20", "node1", "guest", 600
 S3 = "cd photos && s3cmd -c s3cfg"
@@ -75,19 +75,20 @@ def nfs(path: str) -> str:
 
 def serve(inventory: Path, **variables: object) -> None:
     """Run the role, with other variables."""
-    expect(not play(inventory, "site", "-t", "services", "-e", json.dumps(variables))[0], "site.yml fails")
+    succeed(inventory, "site", "-t", "services", "-e", json.dumps(variables))
 
 
 def hand_over(cluster: Clients, names: str, *words: str) -> int:
     """Copy the files of clients to where they run, and return their number."""
     with tempfile.TemporaryDirectory() as folder:
-        status, text = play(cluster.inventory, "client", "-v", "--diff", "-e", f"client={names} to={folder}", *words)
+        done = play(cluster.inventory, "client", "-v", "--diff", "-e", f"client={names} to={folder}", *words)
         files = list(Path(folder).glob("*/*"))
         expect(
-            not status and not any(file.stat().st_mode & 0o77 for file in files), "client.yml fails, or shares files"
+            not done.status and not any(file.stat().st_mode & 0o77 for file in files),
+            "client.yml fails, or shares files",
         )
         secrets = re.findall(r"(?:\t|secret_)key = (\S+)", "".join(file.read_text() for file in files))
-        expect(secrets and not any(secret in text for secret in secrets), "client.yml shows a secret")
+        expect(secrets and not any(secret in done.text for secret in secrets), "client.yml shows a secret")
         cluster.does("tar -x", stdin=subprocess.check_output(("tar", "-c", *names.split(",")), cwd=folder))
     return len(files)
 
@@ -96,7 +97,7 @@ def built(inventory: Path) -> None:
     """One run builds the cluster with all services."""
     for words in ("down", "up"):
         lab(inventory, words)
-    expect(not start(inventory, "site").wait(), "site.yml fails")
+    succeed(inventory, "site")
     expect_no_change(inventory, "site")
     print("5 clients and 3 shares with the first site.yml; the second changes nothing")
 

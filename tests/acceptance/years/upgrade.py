@@ -15,9 +15,10 @@ import subprocess
 import time
 from pathlib import Path
 
-from cluster import Cluster, Failure, wait
+from _harness import Failure, expect, expect_no_change, lab, main, play, start, succeed, wait
+from cluster import Cluster
 from release import build_with_last_release
-from years import expect, expect_no_change, lab, main, play, start, witnessed
+from years import witnessed
 
 from tests.unit.last_release import last_release
 
@@ -45,10 +46,10 @@ def adopted(inventory: Path) -> None:
     """This release takes the cluster over."""
     with witnessed(inventory) as (_cluster, figures):
         since = time.monotonic()
-        expect(not start(inventory, "site", "-e", OLD_VARIABLES).wait(), "site.yml fails")
+        succeed(inventory, "site", "-e", OLD_VARIABLES)
         figures.append(f"{time.monotonic() - since:.0f} s")
         expect_no_change(inventory, "site", "-e", OLD_VARIABLES)
-        expect(not start(inventory, "site").wait(), "site.yml fails with today's inventory")
+        succeed(inventory, "site")
 
 
 def refused(inventory: Path) -> None:
@@ -58,12 +59,15 @@ def refused(inventory: Path) -> None:
         *_others, second, third = cluster.nodes
         cluster.on(second, "apt-mark hold corosync")
         cluster.on(third, f"echo deb file:/opt/vendor bookworm main > {source}")
-        status, text = play(inventory, "upgrade", "-e", "no_return=true")
+        done = play(inventory, "upgrade", "-e", "no_return=true")
         cluster.on(second, "apt-mark unhold corosync")
         cluster.on(third, f"rm {source}")
-        expect(status and "apt-mark unhold corosync" in text and "/opt/vendor" in text, "they were not both reported")
-        status, text = play(inventory, "upgrade", "--check")
-        expect(not status and "To upgrade now: node1." in text, "check mode does not predict the first node")
+        expect(
+            done.status and "apt-mark unhold corosync" in done.text and "/opt/vendor" in done.text,
+            "they were not both reported",
+        )
+        done = play(inventory, "upgrade", "--check")
+        expect(not done.status and "To upgrade now: node1." in done.text, "check mode does not predict the first node")
         touched = [
             node for node in cluster.nodes if not cluster.on(node, "grep -r trixie /etc/apt/sources*").returncode
         ]
@@ -85,10 +89,10 @@ def trial(inventory: Path) -> None:
         cluster.kill(first)
         run.wait()
         cluster.start(first)
-        status, text = play(inventory, "upgrade")
-        expect(not status and "no_return=true" in text, "the point of no return is not announced")
+        done = play(inventory, "upgrade")
+        expect(not done.status and "no_return=true" in done.text, "the point of no return is not announced")
         expect(releases(cluster) == ["13", "12", "12"], "not only the first node was upgraded")
-        expect("interrupted package installation" not in text, "the node returned before dpkg had finished")
+        expect("interrupted package installation" not in done.text, "the node returned before dpkg had finished")
         figures.append("one node, with a power cut")
 
 
@@ -96,11 +100,11 @@ def back(inventory: Path) -> None:
     """The upgraded node goes back to Debian 12, as the handbook says."""
     with witnessed(inventory) as (cluster, figures):
         first, since = next(iter(cluster.nodes)), time.monotonic()
-        expect(not start(inventory, "drain", "-e", f"node={first}").wait(), "drain.yml fails")
+        succeed(inventory, "drain", "-e", f"node={first}")
         cluster.on(first, "systemctl poweroff")
         cluster.wait_off(first)
         lab(inventory, "reinstall", first)
-        expect(not start(inventory, "replace_node", "-e", f"node={first}").wait(), "replace_node.yml fails")
+        succeed(inventory, "replace_node", "-e", f"node={first}")
         expect(set(releases(cluster)) == {"12"}, "not all nodes run Debian 12")
         figures.append(f"{(time.monotonic() - since) / 60:.0f} min")
 
@@ -123,7 +127,7 @@ def finished(inventory: Path) -> None:
                 os.killpg(run.pid, signal.SIGKILL)
             print(f"Killed after {seconds} s.", flush=True)
             wait(lambda: [] if all(releases(cluster)) else ["a node does not answer"], LONG)
-        expect(not start(inventory, "upgrade", "-e", "no_return=true").wait(), "upgrade.yml fails")
+        succeed(inventory, "upgrade", "-e", "no_return=true")
         figures.append(f"{(time.monotonic() - since) / 60 / old:.1f} min per node, killed after {moments} s")
         expect(set(releases(cluster)) == {"13"}, "not all nodes run Debian 13")
         dump = json.loads(cluster.ask("ceph osd dump -f json"))

@@ -1,0 +1,133 @@
+"""What all tests on a lab share: expectations, waits, playbooks, commands of the lab, and their command line.
+
+Importing it makes the lab and the collection importable; the underscore sorts it before them.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path += [str(ROOT / "lab"), str(ROOT / "collections")]
+POLL_SECONDS = 0.25
+
+
+class Failure(Exception):
+    """Something that was expected did not happen; one sentence."""
+
+
+def expect(condition: object, what: str) -> None:
+    """Fail unless the condition is true."""
+    if not condition:
+        raise Failure(what)
+
+
+def wait(what: Callable[[], list[str]], seconds: float) -> float:
+    """Wait until `what` returns no more problems; return the seconds that it took."""
+    start = time.monotonic()
+    while left := what():
+        expect(time.monotonic() - start <= seconds, f"after {seconds:.0f} s {'; '.join(left)}")
+        time.sleep(POLL_SECONDS)
+    return time.monotonic() - start
+
+
+def lab(inventory: Path, verb: str, *words: str, check: bool = True) -> str:
+    """Run a command of lab.py and return its output."""
+    line = (sys.executable, "lab/lab.py", verb, "-i", str(inventory), *words)
+    done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=False)
+    expect(not (check and done.returncode), f"lab.py {verb} {' '.join(words)[:200]} failed")
+    return done.stdout
+
+
+@dataclass(frozen=True)
+class Played:
+    """A finished run of a playbook."""
+
+    status: int
+    stdout: str
+    stderr: str
+    seconds: float
+
+    @property
+    def text(self) -> str:
+        """All output in one line, and without YAML's doubled quotes, so that sentences can be found in it."""
+        return " ".join(f"{self.stdout} {self.stderr}".replace("''", "'").split())
+
+    @property
+    def changed(self) -> list[str]:
+        """The hosts on which it changed something, according to its recap."""
+        return re.findall(r"^(\S+) +: \S*ok=\d+ .*changed=[1-9]", self.stdout, re.MULTILINE)
+
+
+def command_line(inventory: Path, playbook: str, *words: str) -> list[str]:
+    """Return the command that runs a playbook, such as vm/migrate."""
+    return ["ansible-playbook", "-i", str(inventory), f"playbooks/{playbook}.yml", *words]
+
+
+def start(inventory: Path, playbook: str, *words: str) -> subprocess.Popen[bytes]:
+    """Start a playbook in a process group of its own, for a test that interrupts it."""
+    line = command_line(inventory, playbook, *words)
+    return subprocess.Popen(line, cwd=ROOT, stdin=subprocess.DEVNULL, start_new_session=True)
+
+
+def play(inventory: Path, playbook: str, *words: str, clone: Path = ROOT, **environment: str) -> Played:
+    """Run a playbook, and show its output as it comes."""
+    command, begin, lines = command_line(inventory, playbook, *words), time.monotonic(), []
+    print("\n$", *command, flush=True)
+    options: dict[str, Any] = {"cwd": clone, "env": os.environ | environment, "stdin": subprocess.DEVNULL}
+    with (
+        tempfile.TemporaryFile("w+") as errors,
+        subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors, text=True, **options) as run,
+    ):
+        try:
+            for line in run.stdout or ():
+                print(line, end="", flush=True)
+                lines.append(line)
+            run.wait()
+        finally:
+            # A test that is out of time must not leave its playbook to the next one.
+            run.terminate()
+        errors.seek(0)
+        done = Played(run.returncode, "".join(lines), errors.read(), time.monotonic() - begin)
+    print(done.stderr, end="", flush=True)
+    return done
+
+
+def succeed(inventory: Path, playbook: str, *words: str) -> Played:
+    """Run a playbook that must succeed."""
+    done = play(inventory, playbook, *words)
+    expect(not done.status, " ".join((f"{playbook}.yml", *words, "failed")))
+    return done
+
+
+def expect_no_change(inventory: Path, playbook: str, *words: str) -> None:
+    """Run a playbook that must succeed and change nothing."""
+    changed = succeed(inventory, playbook, *words).changed
+    expect(not changed, f"another run of {playbook}.yml has changed {', '.join(changed)}")
+
+
+def main(*steps: Callable[[Any], object], given: Callable[[Path], AbstractContextManager[Any]] = nullcontext) -> None:
+    """Run the step that the command line names after the inventory. It gets the inventory, or what `given` makes of it.
+
+    The last line of the output is the figure that the step prints or returns, or what went wrong.
+    """
+    step = {one.__name__: one for one in steps}[sys.argv[2]]
+    try:
+        with given(Path(sys.argv[1]).resolve()) as subject:
+            figure = step(subject)
+    except Exception as error:
+        traceback.print_exc()
+        sys.exit(" ".join(str(error).split()) or repr(error))
+    if figure:
+        print(figure)
