@@ -98,8 +98,8 @@ class ContainerDriver(Driver):
         links = [f"L {disk} - - - - {loop}\n" for disk, loop in zip(node.disks, loops, strict=True)]
         more = _packages() if node in self.plan.managers else switch.files() | self._mac(node)
         self.configure(directory / "root", node, gateway, {"etc/tmpfiles.d/lab-disks.conf": "".join(links), **more})
-        if features := getattr(node, "cpu", ""):
-            _change_processor(directory / "root", features)
+        if node.cpu:
+            _change_processor(directory / "root", node.cpu)
         self.write_spec(node, self._command(node, loops), environment=ENVIRONMENT)
 
     def uninstall(self, node: Machine) -> None:
@@ -122,7 +122,7 @@ class ContainerDriver(Driver):
 
     def _mac(self, node: Machine) -> dict[str, str]:
         """Return the unit that sets the MAC address of a node that uses DHCP."""
-        if not getattr(node, "dhcp", False):
+        if not node.dhcp:
             return {}
         mac = network.nic_mac(self.plan.lab_id, self.plan.number(node), 0)
         return {
@@ -149,7 +149,7 @@ class ContainerDriver(Driver):
         command += ["--capability=all", "--system-call-filter=@raw-io @mount bpf", "--console=pipe"]
         command += [f"--bind={device}" for device in [*loops, "/dev/net/tun", "/dev/fuse"]]
         command += [f"--bind={directory}/archives:/var/cache/apt/archives"]
-        command += [f"--bind={directory}/{bmc.DEVICE}:/dev/ipmi0"] if getattr(node, "ipmi", "") else []
+        command += [f"--bind={directory}/{bmc.DEVICE}:/dev/ipmi0"] if node.ipmi else []
         return command + [f"--network-veth-extra={nic['link']}:{nic['name']}" for nic in self.cables(node)]
 
     def remove(self) -> None:

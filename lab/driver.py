@@ -84,14 +84,13 @@ class Driver(ABC):
 
     def configure(self, root: Path, node: Machine, gateway: ipaddress.IPv4Address, more: dict[str, str]) -> None:
         """Configure what an installer asks for (name, address, name server, accounts), and write ``more`` files."""
-        login = getattr(node, "login", "root")
         files = {
             "etc/hostname": f"{node.name}\n",
             "etc/hosts": f"127.0.0.1\tlocalhost\n127.0.1.1\t{node.name}\n::1\tlocalhost ip6-localhost ip6-loopback\n",
             "etc/machine-id": f"{uuid.uuid5(uuid.NAMESPACE_OID, self.plan.lab_id + node.name).hex}\n",
             "etc/resolv.conf": host.resolver(),
             "etc/network/interfaces": _interfaces(node, gateway),
-            **accounts.files(login),
+            **accounts.files(node.login),
             **more,
         }
         for name, text in files.items():
@@ -102,8 +101,8 @@ class Driver(ABC):
         for kind in ("ed25519", "ecdsa"):
             key = root / f"etc/ssh/ssh_host_{kind}_key"
             host.run("ssh-keygen", "-q", "-t", kind, "-N", "", "-C", f"root@{node.name}", "-f", key)
-        accounts.create(root, login)
-        if getattr(node, "dhcp", False):
+        accounts.create(root, node.login)
+        if node.dhcp:
             dhcp.install_client(root, self.release)
 
     def cables(self, node: Machine) -> list[dict[str, str]]:
@@ -216,7 +215,7 @@ class Driver(ABC):
 def _interfaces(node: Machine, gateway: ipaddress.IPv4Address) -> str:
     """Return /etc/network/interfaces as Debian's installer writes it."""
     nic = node.nics[0].name
-    method = "dhcp" if getattr(node, "dhcp", False) else f"static\n\taddress {node.address}\n\tgateway {gateway}"
+    method = "dhcp" if node.dhcp else f"static\n\taddress {node.address}\n\tgateway {gateway}"
     return (
         "source /etc/network/interfaces.d/*\n\nauto lo\niface lo inet loopback\n\n"
         f"auto {nic}\niface {nic} inet {method}\n"

@@ -43,7 +43,7 @@ class Lab:
 
     def driver_of(self, machine: Machine) -> Driver:
         """Return the driver of a machine: a container can't boot an installer."""
-        return self.qemu if isinstance(machine, Node) and machine.empty else self.driver
+        return self.qemu if machine.empty else self.driver
 
     def select(self, name: str) -> list[Machine]:
         """Return the machine with a name, or every machine for ``all``."""

@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 import ipaddress
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from typing import Any
 
 MANAGEMENT = "mgmt"
@@ -56,27 +56,29 @@ class Empty:
 
 @dataclass(frozen=True)
 class Machine:
-    """A machine. ``nics[0]`` has its address; ``disks`` are device paths inside the machine."""
+    """A machine. ``nics[0]`` has its address; ``disks`` are device paths inside the machine.
+
+    ``cpu`` has changes of its processor's features, such as ``avx2=off``. ``login``, ``dhcp``, ``ipmi`` and ``empty``
+    make it a stock server; README.md explains them.
+    """
 
     name: str
     address: str
     nics: tuple[Nic, ...]
     disks: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Node(Machine):
-    """A server of the cluster. ``cpu`` has changes of its processor's features, such as ``avx2=off``.
-
-    ``login``, ``dhcp``, ``ipmi`` and ``empty`` make it a stock server; README.md explains them.
-    """
-
-    bmc: Bmc
+    _: KW_ONLY
     cpu: str = ""
     login: str = "root"
     dhcp: bool = False
     ipmi: str = ""
     empty: Empty | None = None
+
+
+@dataclass(frozen=True)
+class Node(Machine):
+    """A server of the cluster."""
+
+    bmc: Bmc
 
 
 @dataclass(frozen=True)

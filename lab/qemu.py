@@ -20,7 +20,7 @@ import power
 import qmp
 import rootfs
 from driver import Driver
-from plan import MANAGEMENT, Empty, LabError, Machine, Node
+from plan import MANAGEMENT, LabError, Machine, Node
 from stock import empty
 
 SYSTEM_SIZE = 16 * 1024 * disk.MIB
@@ -97,15 +97,15 @@ class QemuDriver(Driver):
             raise LabError(f"LAB_BOOT={BOOT} is unknown; use disk or network")
         commands = {"qemu-system-x86_64": "qemu-system-x86", **disk.TOOLS}
         host.require(*disk.GRUB, "ipxe-qemu", commands=commands)
-        if any(_lack(machine) for machine in machines):
+        if any(machine.empty for machine in machines):
             empty.build_image(KERNEL_OPTIONS)
         super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Install a node's system on a bootable disk, and create its other disks if they are missing."""
         directory = self.directory(node)
-        if lack := _lack(node):
-            empty.create(lack, directory, SYSTEM_SIZE)
+        if node.empty:
+            empty.create(node.empty, directory, SYSTEM_SIZE)
         else:
             self._install_system(node, gateway)
         for number, _ in enumerate(node.disks):
@@ -181,14 +181,13 @@ class QemuDriver(Driver):
     def _command(self, node: Machine) -> list[str]:
         directory, place = self.directory(node), self.plan.number(node)
         command = ["qemu-system-x86_64", "-name", f"lab-{self.plan.lab_id}-{place}", "-machine", "q35,graphics=off"]
-        features = getattr(node, "cpu", "")
-        command += [*hardware(features), "-m", MEMORY, "-nodefaults", "-display", "none", "-serial", "stdio"]
+        command += [*hardware(node.cpu), "-m", MEMORY, "-nodefaults", "-display", "none", "-serial", "stdio"]
         command += ["-qmp", f"unix:{self._monitor(node)},server=on,wait=off", "-device", "virtio-rng-pci"]
         command += ["-device", "virtio-balloon-pci,free-page-reporting=on"]
         # The chipset's own watchdog works, too, because the kernel may choose that one for /dev/watchdog.
         command += ["-device", "i6300esb", "-global", "ICH9-LPC.noreboot=off", "-action", "watchdog=reset"]
         system = [*_drive("system", directory / "system.img"), "-device", "virtio-blk-pci,drive=system,bootindex=1"]
-        command += empty.options(lack, directory) if (lack := _lack(node)) else system
+        command += empty.options(node.empty, directory) if node.empty else system
         return [*command, *self._nics(node), *self._disks(node), *self._ipmi(node)]
 
     def _ipmi(self, node: Machine) -> list[str]:
@@ -207,8 +206,8 @@ class QemuDriver(Driver):
             address = network.nic_mac(self.plan.lab_id, self.plan.number(node), number)
             first = BOOT == "network" and not number
             boot = "bootindex=0" if first else "romfile="
-            if lack := _lack(node):
-                boot = f"id=nic{number},{empty.card_options(lack, number)}"
+            if node.empty:
+                boot = f"id=nic{number},{empty.card_options(node.empty, number)}"
                 command += empty.onboard(nic["name"], f"nic{number}")
             card = f"virtio-net-pci,netdev={nic['link']},mac={address},{boot}"
             command += ["-netdev", f"tap,id={nic['link']},ifname={nic['link']},script=no,downscript=no"]
@@ -233,11 +232,6 @@ class QemuDriver(Driver):
         if sata > SATA_PORTS:
             raise LabError(f"{node.name}: {sata} SATA disks do not fit on {SATA_PORTS} ports; use fewer, or NVMe disks")
         return command
-
-
-def _lack(node: Machine) -> Empty | None:
-    """Return what a machine has instead of a system, if it has none."""
-    return node.empty if isinstance(node, Node) else None
 
 
 def _udev_rule(path: str) -> str:
