@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import os
 import shlex
 import signal
@@ -13,6 +12,8 @@ from types import ModuleType
 
 import pytest
 
+from tests.unit.programs import load_program
+
 AGENT = Path(__file__).parents[3] / "roles/ha/files/fence_cairn_bmc.py"
 SECONDS = 10.0
 
@@ -20,12 +21,7 @@ SECONDS = 10.0
 @pytest.fixture
 def agent() -> ModuleType:
     """Import the agent as a module."""
-    spec = importlib.util.spec_from_file_location("fence_cairn_bmc", AGENT)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+    return load_program(AGENT)
 
 
 class Bmc:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import json
 import os
 import sys
@@ -13,6 +12,8 @@ from types import ModuleType
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import load_program
 
 AGENT = Path(__file__).parents[3] / "roles/ha/files/fence_cairn_storage.py"
 OSDS = {0: "10.10.0.1", 1: "10.10.0.11", 2: "10.10.0.101", 3: "10.10.0.2", 4: "[fd00:10::3]"}
@@ -37,11 +38,7 @@ class Monitors:
 def agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """Import the agent without Ceph's bindings and without a monitor."""
     monkeypatch.setitem(sys.modules, "rados", ModuleType("rados"))
-    spec = importlib.util.spec_from_file_location("fence_cairn_storage", AGENT)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module = load_program(AGENT)
     monkeypatch.setattr(module, "QUORUM", tmp_path / "quorum")
     return module
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import errno
-import importlib.util
 import json
 import os
 import shutil
@@ -16,6 +15,8 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import load_program
 
 FILES = Path(__file__).parents[3] / "roles/ha/files"
 SERVICE, REMOTE = "pacemaker.service", "pacemaker_remote.service"
@@ -97,11 +98,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     monkeypatch.syspath_prepend(str(FILES))
     for name in ("elections", "unfence"):
         monkeypatch.delitem(sys.modules, name, raising=False)
-    spec = importlib.util.spec_from_file_location("guard", FILES / "guard.py")
-    assert spec
-    assert spec.loader
-    guard = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(guard)
+    guard = load_program(FILES / "guard.py")
     tools = {"attrd_updater": f"cat {tmp_path}/said", "nft": f"cat > {tmp_path}/rules", "crm_mon": "echo '<none/>'"}
     for tool, does in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{does}\n")

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-import importlib.util
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import load_program
 
 from ..ceph import Ceph, rados, rbd
 
@@ -31,11 +32,7 @@ def ceph(monkeypatch: pytest.MonkeyPatch) -> Ceph:
 @pytest.fixture
 def guests(monkeypatch: pytest.MonkeyPatch, ceph: Ceph) -> Any:
     """Import the program, with a clock that doesn't wait."""
-    spec = importlib.util.spec_from_file_location("cairn_guests", PROGRAM)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module = load_program(PROGRAM)
     clock = iter(range(1000))
     monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: next(clock), sleep=lambda _seconds: None))
     return module

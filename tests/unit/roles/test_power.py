@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -10,6 +9,8 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import load_program
 
 FILES = Path(__file__).parents[3] / "roles/ha/files"
 OWN = "node1"
@@ -89,11 +90,7 @@ def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Node:
     monkeypatch.setitem(sys.modules, "unfence", SimpleNamespace(guests=list))
     monkeypatch.setitem(sys.modules, "vm", SimpleNamespace(stop=None))
     monkeypatch.setattr(sys, "argv", [])
-    spec = importlib.util.spec_from_file_location("power", FILES / "power.py")
-    assert spec
-    assert spec.loader
-    power = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(power)
+    power = load_program(FILES / "power.py")
     found = Node(power)
 
     def thread(target: Callable[..., None], args: tuple[Any, ...], daemon: bool) -> Any:

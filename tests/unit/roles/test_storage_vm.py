@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import inspect
 import socket
 import subprocess
@@ -14,6 +13,8 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
+
+from tests.unit.programs import load_program
 
 libvirt = pytest.importorskip("libvirt")
 
@@ -42,11 +43,7 @@ def bind(device: Path, driver: str) -> None:
 @pytest.fixture
 def program(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     """Import the program, on a node where 0000:03:00.0 is bound to vfio-pci, but 0000:0b:00.0 is another card now."""
-    spec = importlib.util.spec_from_file_location("storage_vm", PROGRAM)
-    assert spec
-    assert spec.loader
-    module: Any = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module: Any = load_program(PROGRAM)
     clock = iter(range(0, 10000, 10))
     monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: next(clock), sleep=lambda _seconds: None))
     bind(tmp_path / "0000:03:00.0", "vfio-pci")

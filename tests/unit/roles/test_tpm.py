@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -10,6 +9,8 @@ from pathlib import Path
 from types import ModuleType
 
 import pytest
+
+from tests.unit.programs import load_program
 
 pytest.importorskip("rados")
 FILE = Path(__file__).parents[3] / "roles/ha/files/tpm.py"
@@ -35,11 +36,7 @@ class Image:
 @pytest.fixture
 def tpm(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """The program, with an image in memory in place of Ceph."""
-    spec = importlib.util.spec_from_file_location("tpm", FILE)
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module = load_program(FILE)
     kept = Image()
 
     @contextmanager

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import importlib.util
 import time
 from pathlib import Path
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import load_program
 
 from ..ceph import Ceph
 
@@ -28,11 +29,7 @@ echo "$OVN_NB_DB $*" > "$0.said"
 def agent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
     """Import the program, with an ovn-nbctl that writes down what it is asked."""
     Ceph(monkeypatch)
-    spec = importlib.util.spec_from_file_location("cairn_vm", PROGRAM)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
+    module = load_program(PROGRAM)
     (tmp_path / "ovn-nbctl").write_text(FAKE)
     (tmp_path / "ovn-nbctl").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")

@@ -36,6 +36,26 @@ REPORT: dict[str, Any] = {
 }
 
 
+def pci_device(address: str, **more: Any) -> dict[str, Any]:
+    """A PCI device as node_info reports it."""
+    return {
+        "address": address,
+        "id": "144d:a80a",
+        "class": "0108",
+        "driver": "nvme",
+        "override": None,
+        "kept": False,
+        "kept_for": None,
+        "kept_disks": [],
+        "iommu_group": int(address[5:7]),
+        "group_devices": [],
+        "disks": [],
+        "links": [],
+        "uses": [],
+        **more,
+    }
+
+
 def device(name: str, **changes: Any) -> dict[str, Any]:
     """An empty disk, as node_info reports it."""
     empty: dict[str, Any] = {

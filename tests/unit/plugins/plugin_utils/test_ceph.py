@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from typing import Any
 
 import pytest
@@ -10,6 +11,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import decide
 from hypothesis import given
 from hypothesis import strategies as st
 
+from .conftest import REPORT
+
 NEW, OLD, OTHER = "new-fsid", "old-fsid", "other-fsid"
 NODES = ("node1", "node2", "node3", "node4")
 MONITORS = list(NODES[:3])
@@ -17,15 +20,7 @@ MONITORS = list(NODES[:3])
 
 def report(**found: Any) -> dict[str, Any]:
     """The report of a bare node, with changes."""
-    bare: dict[str, Any] = {
-        "fsid": None,
-        "ours": False,
-        "monitors": [],
-        "mon_store": None,
-        "mon_running": False,
-        "mon_fsid": None,
-    }
-    return {**bare, "mon_state": None, "mon_names": [], "osds": [], "device_mapper": True, **found}
+    return copy.deepcopy(REPORT) | found
 
 
 def monitor(name: str, state: str | None = "peon", fsid: str = OLD) -> dict[str, Any]:

@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
 
+from .conftest import pci_device
+
 Plan = Callable[[], dict[str, Any]]
 WORDS = ["intel_iommu=on", "iommu=pt"]
 RUNNING = {"name": "web2", "uuid": "11111111-1111-4111-8111-111111111111", "memory": 2**30, "vcpus": 1, "active": True}
@@ -19,15 +21,7 @@ def intel(world: Any) -> Any:
     """The world with Intel CPUs. Its db1 is on node1 and has a PCI device, which is in no IOMMU group."""
     for one in world.facts.values():
         one["boot"]["vendor"] = "GenuineIntel"
-    device: dict[str, Any] = {
-        "address": "0000:03:00.0",
-        "id": "144d:a80a",
-        "class": "0108",
-        "driver": "nvme",
-        "override": None,
-    }
-    device |= {"kept": False, "kept_for": None, "kept_disks": [], "iommu_group": None, "group_devices": []}
-    world.facts["node1"]["pci_devices"] = [device | {"disks": [], "links": [], "uses": []}]
+    world.facts["node1"]["pci_devices"] = [pci_device("0000:03:00.0", iommu_group=None)]
     world.hosts["db1"] |= {"vm_node": "node1", "vm_pci_devices": ["0000:03:00.0"]}
     return world
 

@@ -7,29 +7,10 @@ from typing import Any
 
 import pytest
 
+from .conftest import pci_device
+
 ID = "/dev/disk/by-id/nvme-x"
 Plan = Callable[[], dict[str, Any]]
-
-
-def device(address: str, **more: Any) -> dict[str, Any]:
-    """A device as node_info reports it."""
-    found: dict[str, Any] = {
-        "address": address,
-        "id": "144d:a80a",
-        "class": "0108",
-        "driver": "nvme",
-        "override": None,
-        "kept": False,
-    }
-    found |= {
-        "kept_for": None,
-        "kept_disks": [],
-        "iommu_group": int(address[5:7]),
-        "group_devices": [],
-        "disks": [],
-        "links": [],
-    }
-    return found | {"uses": [], **more}
 
 
 @pytest.fixture
@@ -37,11 +18,11 @@ def node1(world: Any) -> Any:
     """The world with db1 on node1, with a PCI device."""
     facts = world.facts["node1"]
     facts["pci_devices"] = [
-        device("0000:03:00.0", disks=["nvme0n1"]),
-        device("0000:04:00.0"),
-        device("0000:05:00.0", id="8086:1533", uses=["eno1 has the address 192.0.2.11"], driver="igb"),
-        device("0000:06:00.0", id="10de:1b80", group_devices=["0000:06:00.1"], driver="nouveau"),
-        device("0000:06:00.1", id="10de:10f0", group_devices=["0000:06:00.0"], driver="snd_hda_intel"),
+        pci_device("0000:03:00.0", disks=["nvme0n1"]),
+        pci_device("0000:04:00.0"),
+        pci_device("0000:05:00.0", id="8086:1533", uses=["eno1 has the address 192.0.2.11"], driver="igb"),
+        pci_device("0000:06:00.0", id="10de:1b80", group_devices=["0000:06:00.1"], driver="nouveau"),
+        pci_device("0000:06:00.1", id="10de:10f0", group_devices=["0000:06:00.0"], driver="snd_hda_intel"),
     ]
     facts["disks"] = [{"path": "/dev/nvme0n1", "links": [ID]}]
     world.hosts["db1"] |= {"vm_node": "node1", "vm_pci_devices": ["0000:03:00.0"]}

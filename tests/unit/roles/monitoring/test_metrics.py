@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-import importlib.util
 import json
 import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
-from types import ModuleType
 from typing import Any
 
 import pytest
 import yaml
 from cairn.server.cluster import alerts, queries
 from cairn.server.monitoring import metrics as manager_metrics
+
+from tests.unit.programs import load_program
 
 from .conftest import ROLE, ROOT
 
@@ -23,17 +23,7 @@ DASHBOARD = json.loads((ROOT / "docs/grafana.json").read_text())
 RULES = [rule for group in yaml.safe_load((ROLE / "files/rules.yml").read_text())["groups"] for rule in group["rules"]]
 
 
-def load(name: str) -> ModuleType:
-    """Import a file of the role."""
-    spec = importlib.util.spec_from_file_location(name, ROLE / f"files/{name}.py")
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
-
-
-node_metrics, vm_metrics = load("node_metrics"), load("vm_metrics")
+node_metrics, vm_metrics = load_program(ROLE / "files/node_metrics.py"), load_program(ROLE / "files/vm_metrics.py")
 
 
 def disk(**fields: Any) -> dict[str, Any]:

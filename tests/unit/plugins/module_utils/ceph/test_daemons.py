@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import subprocess
 import sys
 from pathlib import Path
@@ -16,6 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CAPS, Ce
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mon import CephMon
 from ansible_collections.cairn.hci.plugins.module_utils.osd.device import CephOsd, osdmap, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+
+from tests.unit.programs import load_program
 
 MEMBERS = [{"name": f"node{n}", "address": f"10.10.0.{n}"} for n in (1, 2, 3)]
 MON = {"name": "node1", "fsid": "f", "members": MEMBERS, "key": None, "monmap": None, "bootstrap": True}
@@ -268,12 +269,7 @@ def test_a_new_key_has_the_form_of_cephx() -> None:
 def bcrypt() -> ModuleType:
     """The substitute for bcrypt that the manager uses on Debian 13."""
     path = Path(__file__).parents[5] / "roles/ceph/files/mgr/bcrypt.py"
-    spec = importlib.util.spec_from_file_location("substitute_bcrypt", path)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+    return load_program(path)
 
 
 # From the self-test of crypt_blowfish 1.3.

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import resource
 import sys
 import time
@@ -15,6 +14,8 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+
+from tests.unit.programs import load_program
 
 from .simulator import Cluster, gib
 
@@ -120,11 +121,7 @@ def test_running_vms_are_not_driven_away_by_those_of_a_lost_node(build: Build) -
 def test_vms_that_were_shut_down_in_a_power_failure_start_again(build: Build, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "unfence", SimpleNamespace(guests=None))
     monkeypatch.setitem(sys.modules, "vm", SimpleNamespace(stop=None))
-    spec = importlib.util.spec_from_file_location("power", Path(__file__).parents[5] / "roles/ha/files/power.py")
-    assert spec
-    assert spec.loader
-    power = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(power)
+    power = load_program(Path(__file__).parents[5] / "roles/ha/files/power.py")
     cluster = build({"web.1": {}, "web2": {}, "db1": {}})
     constraints = cluster.cib.find("configuration/constraints")
     assert constraints is not None

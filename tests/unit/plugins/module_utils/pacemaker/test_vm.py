@@ -6,7 +6,6 @@ them in libvirt's test driver.
 
 from __future__ import annotations
 
-import importlib.util
 import json
 import os
 from collections.abc import Callable, Iterator
@@ -20,6 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import Node
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power as powers
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
+
+from tests.unit.programs import load_program
 
 from ....ceph import Ceph
 from ....processors import Node, cpu_with
@@ -123,11 +124,7 @@ def site(
     """Three nodes without VMs; the module runs on the first."""
     ceph, cluster = Ceph(monkeypatch), build({})
     cluster.then()
-    spec = importlib.util.spec_from_file_location("agent", AGENT)
-    assert spec
-    assert spec.loader
-    agent: Any = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(agent)
+    agent: Any = load_program(AGENT)
     agent.SETTINGS = tmp_path / "ha.json"
     agent.SETTINGS.write_text(json.dumps({"pool": "vms", "registry": REGISTRY, "nodes": {}}), encoding="utf-8")
     found = Site(cluster, ceph, connections, agent)
