@@ -25,6 +25,7 @@ from websockets.sync.connection import Connection
 
 from cairn.errors import Refused, Unavailable
 from cairn.models import (
+    UNDER_WAY,
     Acceptance,
     Capacity,
     Change,
@@ -43,7 +44,6 @@ from cairn.models import (
     Problems,
     Proposal,
     Run,
-    RunState,
     Setting,
     State,
     Storage,
@@ -59,7 +59,6 @@ T = TypeVar("T")
 TIMEOUT = 60
 EXAMINATION = 300  # seconds that it may spend on looking at a new server
 ERRORS = {each.status: each for each in Refused.__subclasses__()}
-UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
 PATIENCE = 300  # seconds for which the manager may be away during a run, for example because its own VM moves
 
 

@@ -376,7 +376,6 @@ class Effect(BaseModel):
 class ChangeState(StrEnum):
     """How far a change is."""
 
-    PROPOSED = "proposed"
     CHECKING = "checking"
     READY = "ready"
     REFUSED = "refused"
@@ -460,6 +459,9 @@ class RunState(StrEnum):
     REFUSED = "refused"
     CANCELED = "canceled"
     INTERRUPTED = "interrupted"
+
+
+UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
 
 
 class Step(BaseModel):

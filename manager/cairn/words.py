@@ -51,11 +51,6 @@ def traffic(rate: float | None) -> str:
     return f"{number(megabits)} Mbit/s" if megabits < 1000 else f"{number(megabits / 1000)} Gbit/s"
 
 
-def throughput(rate: float | None) -> str:
-    """Write the bytes per second of a disk: 21 MB/s."""
-    return f"{number((rate or 0) / 1e6)} MB/s"
-
-
 def count(amount: int, one: str, many: str = "") -> str:
     """Write how many: 1 VM, 13 VMs."""
     return f"{amount} {one if amount == 1 else many or one + 's'}"
@@ -110,6 +105,12 @@ def browser(agent: str) -> str:
     names = [name for name in ("Edg", "Firefox", "Chrome", "Safari") if f"{name}/" in agent]
     systems = [name for name in ("Android", "iPhone", "Windows", "Mac", "Linux") if name in agent]
     return " on ".join([{"Edg": "Edge"}.get(names[0], names[0]), *systems[:1]]) if names else agent[:60]
+
+
+def matches(search: str, *texts: str) -> bool:
+    """Whether each word of a search is in one of the texts."""
+    there = " ".join(texts).lower()
+    return all(word in there for word in search.lower().split())
 
 
 def natural(name: str) -> list[tuple[int, str]]:

@@ -27,10 +27,7 @@ def build(words: list[str]) -> typer.Typer:
     app.add_typer(node.app, name="node")
     app.add_typer(changes.changes, name="changes")
     app.add_typer(changes.runs, name="runs")
-    known = []
-    if "run" in words:
-        with connect() as cairn:
-            known = cairn.verbs()
+    known = connect().verbs() if "run" in words else []
     app.add_typer(verbs.build(known), name="run")
     return app
 

@@ -17,61 +17,55 @@ runs = typer.Typer(help="Runs of playbooks.", no_args_is_help=True)
 @command(changes, "list")
 def list_changes() -> list[Change]:
     """List the latest changes."""
-    with connect() as cairn:
-        return cairn.changes()
+    return connect().changes()
 
 
 @command(changes, "show")
 def show_change(change: ChangeName) -> Change:
     """Show the diff of a change, and what it will do or did."""
-    with connect() as cairn:
-        return cairn.change(change)
+    return connect().change(change)
 
 
 @command(changes, "apply")
 def apply(change: ChangeName, *, yes: Yes = False, wait: Wait = True) -> Run:
     """Apply a change that was proposed."""
-    with connect() as cairn:
-        return consent(cairn, cairn.change(change), yes=yes, wait=wait)
+    cairn = connect()
+    return consent(cairn, cairn.change(change), yes=yes, wait=wait)
 
 
 @command(changes, "revert")
 def revert(change: ChangeName, *, yes: Yes = False, wait: Wait = True) -> Run:
     """Propose the way back, and apply it."""
-    with connect() as cairn:
-        return consent(cairn, cairn.revert(change), yes=yes, wait=wait)
+    cairn = connect()
+    return consent(cairn, cairn.revert(change), yes=yes, wait=wait)
 
 
 @command(changes, "discard")
 def discard(change: ChangeName) -> None:
     """Forget a change that wasn't applied."""
-    with connect() as cairn:
-        cairn.discard(change)
+    connect().discard(change)
 
 
 @command(runs, "list")
 def list_runs(*, who: str = "", text: str = "") -> list[Run]:
     """List the latest runs."""
-    with connect() as cairn:
-        return cairn.runs(text=text, who=who)
+    return connect().runs(text=text, who=who)
 
 
 @command(runs, "show")
 def show_run(run: RunName, *, wait: Wait = False) -> Run:
     """Show the steps of a run."""
-    with connect() as cairn:
-        return follow(cairn, cairn.run(run), wait=wait)
+    cairn = connect()
+    return follow(cairn, cairn.run(run), wait=wait)
 
 
 @command(runs, "output")
 def output(run: RunName) -> str:
     """Print what Ansible has printed."""
-    with connect() as cairn:
-        return cairn.output(run)
+    return connect().output(run)
 
 
 @command(runs, "cancel")
 def cancel(run: RunName) -> Run:
     """Stop a run after its current step. Running it again finishes the work."""
-    with connect() as cairn:
-        return cairn.cancel(run)
+    return connect().cancel(run)

@@ -11,6 +11,7 @@ from pydantic import BaseModel
 
 from cairn.client import Cairn
 from cairn.errors import NotLoggedIn
+from cairn.private import write_private
 
 
 def config_file() -> Path:
@@ -28,12 +29,7 @@ class Config(BaseModel):
 
     def save(self) -> None:
         """Write the file, which only its owner may read."""
-        file = config_file()
-        file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        lines = [f"{name} = {json.dumps(value)}\n" for name, value in self]
-        with open(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as stream:
-            os.fchmod(stream.fileno(), 0o600)
-            stream.writelines(lines)
+        write_private(config_file(), "".join(f"{name} = {json.dumps(value)}\n" for name, value in self))
 
     def connect(self) -> Cairn:
         """Return a client."""
@@ -54,5 +50,5 @@ def load() -> Config:
 
 
 def connect() -> Cairn:
-    """Return a client for the manager that was chosen."""
+    """Return a client for the manager that was chosen. Its connection ends with the command."""
     return load().connect()

@@ -14,8 +14,6 @@ from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import Change, ChangeState, Edit, Run
 
-CHECKING = {ChangeState.PROPOSED, ChangeState.CHECKING}
-
 
 def follow(cairn: Cairn, run: Run, *, wait: bool = True) -> Run:
     """Show the progress of a run until it has ended."""
@@ -30,7 +28,7 @@ def follow(cairn: Cairn, run: Run, *, wait: bool = True) -> Run:
 def predict(cairn: Cairn, change: Change) -> Change:
     """Wait until check mode has predicted what a change will do."""
     with err.status("Checking against the cluster"):
-        while change.state in CHECKING:
+        while change.state == ChangeState.CHECKING:
             time.sleep(0.3)
             change = cairn.change(change.id)
     return change

@@ -33,14 +33,12 @@ def add_to(app: typer.Typer) -> None:
 
 def status() -> State:
     """Show the cluster, and what needs somebody."""
-    with connect() as cairn:
-        return cairn.state()
+    return connect().state()
 
 
 def networks() -> Networks:
     """Show the networks, their routers and balancers, and who may talk to whom."""
-    with connect() as cairn:
-        return cairn.networks()
+    return connect().networks()
 
 
 def login(url: Url, *, user: Name = "", token: Given = "", fingerprint: Fingerprint = "") -> User:
@@ -74,8 +72,7 @@ def logout() -> None:
 
 def tokens() -> list[Token]:
     """List where you are logged in."""
-    with connect() as cairn:
-        return cairn.tokens()
+    return connect().tokens()
 
 
 def _authority(url: str, fingerprint: str) -> str:

@@ -17,8 +17,7 @@ def complete(names: Callable[[Cairn], Iterable[str]]) -> Callable[[str], list[st
 
     def matching(incomplete: str) -> list[str]:
         try:
-            with connect() as cairn:
-                return [name for name in names(cairn) if name.startswith(incomplete)]
+            return [name for name in names(connect()) if name.startswith(incomplete)]
         except Refused:
             return []
 

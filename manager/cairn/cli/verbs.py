@@ -39,8 +39,8 @@ def _function(verb: Verb) -> Callable[..., Run]:
         if verb.danger and not (only_check or assume_yes):
             typer.confirm(f"{verb.title}. {verb.help} Go on?", abort=True, err=True)
         given = {name.removesuffix("_"): answer for name, answer in answers.items() if answer is not None}
-        with connect() as cairn:
-            run = follow(cairn, cairn.start(verb.name, given, check=only_check), wait=follow_run)
+        cairn = connect()
+        run = follow(cairn, cairn.start(verb.name, given, check=only_check), wait=follow_run)
         said = run.table or any(step.notes for step in run.steps)
         return run if verb.role != Role.LOOK or run.state != RunState.DONE or not said else Answer(**dict(run))
 

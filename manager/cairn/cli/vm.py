@@ -34,83 +34,76 @@ def read(settings: list[str]) -> dict[str, Any]:
 @command(app, "list")
 def list_all() -> list[Vm]:
     """List all VMs."""
-    with connect() as cairn:
-        return cairn.vms()
+    return connect().vms()
 
 
 @command(app, "show")
 def show(vm: VmName) -> VmDetails:
     """Show a VM, with the settings that the inventory declares."""
-    with connect() as cairn:
-        return cairn.vm(vm)
+    return connect().vm(vm)
 
 
 @command(app, "settings")
 def settings(vm: VmName) -> list[Setting]:
     """List all settings of a VM, with the file and line that set them."""
-    with connect() as cairn:
-        return cairn.settings(vm)
+    return connect().settings(vm)
 
 
 @command(app, "add")
 def add(name: str, settings: Settings, *, group: Group = "vms", yes: Yes = False, wait: Wait = True) -> Run:
     """Create a VM: cairn vm add web3 vm_image=debian-13 vm_memory=4GiB."""
     edit = Edit(host=name, settings=read(settings), group=group, new=True)
-    with connect() as cairn:
-        return consent(cairn, cairn.propose(edit), yes=yes, wait=wait)
+    cairn = connect()
+    return consent(cairn, cairn.propose(edit), yes=yes, wait=wait)
 
 
 @command(app, "edit")
 def edit(vm: VmName, settings: Settings, *, yes: Yes = False, wait: Wait = True) -> Run:
     """Change settings of a VM: cairn vm edit web1 vm_memory=8GiB."""
-    with connect() as cairn:
-        return consent(cairn, cairn.propose(Edit(host=vm, settings=read(settings))), yes=yes, wait=wait)
+    cairn = connect()
+    return consent(cairn, cairn.propose(Edit(host=vm, settings=read(settings))), yes=yes, wait=wait)
 
 
 @command(app, "remove")
 def remove(vm: VmName, *, yes: Yes = False, wait: Wait = True) -> Run:
     """Remove a VM from the inventory and the cluster."""
-    with connect() as cairn:
-        return consent(cairn, cairn.propose(Edit(host=vm, remove=True)), yes=yes, wait=wait)
+    cairn = connect()
+    return consent(cairn, cairn.propose(Edit(host=vm, remove=True)), yes=yes, wait=wait)
 
 
 @command(app, "start")
 def start(vms: VmNames, *, wait: Wait = True) -> Run:
     """Start VMs."""
-    with connect() as cairn:
-        return power(cairn, vms, "running", wait=wait)
+    return power(connect(), vms, "running", wait=wait)
 
 
 @command(app, "stop")
 def stop(vms: VmNames, *, wait: Wait = True) -> Run:
     """Shut VMs down. They stay off until you start them."""
-    with connect() as cairn:
-        return power(cairn, vms, "stopped", wait=wait)
+    return power(connect(), vms, "stopped", wait=wait)
 
 
 @command(app, "pause")
 def pause(vms: VmNames, *, wait: Wait = True) -> Run:
     """Pause VMs. They keep their memory."""
-    with connect() as cairn:
-        return power(cairn, vms, "paused", wait=wait)
+    return power(connect(), vms, "paused", wait=wait)
 
 
 @command(app, "restart")
 def restart(vms: VmNames, *, wait: Wait = True) -> Run:
     """Restart VMs."""
-    with connect() as cairn:
-        return follow(cairn, cairn.start("power", {"vms": vms, "power": "restarted"}), wait=wait)
+    cairn = connect()
+    return follow(cairn, cairn.start("power", {"vms": vms, "power": "restarted"}), wait=wait)
 
 
 @command(app, "migrate")
 def migrate(vms: VmNames, *, to: Node = "", wait: Wait = True) -> Run:
     """Move VMs to another node. They keep running."""
-    with connect() as cairn:
-        return follow(cairn, cairn.start("migrate", {"vms": vms, "to": to}), wait=wait)
+    cairn = connect()
+    return follow(cairn, cairn.start("migrate", {"vms": vms, "to": to}), wait=wait)
 
 
 @command(app, "console")
 def open_console(vm: VmName) -> None:
     """Connect with a VM's serial console. Ctrl+] ends it."""
-    with connect() as cairn:
-        console.run(cairn, vm)
+    console.run(connect(), vm)

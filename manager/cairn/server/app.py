@@ -34,7 +34,6 @@ def assemble(settings: Settings) -> Manager:
     changes = Changes(inventory, runs)
     cluster = Cluster(settings, inventory)
     runs.silent = partial(silent_nodes, cluster)
-    changes.waits = lambda name: [variable for vm in cluster.state().vms if vm.name == name for variable in vm.waits]
     users, newcomers = access.Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
     return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers)
 
@@ -50,6 +49,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     """Create the application; tests pass a manager of their own."""
     parts = manager or assemble(settings)
     parts.runs.authorize = partial(access.check_start, parts)
+    parts.changes.waits = lambda name: next((vm.waits for vm in parts.cluster.state().vms if vm.name == name), [])
 
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:

@@ -7,6 +7,13 @@ from contextlib import suppress
 from typing import Self
 
 
+async def cancel(task: asyncio.Task[None]) -> None:
+    """Cancel a task, and wait for its end."""
+    task.cancel()
+    with suppress(asyncio.CancelledError):
+        await task
+
+
 class Background:
     """Runs `_work` while it is used as a context manager."""
 
@@ -17,9 +24,7 @@ class Background:
 
     async def __aexit__(self, *_other: object) -> None:
         """Stop."""
-        self._task.cancel()
-        with suppress(asyncio.CancelledError):
-            await self._task
+        await cancel(self._task)
 
     async def _work(self) -> None:
         raise NotImplementedError

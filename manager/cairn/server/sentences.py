@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import PREFIXES
+
 from cairn.models import Problem
 
 # A sentence begins with its hosts, its variable or both: "web1, web2: vm_memory: ...", "vm_images.debian: ...".
 HOSTS = re.compile(r"([\w.-]+(?:, [\w.-]+)*(?: and \d+ more)?): (?=\S)")
-PREFIXES = (
-    *("ansible", "backup", "base", "ceph", "ha", "installer", "libvirt", "manager"),
-    *("mirror", "monitoring", "network", "preflight", "services", "storage", "verify", "vm"),
-)
-VARIABLE = re.compile(rf"((?:{'|'.join(PREFIXES)})_[a-z_]+)")
+VARIABLE = re.compile(rf"((?:ansible_|storage_|{'|'.join(PREFIXES)})[a-z_]+)")
 
 
 def explain(sentence: str) -> Problem:

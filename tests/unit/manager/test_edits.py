@@ -11,7 +11,6 @@ from cairn.models import Edit
 from cairn.server.inventory import Inventory
 
 Bring = Callable[[dict[str, str]], Inventory]
-NODES = "nodes:\n  hosts: {n1: , n2: , n3: }\n"
 SMALL: dict[str, Any] = {"vm_memory": "4GiB"}
 
 

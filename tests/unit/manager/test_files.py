@@ -12,7 +12,6 @@ from cairn.server.inventory import Inventory
 
 Bring = Callable[[dict[str, str]], Inventory]
 OPS1 = User(name="ops1", role=Role.CHANGE)
-NODES = "nodes:\n  hosts: {n1: , n2: , n3: }\n"
 # The files, where the new memory of web1 is written, and that file afterwards.
 PLACES: dict[str, tuple[dict[str, str], str, str]] = {
     "host_vars": (
@@ -50,7 +49,6 @@ PLACES: dict[str, tuple[dict[str, str], str, str]] = {
         '{\n  "vm_vcpus": 2,\n  "vm_memory": 4GiB\n}\n',
     ),
 }
-VAULT = "$ANSIBLE_VAULT;1.1;AES256\n6162\n"
 # What can't be edited, and why.
 REFUSED: dict[str, tuple[dict[str, str], dict[str, Any], str]] = {
     "defined twice": (

@@ -10,8 +10,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
@@ -68,15 +67,15 @@ class Here:
     def latest(self, commit: str) -> str:
         return self.head()
 
-    @contextmanager
-    def tree(self, commit: str) -> Iterator[Path]:
+    def tree(self, commit: str) -> Path:
         assert commit == "c0ffee"
-        yield self.path
+        return self.path
 
 
 @pytest.fixture
-def runs(tmp_path: Path) -> Callable[[], Runs]:
+def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[], Runs]:
     """Return a function that starts the manager again."""
+    monkeypatch.setenv("PYTHONPATH", f"{ROOT}/manager:{tmp_path}")  # as in the service's unit
     collection = tmp_path / "ansible_collections/cairn/hci"
     (collection / "playbooks/vars").mkdir(parents=True)
     for name in ("plugins", "meta"):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import os
 import secrets
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -11,6 +10,7 @@ from threading import Lock
 
 from pydantic import BaseModel, TypeAdapter
 
+from cairn.private import write_private
 from cairn.server.access.person import Person
 
 SAVE_USE = timedelta(minutes=10)
@@ -84,7 +84,4 @@ class Sessions:
     def _save(self) -> None:
         now = datetime.now(UTC)
         self._sessions = {key: each for key, each in self._sessions.items() if each.holds(now)}
-        new = self._file.with_suffix(".new")
-        with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
-            file.write(_FILE.dump_json(self._sessions))
-        new.replace(self._file)
+        write_private(self._file, _FILE.dump_json(self._sessions).decode())

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Self
 
 from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import Capacity, Level, Load, Loss, Place, Problem, Saved, State, Vm, VmState
+from cairn.server.background import cancel
 from cairn.server.cluster.alerts import Alerts
 from cairn.server.cluster.history import History, recorded
 from cairn.server.cluster.news.pacemaker import Status
@@ -74,9 +75,7 @@ class Cluster:
     async def __aexit__(self, *_other: object) -> None:
         """Stop to watch."""
         for task in self._tasks:
-            task.cancel()
-            with suppress(asyncio.CancelledError):
-                await task
+            await cancel(task)
         await self._screens.close()
         self._ssh.close()
 

@@ -121,11 +121,6 @@ class Changes:
         rest = [edit for edit in draft.edits if edit.remove]
         return self.inventory.commit(rest, title, user, through), through
 
-    def check(self, change: str) -> Change:
-        """Predict again what a change would do."""
-        record = self.history.get(change)
-        return self._check(record, User(name=record.author, role=Role.CHANGE))
-
     def _check(self, record: Record, user: User) -> Change:
         verb, answers, about = progress.how(record)
         if verb != "power" and not record.problems:

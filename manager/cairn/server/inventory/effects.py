@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from pathlib import PurePath
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+
 from cairn.models import Edit, Effect, Run
-from cairn.server.inventory.findings import some
 from cairn.words import size
 
 POWER = {"running": "starts", "stopped": "shuts down", "paused": "is paused"}

@@ -6,6 +6,8 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+
 from cairn.models import Edit, Problem
 from cairn.server.sentences import explain
 
@@ -21,12 +23,6 @@ class Finding:
     def marks(self) -> set[tuple[str, str]]:
         """What another finding has in common with it."""
         return {(host, self.text) for host in self.hosts or [""]}
-
-
-def some(words: Sequence[str], most: int = 4) -> str:
-    """Return the first words, and how many more there are, as preflight does."""
-    rest = len(words) - most
-    return ", ".join(words) if rest <= 1 else f"{', '.join(words[:most])} and {rest} more"
 
 
 def tell(text: str, hosts: Sequence[str]) -> Problem:

@@ -12,6 +12,7 @@ from pydantic import BaseModel
 
 from cairn.errors import Missing
 from cairn.models import Change, ChangeState, Edit, Problem
+from cairn.private import write_private
 from cairn.server.inventory.git import MAIN, Git
 
 OWN = "change "  # how the reflog calls our changes
@@ -69,10 +70,7 @@ class History:
     def save(self, record: Record) -> Record:
         """Write a record in one step. A reference keeps git from forgetting its commit."""
         with self._lock:
-            self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-            new = self.folder / f"{record.id}.new"
-            new.write_text(record.model_dump_json(exclude_defaults=True), encoding="utf-8")
-            new.replace(self.folder / f"{record.id}.json")
+            write_private(self.folder / f"{record.id}.json", record.model_dump_json(exclude_defaults=True))
             before = self._records.get(record.id)
             self._records[record.id] = record
             if not before or before.commit != record.commit:

@@ -5,8 +5,7 @@ from __future__ import annotations
 import dataclasses
 import threading
 from collections import OrderedDict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -112,10 +111,9 @@ class Inventory:
         """Return the commit to run for an older one: a run that waited, or is repeated, must not undo later changes."""
         return up_to_date(self, commit)
 
-    @contextmanager
-    def tree(self, commit: str) -> Iterator[Path]:
-        """Give a folder with the files of a commit, to run playbooks from."""
-        yield self._trees.get(self.git.commit(commit))
+    def tree(self, commit: str) -> Path:
+        """Return a folder with the files of a commit, to run playbooks from."""
+        return self._trees.get(self.git.commit(commit))
 
     def declared(self, commit: str | None = None) -> Declared:
         """Return what a commit declares; the newest one by default."""

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from cairn.models import Change, ChangeState, Effect, Problem, Run, RunState
+from cairn.models import UNDER_WAY, Change, ChangeState, Effect, Problem, Run, RunState
 from cairn.server.inventory.effects import LATER, POWER, effects
 from cairn.server.inventory.history import Record, hosts_of
 
-GOOD = {RunState.QUEUED, RunState.RUNNING, RunState.DONE}
-UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
+GOOD = {*UNDER_WAY, RunState.DONE}
 FINAL = {ChangeState.APPLYING, ChangeState.APPLIED, ChangeState.WAITING, ChangeState.REVERTED, ChangeState.DISCARDED}
 HALF = "The inventory has this change, but the cluster doesn't yet."
 VMS = ["vm", "verify"]  # the parts of site.yml that VMs need
@@ -55,7 +54,7 @@ def state_of(record: Record, check: Run | None, run: Run | None, *, reverted: bo
         return _after(run)
     if record.overtaken:
         return ChangeState.OVERTAKEN
-    if record.problems or (check and check.state not in {*UNDER_WAY, RunState.DONE}):
+    if record.problems or (check and check.state not in GOOD):
         return ChangeState.REFUSED
     return ChangeState.CHECKING if check and check.state in UNDER_WAY else ChangeState.READY
 

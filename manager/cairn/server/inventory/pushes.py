@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+
 from cairn.models import Edit
-from cairn.server.inventory.findings import some
 
 if TYPE_CHECKING:
     from cairn.server.inventory.declared import Declared

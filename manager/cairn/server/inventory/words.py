@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+
 from cairn.models import Edit
 from cairn.server.inventory.declared import Declared
-from cairn.server.inventory.findings import some
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
 POWER = {"running": "started", "stopped": "stopped", "paused": "paused"}

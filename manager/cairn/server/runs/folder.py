@@ -15,6 +15,7 @@ from typing import Any
 from pydantic import BaseModel
 
 from cairn.models import Problem, Run, RunState, Step
+from cairn.private import write_private
 
 NEVER = "The manager was restarted before this began, and nothing was changed. Run it again."
 CUT_OFF = "The manager was cut off in the middle of this. Run it again, and it finishes the work."
@@ -47,16 +48,14 @@ class Folder:
 
     def create(self, run: Run) -> None:
         """Write down what was asked for."""
-        self.path.mkdir(parents=True, exist_ok=True, mode=0o700)
-        self.write("run.json", run.model_dump_json(exclude={"steps", "problems", "table", "state"}))
+        write_private(self.path / "run.json", run.model_dump_json(exclude={"steps", "problems", "table", "state"}))
 
     def launch(self, order: dict[str, Any], variables: str) -> subprocess.Popen[bytes]:
         """Start the run in a process of its own, which survives this one."""
         self.write_progress(Progress(started=datetime.now(UTC)))
-        self.write("order.json", json.dumps(order))
-        (self.path / "env").mkdir(mode=0o700)
+        write_private(self.path / "order.json", json.dumps(order))
         # ansible-runner passes this file to ansible-playbook.
-        self.write("env/extravars", variables)
+        write_private(self.path / "env/extravars", variables)
         with self.alive.open("w") as alive, (self.path / "log").open("wb") as log:
             fcntl.flock(alive, fcntl.LOCK_EX)
             return subprocess.Popen(
@@ -72,14 +71,7 @@ class Folder:
 
     def write_progress(self, progress: Progress) -> None:
         """Write how far the run is."""
-        self.write("progress.json", progress.model_dump_json())
-
-    def write(self, name: str, text: str) -> None:
-        """Write a file that only this user can read, in one step."""
-        new = self.path / f"{name}.new"
-        with open(new, "w", encoding="utf-8", opener=lambda file, flags: os.open(file, flags, 0o600)) as file:
-            file.write(text)
-        new.replace(self.path / name)
+        write_private(self.path / "progress.json", progress.model_dump_json())
 
     def is_alive(self) -> bool:
         """Whether the run has a process."""

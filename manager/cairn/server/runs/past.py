@@ -8,11 +8,10 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from cairn.errors import Missing
-from cairn.models import Run, RunState
+from cairn.models import UNDER_WAY, Run, RunState
 from cairn.server.runs.folder import Folder
 
 NAME = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{6}")
-UNDER_WAY = {RunState.QUEUED, RunState.RUNNING}
 # So many runs are kept. Git has all changes.
 KEPT = 2000
 # A restart is not done again.

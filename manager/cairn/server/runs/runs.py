@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import builtins
-import contextlib
 import logging
 import math
 import secrets
@@ -18,13 +17,15 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
 
 from cairn.errors import Conflict, Refused
-from cairn.models import Level, Problem, Role, Run, RunState, User
+from cairn.models import UNDER_WAY, Level, Problem, Role, Run, RunState, User
+from cairn.server.background import Background
 from cairn.server.inventory.git import GitError
 from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Folder, Progress
 from cairn.server.runs.order import as_yaml, order
-from cairn.server.runs.past import UNDER_WAY, Past, undone
+from cairn.server.runs.past import Past, undone
 from cairn.server.settings import Settings
+from cairn.words import matches
 
 if TYPE_CHECKING:
     import subprocess
@@ -66,7 +67,7 @@ class Active:
     deadline: float = math.inf  # when an interrupted run must have ended
 
 
-class Runs:
+class Runs(Background):
     """Starts runs, follows them, and finds those of the past in `home/runs/`."""
 
     def __init__(self, settings: Settings, inventory: Inventory, catalogue: Catalogue) -> None:
@@ -81,20 +82,11 @@ class Runs:
         self._active: dict[str, Active] = {}
         self._lock = threading.RLock()
         self._listeners: set[asyncio.Queue[Run]] = set()
-        self._watcher: asyncio.Task[None] | None = None
 
     async def __aenter__(self) -> Self:
         """Find the runs that have outlived the previous server, and follow all."""
         await asyncio.to_thread(self.adopt)
-        self._watcher = asyncio.create_task(self._watch())
-        return self
-
-    async def __aexit__(self, *_other: object) -> None:
-        """Leave the runs alone."""
-        if self._watcher:
-            self._watcher.cancel()
-            with contextlib.suppress(asyncio.CancelledError):
-                await self._watcher
+        return await super().__aenter__()
 
     # -- what people ask for
 
@@ -132,7 +124,7 @@ class Runs:
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first: those of a user, and with a text in their title."""
         found = (self.get(name) for name in self._past.names())
-        return list(islice((run for run in found if who in ("", run.author) and matches(run, text)), limit))
+        return list(islice((run for run in found if who in ("", run.author) and matches(text, run.title)), limit))
 
     def output(self, identity: str) -> str:
         """Return what ansible-playbook has printed."""
@@ -181,9 +173,8 @@ class Runs:
             self.authorize(run)
             run.commit = self.inventory.latest(run.commit)
             active.folder.create(run)
-            with self.inventory.tree(run.commit) as checkout:
-                playbook = self.catalogue.verb(run.verb).playbook
-                how = order(self.settings, active.folder, playbook, checkout, self._options(active))
+            checkout, playbook = self.inventory.tree(run.commit), self.catalogue.verb(run.verb).playbook
+            how = order(self.settings, active.folder, playbook, checkout, self._options(active))
         except Refused as error:
             self._give_up(active, RunState.REFUSED, error.problems)
             return
@@ -228,7 +219,7 @@ class Runs:
                 self.start("power", {"vms": name, "power": one.answers["power"]}, author)
         self._past.forget()
 
-    async def _watch(self) -> None:
+    async def _work(self) -> None:
         """Tell the listeners what is new."""
         while True:
             try:
@@ -255,8 +246,3 @@ class Runs:
                     active.folder.signal(signal.SIGTERM)
             self._launch_next()
             return news
-
-
-def matches(run: Run, text: str) -> bool:
-    """Whether a run's title has all words of a text."""
-    return all(word in run.title.lower() for word in text.lower().split())

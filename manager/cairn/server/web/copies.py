@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
+from itertools import count
 from typing import Any
 
 from cairn.errors import Missing
@@ -91,12 +92,6 @@ def _moment(point: str, there: Collection[Snapshot | Backup], vm: str, clock: Cl
 
 def free_name(vm: str, taken: Collection[str]) -> str:
     """Suggest a name: web3 after web1 and web2."""
-    return next(name for name in _names(vm) if name not in taken)
-
-
-def _names(vm: str) -> Iterator[str]:
     base = vm.rstrip("0123456789")
-    number = int(vm[len(base) :] or 1)
-    while True:
-        number += 1
-        yield f"{base}{number}"
+    following = (f"{base}{number}" for number in count(int(vm[len(base) :] or 1) + 1))
+    return next(name for name in following if name not in taken)

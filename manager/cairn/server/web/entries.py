@@ -9,9 +9,10 @@ from urllib.parse import urlencode
 from pydantic import BaseModel
 
 from cairn.errors import Missing
-from cairn.models import Change, ChangeState, RunState
+from cairn.models import UNDER_WAY, Change, ChangeState, RunState
 from cairn.server.access import change_for, run_for
 from cairn.server.web.entry import FILTERS, UNDECIDED, Entry
+from cairn.words import matches
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -63,17 +64,9 @@ def change_of(view: View, identity: str) -> Change:
 
 def limited(view: View, entry: Entry) -> Entry | None:
     """Return a line as the user may see it, or None."""
-    change = change_for(view.user, settled(view, entry.change)) if entry.change else None
+    change = change_for(view.user, entry.change) if entry.change else None
     run = run_for(view.user, entry.run) if entry.run else None
     return Entry(change, run) if change or run else None
-
-
-def settled(view: View, change: Change) -> Change:
-    """Return a change that waited for a restart as done when its VMs don't wait any more."""
-    hosts = {edit.host for edit in change.edits}
-    if change.state != ChangeState.WAITING or any(vm.waits for vm in view.state.vms if vm.name in hosts):
-        return change
-    return change.model_copy(update={"state": ChangeState.APPLIED})
 
 
 def entries(view: View, search: Search = EVERYTHING) -> Iterator[Entry]:
@@ -85,7 +78,8 @@ def entries(view: View, search: Search = EVERYTHING) -> Iterator[Entry]:
     found += [
         Entry(change, by_id.get(change.run))
         for change in view.parts.changes.list(limit=most)
-        if change.state != ChangeState.DISCARDED and search.who in ("", change.author) and matches(change, search.text)
+        if change.state != ChangeState.DISCARDED and search.who in ("", change.author)
+        if matches(search.text, change.title, change.commit)
     ]
     states = FILTERS.get(search.result)
     for entry in sorted(found, key=lambda one: one.at, reverse=True):
@@ -106,12 +100,5 @@ def established(view: View) -> Entry | None:
 
 def under_way(view: View) -> dict[str, Entry]:
     """Return what is being done to each VM and node."""
-    running = {RunState.QUEUED, RunState.RUNNING}
-    busy = [entry for entry in view.history if entry.run and entry.run.state in running and not entry.run.check]
+    busy = [entry for entry in view.history if entry.run and entry.run.state in UNDER_WAY and not entry.run.check]
     return {name: entry for entry in reversed(busy) for name in entry.about}
-
-
-def matches(change: Change, text: str) -> bool:
-    """Whether a change has all words of a text."""
-    there = f"{change.title} {change.commit}".lower()
-    return all(word in there for word in text.lower().split())

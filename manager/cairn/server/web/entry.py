@@ -6,22 +6,21 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from urllib.parse import urlencode
 
-from cairn.models import Change, ChangeState, Problem, Run, RunState
+from cairn.models import UNDER_WAY, Change, ChangeState, Problem, Run, RunState
 from cairn.words import duration
 
 # What people read instead of the state's name, if that is not clear enough.
 RESULTS: dict[str, str] = {
-    ChangeState.PROPOSED: "not applied",
     ChangeState.CHECKING: "being checked",
     ChangeState.READY: "not applied",
     ChangeState.APPLIED: "done",
     RunState.QUEUED: "waits its turn",
     RunState.CANCELED: "stopped",
 }
-UNDER_WAY = {ChangeState.APPLYING, RunState.QUEUED, RunState.RUNNING}
+WORKING = {ChangeState.APPLYING, *UNDER_WAY}
 BAD = {ChangeState.REFUSED, ChangeState.FAILED, RunState.INTERRUPTED}
 # Somebody has only thought about it, so it is no line unless it is searched for.
-UNDECIDED = {ChangeState.PROPOSED, ChangeState.CHECKING, ChangeState.READY}
+UNDECIDED = {ChangeState.CHECKING, ChangeState.READY}
 OPEN = {*UNDECIDED, ChangeState.OVERTAKEN}
 VERDICTS: dict[str, str] = {
     ChangeState.REFUSED: "Refused. Nothing was changed.",
@@ -35,7 +34,7 @@ VERDICTS: dict[str, str] = {
 # What the history's filter finds: title -> states.
 FILTERS: dict[str, set[str]] = {
     "Not done": {*BAD, ChangeState.OVERTAKEN, RunState.CANCELED},
-    "Not applied": {ChangeState.READY, ChangeState.PROPOSED, ChangeState.CHECKING},
+    "Not applied": {*UNDECIDED},
     "Waits for a restart": {ChangeState.WAITING},
 }
 
@@ -90,7 +89,7 @@ class Entry:
     @property
     def kind(self) -> str:
         """The class of the result."""
-        return "running" if self.state in UNDER_WAY else "bad" if self.state in BAD else ""
+        return "running" if self.state in WORKING else "bad" if self.state in BAD else ""
 
     @property
     def seconds(self) -> float | None:

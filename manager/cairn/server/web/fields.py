@@ -49,7 +49,6 @@ LABELS = {
     "dns": "Name servers",
 }
 SIZES = {"vm_memory", "vm_memory_max", "size", "bandwidth"}
-UNITS = ("MiB", "GiB", "TiB")
 MARKUP = re.compile(r"[A-Z]\(([^)]*)\)")
 
 

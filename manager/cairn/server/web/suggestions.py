@@ -7,6 +7,8 @@ from ipaddress import IPv4Address, IPv4Network, ip_address, ip_network
 from itertools import islice
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
+
 from cairn.server.inventory import Declared
 
 SAMPLE = 20  # VMs that show what a new one inherits
@@ -18,7 +20,7 @@ def next_address(declared: Declared, network: str) -> str:
     if options.get("isolated"):
         return ""
     there = sorted(address for name, address in _addresses(declared) if name == network)
-    taken = {address for _other, address in _addresses(declared)} | {ip_address(one) for one in _gateways(options)}
+    taken = {address for _other, address in _addresses(declared)} | set(map(ip_address, listed(options.get("gateway"))))
     if not there:
         return ""
     cidr = ip_network(options.get("cidr") or f"{there[-1]}/24", strict=False)
@@ -27,17 +29,6 @@ def next_address(declared: Declared, network: str) -> str:
     first = int(there[-1]) + 1
     free = (IPv4Address(number) for number in [*range(first, int(cidr[-1])), *range(int(cidr[1]), first)])
     return next((str(address) for address in free if address not in taken), "")
-
-
-def ranges(options: dict[str, Any]) -> str:
-    """Return the address ranges of a network as text."""
-    found = options.get("cidr") or ""
-    return found if isinstance(found, str) else ", ".join(found)
-
-
-def _gateways(options: dict[str, Any]) -> list[str]:
-    given = options.get("gateway") or []
-    return [given] if isinstance(given, str) else list(given)
 
 
 def _addresses(declared: Declared) -> Iterator[tuple[str, IPv4Address]]:

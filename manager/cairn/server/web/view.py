@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, tzinfo
 from functools import cached_property
 from pathlib import Path
 from typing import Annotated, Any
+from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
 from fastapi import Depends
@@ -19,7 +19,7 @@ from markupsafe import Markup
 from cairn import words
 from cairn.errors import Forbidden, Missing
 from cairn.models import Node, Role, State, User, Vm, VmState
-from cairn.server.access import CurrentUser, csrf_token, state_for
+from cairn.server.access import CurrentUser, check_role, csrf_token, state_for
 from cairn.server.manager import Manager, Parts
 from cairn.server.web import diffs
 from cairn.server.web.entries import entries
@@ -100,6 +100,23 @@ class View:
         """Whether the user has a role, for one VM or for the whole cluster."""
         return self.parts.users.may(self.user, role, vm)
 
+    def check(self, role: Role, *vms: str) -> None:
+        """Refuse who doesn't have a role: for the whole cluster, or as a tenant for these VMs."""
+        check_role(self.parts.users, self.user, role, () if self.whole else vms)
+
+    def way(self, verb: str, vm: str, point: str = "") -> str:
+        """Return the address of a verb's form for a VM and its snapshot or backup; empty if the user may not."""
+        found = next((one for one in self.parts.catalogue.verbs() if one.name == verb), None)
+        if not found or not self.may(found.role, vm):
+            return ""
+        answers: dict[str, str] = {}
+        for question in found.questions:
+            if question.type in ("vm", "vms") and not answers:
+                answers[question.name] = vm
+            elif question.type in ("snapshot", "point") and point:
+                answers[question.name] = point
+        return f"/do/{verb}?{urlencode(answers)}"
+
     def sees(self, vm: str) -> bool:
         """Whether the user may know of a VM."""
         return self.user.vms is None or vm in self.user.vms
@@ -144,13 +161,6 @@ class View:
     def page(self, template: str, **context: Any) -> HTMLResponse:
         """Answer with a page."""
         return HTMLResponse(self.render(template, **context))
-
-    def drawer(self, template: str, under: Callable[[], tuple[str, dict[str, Any]]], **context: Any) -> HTMLResponse:
-        """Answer with a drawer: alone if a page asks for it, else with the page `under` it."""
-        if self.request.headers.get("hx-request"):
-            return self.page(template, **context)
-        page, known = under()
-        return self.page(page, **{**known, **context, "drawer": template})
 
 
 def _zone(name: str) -> tzinfo | None:

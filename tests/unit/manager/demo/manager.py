@@ -31,9 +31,7 @@ KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIJ0YXJ0IGhlcmUgYW5kIGJ1aWxkIHN0b25lcyB1cCBoa"  # 
 TOKEN = "cairn"  # of ops1
 TOKENS = [DeclaredToken(name="demo", hash=fingerprint(TOKEN))]
 USERS = [
-    Person(
-        name="ops1", password=PASSWORD, role=Role.CHANGE, tokens=[DeclaredToken(name="demo", hash=fingerprint(TOKEN))]
-    ),
+    Person(name="ops1", password=PASSWORD, role=Role.CHANGE, tokens=TOKENS),
     Person(name="ops2", password=PASSWORD, role=Role.OPERATE),
     Person(name="audit1", password=PASSWORD, role=Role.LOOK),
     Person(name="shop1", password=PASSWORD, role=Role.CHANGE, vms=["shop"]),

@@ -160,3 +160,7 @@ def test_the_disks_of_an_external_ceph_are_not_ours(visit: Visit, manager: Manag
     assert "External" in visit("ops1").get("/storage").text
     for path in ("/storage", "/do"):
         assert "/do/replace_disk" not in visit("ops1").get(path).text
+
+
+def test_a_tenant_opens_a_form_by_its_address(visit: Visit) -> None:
+    assert 'href="/vms" data-close' in visit("shop1").get("/do/snapshot").text

@@ -21,7 +21,6 @@ NOW = datetime(2026, 3, 10, 9, 42, tzinfo=UTC)
         (words.share(5.4 * 1024 * GIB, 10.5 * 1024 * GIB), "5.4 of 10.5 TiB"),
         (words.share(512 << 20, 2 * GIB), "0.5 of 2 GiB"),
         (words.traffic(4.75e6), "38 Mbit/s"),
-        (words.throughput(21e6), "21 MB/s"),
         (words.load(0.075e9, 1.25e9), "0.6 of 10 Gbit/s"),
         (words.count(1, "VM"), "1 VM"),
         (words.count(0, "VM"), "0 VMs"),

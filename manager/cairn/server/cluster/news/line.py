@@ -6,9 +6,9 @@ import asyncio
 import json
 import logging
 from collections.abc import Callable
-from contextlib import suppress
 from typing import Any
 
+from cairn.server.background import cancel
 from cairn.server.cluster.ssh import Ssh, end
 
 News = dict[str, Any]
@@ -56,6 +56,4 @@ class Line:
 
     async def close(self) -> None:
         """Hang up."""
-        self.task.cancel()
-        with suppress(asyncio.CancelledError):
-            await self.task
+        await cancel(self.task)

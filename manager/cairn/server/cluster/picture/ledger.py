@@ -10,6 +10,7 @@ from pathlib import Path
 
 from cairn.errors import Missing
 from cairn.models import Problem
+from cairn.private import write_private
 
 # A problem that comes back within this time is the same.
 PAUSE = timedelta(minutes=5)
@@ -56,6 +57,4 @@ class Ledger:
     def write(self, names: dict[str, str]) -> None:
         """Replace the file."""
         self.names = names
-        new = self.file.with_suffix(".new")
-        new.write_text(json.dumps(names), encoding="utf-8")
-        new.replace(self.file)
+        write_private(self.file, json.dumps(names))

@@ -8,7 +8,6 @@ from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 
 from cairn.models import Loss, NodeState, Role
-from cairn.server.access import check_role
 from cairn.server.web import entries, overview, picture
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
@@ -50,7 +49,7 @@ def health(view: View) -> dict[str, Any]:
 @router.post("/problems/{key:path}/acknowledge", status_code=204, response_model=None)
 def acknowledge(view: Look, key: str) -> None:
     """Note that the user takes care of a problem."""
-    check_role(view.parts.users, view.user, Role.OPERATE)
+    view.check(Role.OPERATE)
     view.parts.cluster.acknowledge(key, view.user.name)
 
 

@@ -11,23 +11,28 @@ from markupsafe import escape
 
 from cairn.errors import Conflict
 from cairn.models import Role, Run, RunState
-from cairn.server.access import check_change, check_role, check_run
+from cairn.server.access import check_change, check_run
 from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
-from cairn.server.web.pages import vm
+from cairn.server.web.pages import vm, vmlist
 from cairn.server.web.view import Look, View
 
 router = APIRouter()
 
 
-def beneath(view: View, names: list[str]) -> tuple[str, dict[str, Any]]:
-    """Return the page under a drawer: that of its VM, else the cluster's."""
-    there = view.parts.inventory.declared().vms.keys() | {one.name for one in view.state.vms}
-    for name in names:
-        if name in there and view.sees(name):
-            return "pages/vm.html", vm.about(view, name)
-    return ("pages/cluster.html", {"without": ""}) if view.whole else ("pages/vms.html", {})
+def drawer(view: View, template: str, *about: str, **context: Any) -> Response:
+    """Answer with a drawer: alone if a page asks for it, else over the page of its VM, or the user's first page."""
+    there = view.parts.inventory.declared().vms.keys() | {one.name for one in view.state.vms} if about else set()
+    if name := next((one for one in about if one in there and view.sees(one)), ""):
+        back, page, beneath = f"/vms/{name}", "vm", vm.about(view, name)
+    elif view.whole:
+        back, page, beneath = "/", "cluster", {"without": ""}
+    else:
+        back, page, beneath = "/vms", "vms", vmlist.UNFILTERED
+    if view.request.headers.get("hx-request"):
+        return view.page(f"drawers/{template}.html", back=back, **context)
+    return view.page(f"pages/{page}.html", back=back, drawer=f"drawers/{template}.html", **beneath | context)
 
 
 @router.get("/changes/{identity}")
@@ -35,14 +40,7 @@ def beneath(view: View, names: list[str]) -> tuple[str, dict[str, Any]]:
 def show(view: Look, identity: str, said: str = "") -> Response:
     """Show a change or a run, however far it is."""
     entry = find(view, identity)
-    context = {"entry": entry, "back": back(view, entry), "said": said}
-    return view.drawer("drawers/entry.html", lambda: beneath(view, entry.about), **context)
-
-
-def back(view: View, entry: Entry) -> str:
-    """Return the address of the page under the drawer."""
-    page, context = beneath(view, entry.about)
-    return f"/vms/{context['vm'].name}" if "vm" in context else "/" if page == "pages/cluster.html" else "/vms"
+    return drawer(view, "entry", *entry.about, entry=entry, said=said)
 
 
 @part("change")
@@ -118,7 +116,7 @@ def stop(view: Look, identity: str) -> Response:
 @router.get("/runs/{identity}/output")
 def output(view: Look, identity: str) -> Response:
     """Return what Ansible has printed."""
-    check_role(view.parts.users, view.user, Role.LOOK)
+    view.check(Role.LOOK)
     text = view.parts.runs.output(identity)
     # A page puts the answer into itself as HTML. What tenants and guests write is in it, too.
     return HTMLResponse(escape(text)) if view.request.headers.get("hx-request") else PlainTextResponse(text)

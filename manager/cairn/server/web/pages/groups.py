@@ -9,10 +9,9 @@ from fastapi.responses import Response
 
 from cairn.errors import Missing
 from cairn.models import Edit, Role
-from cairn.server.access import check_role
 from cairn.server.inventory.files.edits import lean
 from cairn.server.web.fields import Field, field_of, label, vm_fields
-from cairn.server.web.pages.drawer import beneath
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vmform import asked
 from cairn.server.web.proposals import Answers, changed, propose, read
 from cairn.server.web.view import Look, View
@@ -22,7 +21,7 @@ router = APIRouter()
 
 def _known(view: View, group: str, name: str) -> tuple[dict[str, Any], dict[str, Field]]:
     """Return what the group sets itself, and the field of one setting."""
-    check_role(view.parts.users, view.user, Role.CHANGE, [] if view.whole else [group])
+    view.check(Role.CHANGE, group)
     declared = view.parts.inventory.declared()
     if group not in declared.groups or name not in declared.specs:
         raise Missing(f"The inventory has no group {group} with a setting {name}.")
@@ -39,12 +38,9 @@ def ask(view: Look, group: str, name: str, again: str = "") -> Response:
         "at_once": bool(again),
         "title": f"All of {group}: {label(name).lower()}",
         "first": list(fields.values()),
-        "more": [],
         "values": values | asked(view, again),
-        "action": f"/groups/{group}/settings/{name}",
-        "back": "/" if view.whole else "/vms",
     }
-    return view.drawer("drawers/form.html", lambda: beneath(view, []), **context)
+    return drawer(view, "form", **context)
 
 
 @router.post("/groups/{group}/settings/{name}")

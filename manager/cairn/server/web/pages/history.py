@@ -11,7 +11,6 @@ from fastapi.responses import Response
 from cairn.server.web.entries import Search, entries, find
 from cairn.server.web.entry import FILTERS, Entry
 from cairn.server.web.live import part
-from cairn.server.web.pages.drawer import allowed, usual
 from cairn.server.web.view import Look, View
 
 PAGE = 40  # lines
@@ -62,5 +61,4 @@ def jobs(view: View, chosen: str, **query: str) -> dict[str, Any]:
 @part("job")
 def job(view: View, identity: str) -> dict[str, Any]:
     """Show one line with all that is known about it."""
-    entry = find(view, identity)
-    return {"entry": entry, "allowed": allowed(view, entry), "usual": usual(view, entry.run)}
+    return {"entry": find(view, identity)}

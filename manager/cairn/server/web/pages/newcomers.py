@@ -10,12 +10,11 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
-from cairn.server.access import check_role
 from cairn.server.inventory.files.edits import is_of_nodes
 from cairn.server.web.entries import under_way
 from cairn.server.web.fields import Field, field_of
 from cairn.server.web.live import part
-from cairn.server.web.pages.drawer import beneath
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.proposals import Answers, propose, read
 from cairn.server.web.view import Look, View
 
@@ -42,15 +41,15 @@ def waiting(view: View) -> dict[str, Any]:
 @router.get("/newcomers/{address}")
 def compare(view: Look, address: str) -> Response:
     """Ask whether the server has the host key that was reported."""
-    check_role(view.parts.users, view.user, Role.CHANGE)
+    view.check(Role.CHANGE)
     newcomer = view.parts.newcomers.get(address)
-    return view.drawer("drawers/newcomer.html", lambda: beneath(view, []), newcomer=newcomer, back="/")
+    return drawer(view, "newcomer", newcomer=newcomer)
 
 
 @router.post("/newcomers/{address}")
 def accept(view: Look, address: str, host_key: Annotated[str, Form()]) -> Response:
     """Trust the host key, and look at the server."""
-    check_role(view.parts.users, view.user, Role.CHANGE)
+    view.check(Role.CHANGE)
     view.parts.newcomers.accept(address, host_key, view.user)
     return RedirectResponse(f"/newcomers/{address}/node", 303)
 
@@ -64,7 +63,7 @@ def _fields(view: View) -> dict[str, Field]:
 @router.get("/newcomers/{address}/node")
 def ask(view: Look, address: str) -> Response:
     """Show what the server would become."""
-    check_role(view.parts.users, view.user, Role.CHANGE)
+    view.check(Role.CHANGE)
     offer, fields = view.parts.newcomers.offer(address), _fields(view)
     declared = view.parts.inventory.declared()
     groups = [name for name in declared.groups if is_of_nodes(name, declared)]
@@ -76,16 +75,14 @@ def ask(view: Look, address: str) -> Response:
         "first": [NAME, *(fields[name] for name in FIRST)],
         "more": [group, *(fields[name] for name in MORE)],
         "values": {"name": offer.edit.host, **offer.edit.settings},
-        "action": f"/newcomers/{address}/node",
-        "back": "/",
     }
-    return view.drawer("drawers/form.html", lambda: beneath(view, []), **context)
+    return drawer(view, "form", **context)
 
 
 @router.post("/newcomers/{address}/node")
 def add(view: Look, address: str, given: Answers) -> Response:
     """Propose the new node, or the new server for a lost one."""
-    check_role(view.parts.users, view.user, Role.CHANGE)
+    view.check(Role.CHANGE)
     name, fields, newcomers = given.get("name", "").strip(), _fields(view), view.parts.newcomers
 
     def make() -> list[Edit]:

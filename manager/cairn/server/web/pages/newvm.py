@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
 from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
-from cairn.server.access import check_role
 from cairn.server.access.rights import FROM
 from cairn.server.web.copies import Copy, copy_of, free_name
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
-from cairn.server.web.suggestions import group_of, inherited, next_address, ranges
+from cairn.server.web.suggestions import group_of, inherited, next_address
 from cairn.server.web.view import Look, View
 
 # CPUs and GiB of memory.
@@ -56,7 +56,7 @@ def ask(view: Look, again: str = "", source: str = "") -> Response:
     groups = _groups(view)
     declared, fields = view.parts.inventory.declared(), _fields(view)
     given = inherited(declared)
-    networks = [(name, ranges(options)) for name, options in declared.networks.items()] if view.whole else []
+    networks = [(name, ", ".join(listed(options.get("cidr")))) for name, options in declared.networks.items()]
     first = (given.get("vm_nics") or [{}])[0].get("network") or next(iter(declared.networks), "")
     before = change_of(view, again).edits[0] if again else Edit(host="")
     copy = _copy(view, source or before.settings.get("vm_from") or "")
@@ -73,7 +73,7 @@ def ask(view: Look, again: str = "", source: str = "") -> Response:
         "shared": group_of(declared, declared.vms, "vm_images") if view.whole else "",
         "image": given.get("vm_image"),
         "sizes": SIZES,
-        "networks": networks,
+        "networks": networks if view.whole else [],
         "network": first,
         "address": next_address(declared, first),
         "free": max((pool.available for pool in view.state.storage.pools), default=0),
@@ -86,7 +86,7 @@ def ask(view: Look, again: str = "", source: str = "") -> Response:
 def _groups(view: View) -> list[str]:
     """Return the groups in which the user may create VMs."""
     groups = ["vms"] if view.whole else view.user.groups
-    check_role(view.parts.users, view.user, Role.CHANGE, [] if view.whole else groups[:1])
+    view.check(Role.CHANGE, *groups[:1])
     return groups
 
 

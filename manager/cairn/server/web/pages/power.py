@@ -9,8 +9,8 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Missing
 from cairn.models import Edit, Role
-from cairn.server.access import check_role, diff_for
-from cairn.server.web.pages import vm
+from cairn.server.access import diff_for
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.view import Look, View
 
 # What is asked for -> the button, and what it does.
@@ -25,7 +25,7 @@ router = APIRouter()
 
 def _check(view: View, name: str, power: str) -> None:
     view.vm(name)
-    check_role(view.parts.users, view.user, Role.OPERATE, [] if view.whole else [name])
+    view.check(Role.OPERATE, name)
     if power not in WORDS:
         raise Missing(f"A VM can't be {power}.")
 
@@ -45,9 +45,8 @@ def ask(view: Look, name: str, power: str) -> Response:
         "diff": diff_for(view.user, diff),
         "problems": [problem for problem in problems if problem.about == name],
         "action": f"/vms/{name}/power/{power}",
-        "back": f"/vms/{name}",
     }
-    return view.drawer("drawers/power.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "power", name, **context)
 
 
 @router.post("/vms/{name}/power/{power}")

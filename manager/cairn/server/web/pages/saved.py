@@ -13,9 +13,8 @@ from fastapi.responses import Response
 
 from cairn.models import Backup, Saved, Snapshot
 from cairn.server.web.live import part
-from cairn.server.web.pages import vm
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.view import Look, View
-from cairn.server.web.ways import way
 from cairn.words import Clock, count, percent, size
 
 DAYS = 14  # that the row of bars shows
@@ -91,28 +90,17 @@ def show(view: Look, name: str, day: str = "") -> Response:
     found.sort(key=lambda one: one.at, reverse=True)
     shown = [one for one in found if day in ("", str(view.clock.at(one.at).date()))]
     rows = [_row(view, name, one) for one in shown]
-    context = {"name": name, "rows": rows, "more": len(found) - len(rows), "back": f"/vms/{name}"}
-    return view.drawer("drawers/saved.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "saved", name, name=name, rows=rows, more=len(found) - len(rows))
 
 
 def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
     """Return what the list says about a snapshot or backup, and where its buttons lead."""
     if isinstance(one, Backup):
-        source, title, verbs = (
-            f"backup:{name}@{one.id}",
-            "Backup",
-            {"Roll back": way(view, "restore_over", name, one.id)},
-        )
+        source, title, back = f"backup:{name}@{one.id}", "Backup", view.way("restore_over", name, one.id)
         about = f"{size(one.new)} new"
     else:
-        source, title, verbs = f"{name}@{one.name}", one.name, {"Roll back": way(view, "rollback", name, one.name)}
+        source, title, back = f"{name}@{one.name}", one.name, view.way("rollback", name, one.name)
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""
         about = ", ".join(part for part in (one.reason, made, "" if one.clean else "as after a power cut") if part)
-    copy = {"New VM": f"/new?{urlencode({'source': source})}"} if view.creates else {}
-    return {
-        "at": one.at,
-        "title": title,
-        "about": about,
-        "links": copy,
-        "verbs": {key: to for key, to in verbs.items() if to},
-    }
+    copy = f"/new?{urlencode({'source': source})}" if view.creates else ""
+    return {"at": one.at, "title": title, "about": about, "copy_from": copy, "roll_back": back}

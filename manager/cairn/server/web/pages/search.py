@@ -10,6 +10,7 @@ from fastapi.responses import RedirectResponse, Response
 from cairn.server.web.entries import Search, entries, under_way
 from cairn.server.web.pages.vmlist import known, status
 from cairn.server.web.view import Look
+from cairn.words import matches
 
 MOST = 20  # of each kind
 router = APIRouter()
@@ -18,19 +19,19 @@ router = APIRouter()
 @router.get("/search")
 def search(view: Look, text: str = "") -> Response:
     """Show what matches, or go there at once if somebody typed a whole name."""
-    words, name = text.lower().split(), text.strip()
+    name = text.strip()
     vms, nodes = known(view), view.state.nodes
     if name and name in {vm.name for vm in vms}:
         return RedirectResponse(f"/vms/{name}", 303)
     if name and name in {node.name for node in nodes}:
         return RedirectResponse(f"/nodes/{name}", 303)
     busy = under_way(view)
-    found = [vm for vm in vms if words and all(word in f"{vm.name} {vm.address}".lower() for word in words)]
+    found = [vm for vm in vms if name and matches(text, vm.name, vm.address)]
     context = {
         "text": text,
         "vms": [(vm, *status(view, vm, busy)) for vm in found[:MOST]],
         "more": len(found) - MOST,
-        "nodes": [node for node in nodes if words and all(word in f"{node.name} {node.address}" for word in words)],
-        "entries": list(islice(entries(view, Search(text=text)), MOST)) if words else [],
+        "nodes": [node for node in nodes if name and matches(text, node.name, node.address)],
+        "entries": list(islice(entries(view, Search(text=text)), MOST)) if name else [],
     }
     return view.page("pages/search.html", **context)

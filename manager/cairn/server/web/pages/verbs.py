@@ -11,7 +11,7 @@ from cairn.errors import Refused
 from cairn.models import Problem, Question, Verb
 from cairn.server.access import check_run, verbs_for
 from cairn.server.web.fields import Field
-from cairn.server.web.pages.drawer import beneath
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.proposals import Answers
 from cairn.server.web.view import Look, View
 
@@ -84,6 +84,5 @@ def _form(view: View, verb: Verb, given: dict[str, Any], problems: list[Problem]
         "values": {name: given.get(name, field.default) for name, field in fields.items()},
         "problems": problems,
         "at": {problem.field: problem.text for problem in problems if problem.field in fields},
-        "back": f"/vms/{about[0]}" if about else "/" if view.whole else "/vms",
     }
-    return view.drawer("drawers/verb.html", lambda: beneath(view, about), **context)
+    return drawer(view, "verb", *about, **context)

@@ -16,7 +16,6 @@ from cairn.server.web.fields import vm_fields
 from cairn.server.web.live import part
 from cairn.server.web.pages.vmlist import status
 from cairn.server.web.view import Look, View
-from cairn.server.web.ways import way
 from cairn.words import names, number
 
 HOURS = {"3": "3 hours", "24": "1 day", "720": "1 month"}
@@ -59,7 +58,7 @@ def lead(view: View, name: str) -> dict[str, Any]:
         "stop": "It is off already" if off else "",
         "move": "It is off" if off else "" if vm.available else "It belongs to this node",
         "known": bool(vm.node or vm.disks),
-        "snapshot": way(view, "snapshot", name) if vm.disks else "",
+        "snapshot": view.way("snapshot", name) if vm.disks else "",
     }
 
 

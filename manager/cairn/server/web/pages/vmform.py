@@ -10,10 +10,9 @@ from fastapi.responses import Response
 
 from cairn.errors import Missing
 from cairn.models import Edit, Role
-from cairn.server.access import check_role
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
-from cairn.server.web.pages import vm
+from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.proposals import Answers, changed, propose, read
 from cairn.server.web.view import Look, View
 
@@ -27,7 +26,7 @@ router = APIRouter()
 
 def check(view: View, name: str) -> dict[str, Any]:
     """Return the settings of a VM that the user may change."""
-    check_role(view.parts.users, view.user, Role.CHANGE, [] if view.whole else [name])
+    view.check(Role.CHANGE, name)
     declared = view.parts.inventory.declared().vms
     if name not in declared:
         raise Missing(f"The inventory has no VM {name}.")
@@ -58,8 +57,7 @@ def index(view: Look, name: str) -> Response:
     fields = vm_fields(view.parts.settings.collection)
     shown = [(fields[each.name], each) for each in found if each.name in fields]
     shown.sort(key=lambda pair: (pair[1].default, pair[0].label.lower()))
-    context = {"name": name, "settings": shown, "back": f"/vms/{name}"}
-    return view.drawer("drawers/settings.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "settings", name, name=name, settings=shown)
 
 
 def _fields(view: View, names: str) -> dict[str, Field]:
@@ -81,14 +79,10 @@ def ask(view: Look, name: str, names: str, again: str = "") -> Response:
     context = {
         "at_once": bool(again),
         "title": f"{name}: {', '.join(label(each) for each in fields).lower() if len(fields) < 3 else 'nodes'}",
-        "name": name,
         "first": list(fields.values()),
-        "more": [],
         "values": values,
-        "action": f"/vms/{name}/settings/{names}",
-        "back": f"/vms/{name}",
     }
-    return view.drawer("drawers/form.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "form", name, **context)
 
 
 @router.post("/vms/{name}/settings/{names}")
@@ -125,14 +119,11 @@ def ask_item(view: Look, name: str, variable: str, place: str) -> Response:
     more = [field for key, field in fields.items() if key not in first]
     context = {
         "title": f"{name}: {title}",
-        "name": name,
         "first": [fields[key] for key in first],
         "more": more if place == "new" else [*more, KEEP],
         "values": item,
-        "action": f"/vms/{name}/items/{variable}/{place}",
-        "back": f"/vms/{name}",
     }
-    return view.drawer("drawers/form.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "form", name, **context)
 
 
 @router.post("/vms/{name}/items/{variable}/{place}")
@@ -155,16 +146,7 @@ def edit_item(view: Look, name: str, variable: str, place: str, given: Answers) 
 def ask_removal(view: Look, name: str) -> Response:
     """Show what the removal of a VM would mean."""
     check(view, name)
-    context = {
-        "title": f"{name}: remove",
-        "at_once": True,
-        "first": [DISKS],
-        "more": [],
-        "values": {},
-        "action": f"/vms/{name}/remove",
-        "back": f"/vms/{name}",
-    }
-    return view.drawer("drawers/form.html", lambda: ("pages/vm.html", vm.about(view, name)), **context)
+    return drawer(view, "form", name, title=f"{name}: remove", at_once=True, first=[DISKS], values={})
 
 
 @router.post("/vms/{name}/remove")

@@ -13,13 +13,14 @@ from cairn.server.web.entries import under_way
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
-from cairn.words import natural
+from cairn.words import matches, natural
 
 PAGE = 50  # VMs on a page
 OFF = {VmState.STOPPED, VmState.PAUSED}
 WELL = {*OFF, VmState.RUNNING, VmState.STARTING, VmState.STOPPING, VmState.MIGRATING}
 # What the list can be limited to: address -> title.
 CHOICES = {"running": "Running", "off": "Off", "trouble": "In trouble", "waits": "Waits for a restart"}
+UNFILTERED = {"address": "vms", "text": "", "state": "", "choices": CHOICES}
 router = APIRouter()
 
 
@@ -79,13 +80,9 @@ def index(view: Look, text: str = "", state: str = "", node: str = "", page: str
 @part("vms")
 def table(view: View, text: str = "", state: str = "", node: str = "", page: str = "1") -> dict[str, Any]:
     """Fill in one page of the list."""
-    vms, words = known(view), text.lower().split()
+    vms = known(view)
     found = [
-        vm
-        for vm in vms
-        if chosen(vm, state)
-        and node in ("", vm.node)
-        and all(word in f"{vm.name} {vm.address} {vm.node}".lower() for word in words)
+        vm for vm in vms if chosen(vm, state) and node in ("", vm.node) and matches(text, vm.name, vm.address, vm.node)
     ]
     last = max(-(-len(found) // PAGE), 1)
     number = min(max(int(page) if page.isdecimal() else 1, 1), last)
