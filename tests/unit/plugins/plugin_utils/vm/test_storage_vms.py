@@ -12,8 +12,8 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
 
 from ..conftest import GIB, REPORT, device
+from ..conftest import pci_device as controller
 from ..test_bad_input import both, put
-from ..test_pci import device as controller
 
 Plan = Callable[[], dict[str, Any]]
 Change = Callable[[Any], None]
