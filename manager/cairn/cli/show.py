@@ -212,7 +212,7 @@ def run(found: Run) -> Group:
     seconds = (found.ended - found.started).total_seconds() if found.ended and found.started else 0
     took = f" in {words.duration(seconds)}" if seconds else ""
     parts: list[RenderableType] = [steps(found.steps)] if found.steps else []
-    parts += [Text(found.table)] if found.table else []
+    parts += [Text(found.table)] if found.table and not found.change else []
     return Group(*parts, problems(found.problems), Text(f"{found.title}: {found.state}{took}. Run {found.id}"))
 
 
