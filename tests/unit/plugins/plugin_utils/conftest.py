@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import copy
+import json
 from collections.abc import Callable
+from functools import cache
 from ipaddress import ip_address
 from pathlib import Path
 from types import SimpleNamespace
@@ -130,6 +132,20 @@ def facts(place: int) -> dict[str, Any]:
     }
 
 
+@cache
+def as_json(path: str) -> str:
+    """The content of a YAML file."""
+    return json.dumps(DataLoader().load_from_file(path))
+
+
+class Loader(DataLoader):
+    """Parses the roles' argument specs once, which would otherwise take nine tenths of each test."""
+
+    def load_from_file(self, file_name: str) -> Any:
+        """Return a copy of the file's content."""
+        return json.loads(as_json(file_name))
+
+
 class World:
     """An inventory as the plugin sees it, and the facts of its nodes."""
 
@@ -203,7 +219,7 @@ class World:
     def inventory(self) -> Inventory:
         """The inventory with the facts of all nodes, which must have no problems."""
         plugin, problems = ActionModule.__new__(ActionModule), Problems()
-        plugin._loader, plugin._task = DataLoader(), SimpleNamespace(args={})
+        plugin._loader, plugin._task = Loader(), SimpleNamespace(args={})
         found = plugin.read(self.variables(), problems)
         assert problems.sentences() == []
         return found
@@ -212,7 +228,7 @@ class World:
         """The sentences and the plan."""
         plugin = ActionModule.__new__(ActionModule)
         args = {"leaving": self.leaving, "others": self.left_out, "installing": self.installing}
-        plugin._loader, plugin._task = DataLoader(), SimpleNamespace(args=args)
+        plugin._loader, plugin._task = Loader(), SimpleNamespace(args=args)
         # Stands for node_info on the node, which can reach every URL except those in .invalid.
         plugin._execute_module = lambda module_args, **_: {
             "node": {"unreachable_urls": {url: "404 Not Found" for url in module_args["urls"] if ".invalid/" in url}}
