@@ -16,7 +16,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := balance failover growth manager scheduler storage
+APART := backup balance failover growth manager networks scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installer/files tests)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -235,6 +235,10 @@ bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's
 bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 100"; takes an hour and 20 GiB
 
 bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
+
+bench-backup: ## measure backups; needs the lab of test-data
+
+bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 
 bench-manager: ## measure the manager, which stops and starts a VM
 

@@ -50,11 +50,8 @@ class Edit:
     room: bool = False
 
 
-NETWORK = frozenset(
-    {
-        "cairn.hci.network : Change the network of this node",
-    }
-)
+NETWORK = frozenset({"cairn.hci.network : Change the network of this node"})
+RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
 RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Import images, clone and grow disks"})
@@ -110,7 +107,7 @@ EDITS = (
     Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
-        NETWORK | SEEDS | DOMAINS | RULES,
+        NETWORK | RULES | SEEDS | DOMAINS | RULES,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
         {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
@@ -258,8 +255,8 @@ class Cluster:
         return done.stdout + done.stderr
 
     def play(self) -> str:
-        """Run site.yml and return its output."""
-        return play(self.path, "site", "--diff", *sys.argv[3:]).stdout
+        """Run site.yml and return its output. The manager is left out, because it commits every edit."""
+        return play(self.path, "site", "--diff", "--skip-tags=manager", *sys.argv[3:]).stdout
 
 
 def changed(output: str) -> tuple[list[str], list[str]]:

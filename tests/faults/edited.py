@@ -22,9 +22,9 @@ class Site:
         return yaml.safe_load(self.inventory.read_text())
 
     def play(self, tree: Any) -> Played:
-        """Run site.yml with an edited inventory."""
+        """Run site.yml with an edited inventory, except on the manager, for which every edit is a change."""
         self.edited.write_text(yaml.safe_dump(tree, sort_keys=False))
         try:
-            return play(self.edited, "site")
+            return play(self.edited, "site", "--skip-tags=manager")
         finally:
             self.edited.unlink()
