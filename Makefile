@@ -1,4 +1,4 @@
-# "make" lists the targets.
+# "make" lists the targets. docs/tests.md has the durations and figures of tests and benchmarks.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
@@ -145,10 +145,10 @@ last-release: venv ## let the last release build a cluster, and this one take it
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 	$(LIMITED) molecule test --scenario-name passthrough_smoke
 
-test-passthrough: venv ## test storage VMs on three emulated nodes; takes hours
-test-kernel: venv ## test LVM and watchdogs on emulated nodes; takes hours
+test-passthrough: venv ## test storage VMs on three emulated nodes
+test-kernel: venv ## test LVM and watchdogs on emulated nodes
 test-vlans: venv ## test bonds, VLANs and the names of network cards on emulated nodes
-test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes; takes an hour
+test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
 test-passthrough test-kernel test-vlans test-ovn:
 	$(LIMITED) molecule test --scenario-name $(@:test-%=%)
 
@@ -158,31 +158,31 @@ new_cluster = $(MAKE) clean lab INVENTORY=$(HOSTS); $(LIMITED) ansible-playbook 
 lines = $(LINES_OF) $(1) $(HOSTS) $(ONLY); $(LAB) down -i $(HOSTS)
 
 test-faults test-field test-manager: HOSTS = molecule/default/hosts
-test-faults: venv ## inject every fault of tests/faults into a separate lab; takes two hours
+test-faults: venv ## inject every fault of tests/faults into a separate lab
 	$(new_cluster)
 	$(LIMITED) python tests/faults/run.py $(HOSTS) $(ONLY)
 	$(MAKE) clean INVENTORY=$(HOSTS)
 
-test-field: venv ## test outages, manual edits, expired certificates and leaked secrets; takes hours
+test-field: venv ## test outages, manual edits, expired certificates and leaked secrets
 	$(new_cluster)
 	$(call lines)
 
 # The inventory of the demo with other addresses, so that a running demo is left alone.
 test-acceptance: HOSTS = build/acceptance/hosts
-test-acceptance: venv ## test edits, the operator's playbooks, bad input and killed runs; takes hours
+test-acceptance: venv ## test edits, the operator's playbooks, bad input and killed runs
 	mkdir -p $(dir $(HOSTS))
 	sed 's/10\.77\./10.91./g' inventories/lab/hosts > $(HOSTS)
 	$(new_cluster)
 	$(call lines,--work)
 
 test-nodes: HOSTS = build/nodes/hosts
-test-nodes: venv ## test servers that are added, removed and replaced, and that differ; takes hours
+test-nodes: venv ## test servers that are added, removed and replaced, and that differ
 	$(call copy,tests/acceptance/hosts)
 	$(MAKE) clean lab INVENTORY=$(HOSTS)
 	$(call lines,--nodes)
 
 test-data: HOSTS = build/data/hosts
-test-data: venv ## test snapshots, backups and restores, with lost nodes and full disks; takes hours
+test-data: venv ## test snapshots, backups and restores, with lost nodes and full disks
 	$(call copy,tests/acceptance/sites/hosts)
 	for site in east west; do $(LAB) down -i tests/acceptance/sites/$$site; done
 	$(new_cluster)
@@ -196,7 +196,7 @@ test-networks: venv ## test isolated networks, security groups and names, and wh
 	$(call lines,--networks)
 
 test-bootstrap: HOSTS = tests/acceptance/bootstrap/hosts
-test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager; takes up to two hours
+test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager
 	$(call lines,--bootstrap)
 
 test-installer: HOSTS = tests/acceptance/bootstrap/empty/hosts
@@ -206,33 +206,33 @@ test-installer: export LAB_PACKAGES ?= roles
 test-installer: export LAB_SSH_TIMEOUT = 120
 test-installer: export ANSIBLE_TIMEOUT = 120
 test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
-test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; takes hours without KVM
+test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE
 	$(call lines,--installer)
 
 test-fourth: HOSTS = tests/acceptance/bootstrap/fourth
-test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console; takes hours without KVM
+test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console
 	$(call lines,--fourth)
 
-test-manager: venv console ## test the console in a browser, its API, and a manager that is killed; takes an hour
+test-manager: venv console ## test the console in a browser, its API, and a manager that is killed
 	$(MAKE) test-api
 	$(new_cluster)
 	$(call lines,--manager)
 
-test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes; takes hours
+test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes
 	$(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
 
 ##### Upkeep
 
 bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=benchmarks/%.py),$(wildcard benchmarks/*.py))) ## run all benchmarks but the following; bench-NAME runs one
 
-bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph; takes hours
+bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
 
 bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal; needs no lab
 
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
 
-bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 100"; takes an hour and 20 GiB
+bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 100"; needs 20 GiB
 
 bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
 

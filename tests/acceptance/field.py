@@ -174,7 +174,7 @@ KINDS = {
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
 # Hours after which a line counts as hanging. Emulated nodes, upgrades of Debian and 100 nodes need longer.
-HOURS = dict.fromkeys(LINES, 3) | dict.fromkeys((35, 85, *METAL, *FOURTH, *YEARS), 6)
+HOURS = dict.fromkeys(LINES, 3) | dict.fromkeys((35, 85, *YEARS), 6) | dict.fromkeys((*METAL, *FOURTH), 12)
 # SIGINT lets the program clean up, and its traceback shows where it hung.
 TIMEOUT = ("timeout", "--foreground", "--verbose", "--signal=INT", "--kill-after=5m")
 
