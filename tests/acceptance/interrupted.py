@@ -25,8 +25,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import host
 from _harness import ROOT, Failure, command_line, lab
+from host import read_inventory, run
 
 # Files and their permissions, packages, daemons, open ports, guests, and leftovers of interrupted runs.
 NODE = r"""
@@ -144,7 +144,7 @@ def task_of(line: str) -> str:
 
 def nodes(inventory: Path) -> list[str]:
     """Return the names of the nodes."""
-    return list(host.read_inventory(inventory)["nodes"]["hosts"])
+    return list(read_inventory(inventory)["nodes"]["hosts"])
 
 
 def state(inventory: Path) -> dict[str, list[str]]:
@@ -153,10 +153,10 @@ def state(inventory: Path) -> dict[str, list[str]]:
     texts = {"cluster": lab(inventory, "ssh", names[0], CLUSTER)}
     texts |= {name: lab(inventory, "ssh", name, NODE) for name in names}
     # site.yml only waits for VMs that it has started itself, not for those of an earlier run.
-    host.run(
+    run(
         "ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.wait_for_connection", "-a", "timeout=900 sleep=2"
     )
-    ping = host.run("ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.ping")
+    ping = run("ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.ping")
     texts["vms"] = "\n".join(sorted(line.split(" => ")[0] for line in ping.splitlines() if " | " in line))
     again = [line for _rest, line in Run(inventory).end() if "changed=" in line]
     texts["changed by the next run"] = "\n".join(re.sub(r"ok=.*(changed=\d+).*", r"\1", line) for line in again)
