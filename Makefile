@@ -221,6 +221,10 @@ test-manager: venv console ## test the console in a browser, its API, and a mana
 test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes
 	$(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
 
+test-second-year: HOSTS = tests/acceptance/years/labs/rooms
+test-second-year: venv ## test updates, losses, full disks and changes by hand on one cluster with 200 VMs, or VMS
+	$(call lines,--second)
+
 ##### Upkeep
 
 bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=benchmarks/%.py),$(wildcard benchmarks/*.py))) ## run all benchmarks but the following; bench-NAME runs one

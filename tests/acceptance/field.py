@@ -2,8 +2,8 @@
 
     python tests/acceptance/field.py INVENTORY [--KIND] [NUMBER...]
 
---help lists the kinds. --bootstrap, --installer and --fourth make their own lab. So does --years, for which INVENTORY
-is the folder of its labs.
+--help lists the kinds. --bootstrap, --installer, --fourth and --second make their own lab. So does --years, for which
+INVENTORY is the folder of its labs.
 
 The lab of INVENTORY must be converged, but for --nodes it must have five nodes without a cluster. Afterwards it has
 another cluster. Each line of the table is a program that can also be run on its own. The table shows the last line of
@@ -161,6 +161,21 @@ YEARS: Lines = {
     for place, (name, tests) in enumerate(YEARS_TESTS.items(), 10)
     for number, test in enumerate(tests.split(), 1)
 }
+# Each one continues with the cluster of the one before.
+SECOND = f"{YEARS_FOLDER}/second.py"
+SECOND_YEAR: Lines = {
+    401: ("many small VMs in two rooms", (SECOND, "built")),
+    402: ("an update of libvirt", (SECOND, "libvirt_updated")),
+    403: ("a node replaced", (SECOND, "replaced")),
+    404: ("a room lost", (SECOND, "room_lost")),
+    405: ("the room gets VMs again", (SECOND, "balanced")),
+    406: ("expired certificates", (SECOND, "expired")),
+    407: ("an update of Ceph", (SECOND, "ceph_updated")),
+    408: ("Ceph full", (SECOND, "ceph_full")),
+    409: ("a system disk full", (SECOND, "root_full")),
+    410: ("changes by hand", (SECOND, "by_hand")),
+    411: ("an update that needs reboots", (SECOND, "systemd_updated")),
+}
 KINDS = {
     "work": ("what administrators do", WORK),
     "nodes": ("servers that come and go", NODES),
@@ -171,6 +186,7 @@ KINDS = {
     "installer": ("servers without an operating system", METAL),
     "fourth": ("a server that boots the installer from the manager", FOURTH),
     "years": ("upgrades, balance, growth and other storage", YEARS),
+    "second": ("the second year of one cluster", SECOND_YEAR),
 }
 LINES = ROOM | {number: line for _title, lines in KINDS.values() for number, line in lines.items()}
 # Hours after which a line counts as hanging. Emulated nodes, upgrades of Debian and 100 nodes need longer.
