@@ -30,7 +30,7 @@ HOSTS = ROOT / "build/years/second/hosts"
 WRITER, NODE = "east1", "west2"
 SMALL = {"vm_memory": "32MiB", "vm_nics": [], "vm_vnc": False, "vm_shutdown_timeout": 1, "vm_wait": 0}
 # The VMs leave five nodes one core.
-PATIENT = {"ha_token": 20000, "ha_storage_timeout": 10, "ceph_timeout": 300, "verify_timeout": 900}
+PATIENT = {"ha_token_ms": 20000, "ha_storage_timeout": 10, "ceph_timeout": 300, "verify_timeout": 900}
 PLAYBOOK = "ansible-playbook playbooks/"
 
 
