@@ -366,7 +366,7 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
 
 def facts(params: Object) -> Object:
     """Return all information about the node."""
-    system = node_system.system()
+    system, processor = node_system.system(), node_system.processor()
     network = node_network.read()
     if network["vlan_filtering"] is None:
         network["vlan_filtering"] = node_system.kernel_filters_vlans()
@@ -378,7 +378,6 @@ def facts(params: Object) -> Object:
     services = managed.services(ceph["mon_store"], pending)
     # If systemd hangs, none is reported as running. Then don't ask it about others.
     thorough = params["digest_key"] is not None and any(service["running"] for service in services.values())
-    processor = node_system.processor()
     return {
         **system,
         **processor,
