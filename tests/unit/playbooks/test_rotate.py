@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.started_before_key import started_before_key
+from ansible_collections.cairn.hci.plugins.filter.maintenance import started_before_key
 
 Run = Callable[..., str]
 ROOT = Path(__file__).resolve().parents[3]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.filter.clone_problem import clone_problem
+from ansible_collections.cairn.hci.plugins.filter.vms import clone_problem
 
 
 def test_one_sentence_for_all_disks() -> None:

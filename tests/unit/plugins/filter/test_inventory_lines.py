@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import yaml
-from ansible_collections.cairn.hci.plugins.filter.inventory_lines import inventory_lines
+from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
 
 
 def test_the_lines_declare_the_same_variables() -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.filter.restored_variables import restored_variables
+from ansible_collections.cairn.hci.plugins.filter.vms import restored_variables
 
 OLD = {
     "ansible_host": "10.0.0.5",

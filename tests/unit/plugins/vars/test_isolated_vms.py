@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.proxy_command import proxy_command
+from ansible_collections.cairn.hci.plugins.filter.vms import proxy_command
 
 ROOT = Path(__file__).resolve().parents[4]
 INVENTORY = """

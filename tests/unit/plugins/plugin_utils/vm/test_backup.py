@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.seeds import with_user_data
+from ansible_collections.cairn.hci.plugins.filter.vms import with_user_data
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup

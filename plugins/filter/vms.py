@@ -1,0 +1,143 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Filters for the playbooks and roles that create, reach, restore and remove VMs."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+import yaml
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import through
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
+
+# The nodes through which a VM is reached. If one is down, the next one is tried.
+NODES = 3
+# The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
+OLD = {"vm_from", "vm_images"}
+# Two VMs can't share them.
+UNIQUE = ("address", "floating", "gateway", "mac")
+OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices")
+LOGIN = ("ansible_host", "ansible_user")
+# For PRIVATE: what a playbook prints is in logs and in the console's history.
+INSTEAD = "not shown, because it may contain passwords: copy it from the old inventory"
+
+
+def with_user_data(parts: Any, hostvars: Mapping[str, Object]) -> Any:
+    """Return the seeds of the plan, or the variables of VMs by name, with what the plan lacks as it may be secret."""
+    return with_secrets(parts, hostvars) if isinstance(parts, Mapping) else complete_seeds(parts, hostvars)
+
+
+def complete_seeds(seeds: Iterable[Object], hostvars: Mapping[str, Object]) -> list[Object]:
+    """Return the seeds, each with the vm_user_data of its VM, or with its vm_answer_files."""
+    found = []
+    for seed in seeds:
+        vm = hostvars[seed["name"].removesuffix(f".{SEED}")]
+        if "user_data" in seed:
+            found.append({**seed, "user_data": merge_documents(dict(seed["user_data"]), vm.get("vm_user_data") or {})})
+        else:
+            found.append({**seed, "files": vm["vm_answer_files"]})
+    return found
+
+
+def with_secrets(vms: Mapping[str, Object | None], hostvars: Mapping[str, Object]) -> dict[str, Object | None]:
+    """Return the variables of VMs, or settings that have them as `inventory`, with those that may be secret."""
+    found: dict[str, Object | None] = {}
+    for name, one in vms.items():
+        secret = {key: hostvars[name][key] for key in PRIVATE if hostvars[name].get(key)}
+        if one is None:
+            found[name] = None
+        else:
+            found[name] = one | ({"inventory": one["inventory"] | secret} if "inventory" in one else secret)
+    return found
+
+
+def proxy_command(hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[str]) -> str:
+    """Return the argument of ssh that reaches a host through the first node that answers."""
+    ways = " || ".join(through(name, hostvars[name]) for name in list(nodes)[:NODES])
+    return f"-o {shlex.quote(f'ProxyCommand=sh -c {shlex.quote(ways)}')}"
+
+
+def is_harmless(name: str, value: Any) -> bool:
+    """Whether a variable only describes a VM. A forged backup could have one that runs commands on the controller."""
+    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:@-]*", str(value)) is not None)
+
+
+def restored_variables(variables: dict[str, Any], vm: str, name: str, network: bool = True) -> dict[str, Any]:
+    """Return the variables of a VM that is restored from the backup of another one, or of itself.
+
+    A copy with another name gets addresses of its own. Without `network`, it has no interfaces.
+    """
+    found = {
+        key: value
+        for key, value in variables.items()
+        if value is not None and key not in OLD and is_harmless(key, value)
+    }
+    if name != vm:
+        for variable in OWN:
+            found.pop(variable, None)
+        if "vm_nics" in found:
+            found["vm_nics"] = [
+                {key: value for key, value in nic.items() if key not in UNIQUE} for nic in found["vm_nics"]
+            ]
+    if not network:
+        found["vm_nics"] = []
+    return found
+
+
+class Dumper(yaml.SafeDumper):
+    """Writes texts so that Ansible takes them literally. A tenant may have written one that looks like a template."""
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        """Tag what would be a template."""
+        if re.search(r"\{[{%#]|\A#jinja2:", text):
+            return self.represent_scalar("!unsafe", text, style='"')
+        return self.represent_str(text)
+
+
+Dumper.add_representer(str, Dumper.represent_text)
+
+
+def inventory_lines(hosts: Mapping[str, Mapping[str, Any]], group: str = "vms") -> str:
+    """Return the YAML that adds hosts with their variables to an inventory, in the order given."""
+    # Ansible's own types of strings and dictionaries have no representation in YAML.
+    plain = json.loads(json.dumps({group: {"hosts": hosts}}))
+    for variables in plain[group]["hosts"].values():
+        variables.update({name: INSTEAD for name in PRIVATE if variables.get(name)})
+    return str(yaml.dump(plain, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=150)).rstrip()
+
+
+def clone_problem(images: Iterable[Mapping[str, Any]]) -> str:
+    """Return why the VMs with these images can't be removed; empty if they can."""
+    clones = {
+        clone: str(image["name"]).rpartition(".")[0]
+        for image in images
+        for snapshot in (image.get("children") or {}).values()
+        for clone in snapshot
+    }
+    if not clones:
+        return ""
+    return (
+        f"{', '.join(sorted(set(clones.values())))} can't be removed while these clones need its data: "
+        f"{', '.join(sorted(clones))}; remove them first, or run 'rbd flatten' for each of them on a monitor."
+    )
+
+
+class FilterModule:
+    """Ansible's entry point."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """Return the filters by name."""
+        return {
+            "clone_problem": clone_problem,
+            "inventory_lines": inventory_lines,
+            "proxy_command": proxy_command,
+            "restored_variables": restored_variables,
+            "with_user_data": with_user_data,
+        }
