@@ -11,7 +11,9 @@ Private to the collection.
 
 from __future__ import annotations
 
+import importlib
 from dataclasses import dataclass
+from types import ModuleType
 from typing import Any
 
 Object = dict[str, Any]
@@ -31,8 +33,16 @@ class NotInstalled(ResourceError):
 class MissingLibrary(NotInstalled):
     """A Python library is missing on the node."""
 
-    def __init__(self, library: str, package: str, error: Exception) -> None:
-        super().__init__(f"This node has no Python library {library}: install the package {package}. ({error})")
+
+def import_library(name: str, package: str) -> ModuleType:
+    """Import a module that comes with a Debian package. Raise MissingLibrary if that is not installed."""
+    try:
+        return importlib.import_module(name)
+    except ImportError as error:
+        library = name.partition(".")[0]
+        raise MissingLibrary(
+            f"This node has no Python library {library}: install the package {package}. ({error})"
+        ) from error
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sizes and names as people write them.
+"""Sizes, names, addresses and tables as people write them.
 
 Private to the collection.
 """
@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from fractions import Fraction
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -52,3 +53,15 @@ def human(size: float) -> str:
 def natural(name: str) -> list[str | int]:
     """A key that sorts names as people do: node2 before node10, 6.12.9 before 6.12.48."""
     return [int(part) if number % 2 else part for number, part in enumerate(re.split(r"(\d+)", name))]
+
+
+def in_brackets(address: object) -> str:
+    """An address that a colon and a port can follow."""
+    return f"[{address}]" if ":" in str(address) else str(address)
+
+
+def aligned(rows: Iterable[Iterable[object]]) -> list[str]:
+    """The lines of a table."""
+    texts = [[str(cell) for cell in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*texts, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in texts]

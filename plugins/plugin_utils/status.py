@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import res
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import fails, maintenance_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import MAKE_ROOM, check_space
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
@@ -32,10 +32,7 @@ REMEDIES = {
 
 def table(header: tuple[str, ...], rows: Iterable[tuple[object, ...]]) -> list[str]:
     """Align the columns, and add a blank line after the last row."""
-    texts = [header, *(tuple(str(cell) for cell in row) for row in rows)]
-    widths = [max(len(row[column]) for row in texts) for column in range(len(header))]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in texts]
-    return [*lines, ""]
+    return [*aligned([header, *rows]), ""]
 
 
 def sleep_state(name: str, ha: Object | None) -> str | None:

@@ -11,7 +11,6 @@ Private to the collection.
 from __future__ import annotations
 
 import errno
-import importlib
 import json
 import os
 import uuid
@@ -20,11 +19,11 @@ from types import ModuleType
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
-    MissingLibrary,
     NotInstalled,
     Object,
     Resource,
     ResourceError,
+    import_library,
 )
 
 CONNECTION: Object = {
@@ -54,10 +53,7 @@ def external_settings(conf: str | Path = "/etc/ceph/ceph.conf") -> Object | None
 
 def librados() -> ModuleType:
     """Return the binding. Raise MissingLibrary if it is not installed."""
-    try:
-        return importlib.import_module("rados")
-    except ImportError as error:
-        raise MissingLibrary("rados", "python3-rados", error) from error
+    return import_library("rados", "python3-rados")
 
 
 def read_omap(pool: Any, name: str, prefix: str = "") -> dict[str, bytes]:

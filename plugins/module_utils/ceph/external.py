@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import fence
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets, secret_in
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.store import private_part
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 # The object with the addresses of the nodes that use a pool.
 OWNERS = "nodes"
@@ -79,7 +80,7 @@ class Visitor(Cluster):
 
     def may_blocklist(self, verb: str, address: str) -> bool:
         """Ask for a port that can't exist: Ceph checks the rights first, and then refuses the address."""
-        host = f"[{address}]" if ":" in address else address
+        host = in_brackets(address)
         try:
             self.command({"prefix": "osd blocklist", "blocklistop": verb, "addr": f"{host}:99999/1000"})
         except CommandError as error:

@@ -19,19 +19,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph import keyring
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError, create
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 STORES = Path("/var/lib/ceph/mon")
 CONF = Path("/etc/ceph/ceph.conf")
 
 
-def bracketed(address: str) -> str:
-    """Return an address in the form that can precede a port."""
-    return f"[{address}]" if ":" in address else address
-
-
 def endpoints(address: str) -> str:
     """Return a monitor's endpoints for both protocols, as monmaptool expects them."""
-    host = bracketed(address)
+    host = in_brackets(address)
     return f"[v2:{host}:3300,v1:{host}:6789]"
 
 

@@ -19,7 +19,7 @@ from threading import Lock
 from types import ModuleType
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, import_library
 
 NAMESPACE = uuid.uuid5(uuid.NAMESPACE_DNS, "seed.cairn.hci")
 LAYOUT = "1"
@@ -41,10 +41,7 @@ class _FixedClock:
 
 def pycdlib() -> ModuleType:
     """Return the library, with its clock stopped. Raise MissingLibrary if it is not installed."""
-    try:
-        library = importlib.import_module("pycdlib")
-    except ImportError as error:
-        raise MissingLibrary("pycdlib", "python3-pycdlib", error) from error
+    library = import_library("pycdlib", "python3-pycdlib")
     for name in _DATED:
         module: Any = importlib.import_module(f"pycdlib.{name}")
         if hasattr(module, "time"):

@@ -19,13 +19,12 @@ Private to the collection.
 from __future__ import annotations
 
 import datetime
-import importlib
 import ipaddress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.store import ENCRYPTED, load_secrets, save_secret
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, MissingLibrary, Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, import_library
 
 LIFETIME = datetime.timedelta(days=3650)
 # A year, because some clusters see no run for months.
@@ -35,10 +34,7 @@ START = datetime.timedelta(days=1)
 
 def crypto(part: str) -> Any:
     """Return a part of python3-cryptography, such as `x509`."""
-    try:
-        return importlib.import_module(f"cryptography.{part}")
-    except ImportError as error:
-        raise MissingLibrary("cryptography", "python3-cryptography", error) from error
+    return import_library(f"cryptography.{part}", "python3-cryptography")
 
 
 def now() -> datetime.datetime:

@@ -9,7 +9,6 @@ Private to the collection.
 from __future__ import annotations
 
 import errno
-import importlib
 from collections.abc import Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager, suppress
@@ -19,11 +18,11 @@ from types import ModuleType
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
-    MissingLibrary,
     NotInstalled,
     Object,
     Resource,
     ResourceError,
+    import_library,
 )
 
 # Seconds to wait for a daemon to answer; an idle one takes less than one.
@@ -42,10 +41,7 @@ class Hangs(ResourceError):
 
 def binding() -> ModuleType:
     """Return libvirt's Python binding. Raise MissingLibrary if it isn't installed."""
-    try:
-        return importlib.import_module("libvirt")
-    except ImportError as error:
-        raise MissingLibrary("libvirt", "python3-libvirt", error) from error
+    return import_library("libvirt", "python3-libvirt")
 
 
 @cache

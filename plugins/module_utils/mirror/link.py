@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyr
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import CLIENT, link_key
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 OPTIONS: Object = {
     "name": {"type": "str", "required": True},
@@ -92,7 +93,7 @@ class CephMirrors(CephResource):
             raise ResourceError(f"{wanted['name']}: set {', '.join(missing)} to mirror the pool.")
         key = link_key(wanted["secret"])
         self.hidden |= {wanted["secret"], key}
-        hosts = [f"[{address}]" if ":" in address else address for address in wanted["monitors"]]
+        hosts = [in_brackets(address) for address in wanted["monitors"]]
         plain = {name: wanted[name] for name in ("name", "site", "peer", "state")}
         return plain | {"monitors": hosts, "trusted": True}
 

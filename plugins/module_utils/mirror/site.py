@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 # The user with which each cluster reads the other one.
 CLIENT = "client.cairn-mirror"
@@ -52,7 +53,7 @@ class OtherSite(Cluster):
         """Take the name of the site, the addresses of its monitors and the key of CLIENT."""
         super().__init__({"conf": "/dev/null", "client": CLIENT, "timeout": seconds})
         self.name = name
-        hosts = [f"[{address}]" if ":" in address else address for address in monitors]
+        hosts = [in_brackets(address) for address in monitors]
         self.settings = {"mon_host": " ".join(hosts), "key": key}
 
     def refusal(self, error: Exception) -> str:

@@ -21,6 +21,7 @@ import urllib.error
 
 from ansible.module_utils.urls import open_url
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 SECONDS, TRIES = 2.0, 2
 RMCP = b"\x06\x00\xff\x07"
@@ -97,7 +98,7 @@ def check_ipmi(bmc: Object) -> Object:
 def check_redfish(bmc: Object) -> str | None:
     """Return what is wrong with a Redfish BMC; without `verify`, any certificate is accepted."""
     token = base64.b64encode(f"{bmc['user']}:{bmc['password']}".encode()).decode()
-    host = f"[{bmc['address']}]" if ":" in bmc["address"] else bmc["address"]
+    host = in_brackets(bmc["address"])
     url = f"https://{host}:{bmc['port']}/redfish/v1/Systems"
     headers = {"Authorization": f"Basic {token}"}
     try:

@@ -10,7 +10,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import importlib
 import re
 import shutil
 from collections.abc import Iterator
@@ -20,10 +19,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFa
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, installed_packages, read_text, system
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
-    MissingLibrary,
     Object,
     Resource,
     ResourceError,
+    import_library,
 )
 
 # For each release, the one that it follows and its number.
@@ -153,10 +152,7 @@ class DebianRelease(Resource):
 
     def rehearse(self, wanted: Object) -> Object:
         """Return what apt would do."""
-        try:
-            apt = importlib.import_module("apt")
-        except ImportError as error:
-            raise MissingLibrary("apt", "python3-apt", error) from error
+        apt = import_library("apt", "python3-apt")
         (self.root / REHEARSAL / "lists/partial").mkdir(parents=True, exist_ok=True)
         self.write(wanted, self.root / REHEARSAL)
         self.fetch("update", "--error-on=any")

@@ -10,7 +10,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import importlib
 import shlex
 import time
 from collections.abc import Callable
@@ -18,10 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
-    MissingLibrary,
     NotInstalled,
     Object,
     ResourceError,
+    import_library,
 )
 
 # The environment in which ovn-nbctl reaches the database, on all nodes.
@@ -55,10 +54,7 @@ GLOBAL = "NB_Global "
 
 def library(part: str) -> Any:
     """A module of Open vSwitch's Python library."""
-    try:
-        return importlib.import_module(f"ovs.{part}")
-    except ImportError as error:
-        raise MissingLibrary("ovs", "python3-openvswitch", error) from error
+    return import_library(f"ovs.{part}", "python3-openvswitch")
 
 
 def read_environment() -> tuple[dict[str, list[str]], dict[str, str]]:

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import GLOB
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import vm_names
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 # Another node takes over the routers of a dead one after 0.6 s.
 HEARTBEAT = {"bfd-min-rx": "200", "bfd-min-tx": "100", "bfd-mult": "3"}
@@ -49,11 +50,6 @@ def group_name(group: str) -> str:
 def one_of(values: list[str]) -> str:
     """A set in OVN's syntax."""
     return f"{{{', '.join(values)}}}"
-
-
-def in_brackets(address: object) -> str:
-    """An address that a colon can follow."""
-    return f"[{address}]" if ":" in str(address) else str(address)
 
 
 def version_of(address: str) -> int:

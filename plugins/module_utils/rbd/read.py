@@ -10,7 +10,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import importlib
 import re
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -26,15 +25,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import (
     feature_names,
     path_of,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import (
+    Object,
+    ResourceError,
+    import_library,
+)
 
 
 def librbd() -> ModuleType:
     """Return the binding. Raise MissingLibrary if it is not installed."""
-    try:
-        return importlib.import_module("rbd")
-    except ImportError as error:
-        raise MissingLibrary("rbd", "python3-rbd", error) from error
+    return import_library("rbd", "python3-rbd")
 
 
 class Pools:

@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import importlib
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -18,10 +17,10 @@ from typing import Any, TypeVar
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
-    MissingLibrary,
     NotInstalled,
     Object,
     ResourceError,
+    import_library,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.services.file_system import to_dict as file_system_to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
@@ -39,10 +38,7 @@ class CephShare(CephResource):
 
     def open(self) -> None:
         """Mount the file system."""
-        try:
-            self.cephfs = importlib.import_module("cephfs")
-        except ImportError as error:
-            raise MissingLibrary("cephfs", "python3-cephfs", error) from error
+        self.cephfs = import_library("cephfs", "python3-cephfs")
         super().open()
         name, dump = self.params["file_system"], self.cluster.command({"prefix": "fs dump"})
         there = (file_system_to_dict(one["mdsmap"]) for one in dump["filesystems"])

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import PurePath
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
@@ -55,8 +55,7 @@ def comparison(servers: list[NewServer], named: list[str], *, bmc: bool) -> list
     rows = [list(described[0]), *(list(one.values()) for one in described)]
     if len(servers) <= MOST_COLUMNS:
         rows = [list(row) for row in zip(*rows, strict=True)]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    return aligned(rows)
 
 
 def inequalities(server: NewServer, servers: list[NewServer]) -> Iterator[str]:
