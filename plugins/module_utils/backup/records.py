@@ -22,7 +22,11 @@ from collections.abc import Iterable
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    librados,
+    read_omap,
+    write_omap,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 OBJECT = "cairn.backups"
@@ -45,16 +49,10 @@ def iso_time(time: datetime) -> str:
 
 def change_omap(ioctx: Any, name: str, put: dict[str, str], remove: Iterable[str] = ()) -> None:
     """Change keys of an object in one operation."""
-    rados, gone = librados(), tuple(remove)
-    with rados.WriteOpCtx() as operation:
-        if put:
-            ioctx.set_omap(operation, tuple(put), tuple(text.encode() for text in put.values()))
-        if gone:
-            ioctx.remove_omap_keys(operation, gone)
-        try:
-            ioctx.operate_write_op(operation, name)
-        except rados.Error as error:
-            raise ResourceError(f"The object {name} can't be written: {error}") from error
+    try:
+        write_omap(ioctx, name, put, tuple(remove))
+    except librados().Error as error:
+        raise ResourceError(f"The object {name} can't be written: {error}") from error
 
 
 def read_backups(ioctx: Any) -> dict[str, Object]:

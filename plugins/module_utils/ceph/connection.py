@@ -14,6 +14,7 @@ import errno
 import json
 import os
 import uuid
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -72,6 +73,24 @@ def read_omap(pool: Any, name: str, prefix: str = "") -> dict[str, bytes]:
         if len(page) < PAGE:
             return found
         after = max(page)
+
+
+def write_omap(pool: Any, name: str, put: Mapping[str, str], remove: Collection[str] = ()) -> None:
+    """Write and remove keys of an object in one operation."""
+    with librados().WriteOpCtx() as operation:
+        if put:
+            pool.set_omap(operation, tuple(put), tuple(text.encode() for text in put.values()))
+        if remove:
+            pool.remove_omap_keys(operation, tuple(remove))
+        pool.operate_write_op(operation, name)
+
+
+def write_entry(pool: Any, name: str, key: str, value: Object | None) -> None:
+    """Write one key of an object as JSON; None removes it."""
+    if value is None:
+        write_omap(pool, name, {}, [key])
+    else:
+        write_omap(pool, name, {key: json.dumps(value)})
 
 
 class CommandError(ResourceError):

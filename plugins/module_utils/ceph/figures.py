@@ -11,7 +11,12 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    Cluster,
+    librados,
+    read_omap,
+    write_omap,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 
@@ -30,10 +35,7 @@ def write_figures(
     """Write and remove entries in one operation."""
     rados = librados()
     try:
-        with cluster.ioctx(pool) as context, rados.WriteOpCtx() as operation:
-            context.set_omap(operation, tuple(put), tuple(json.dumps(one).encode() for one in put.values()))
-            if drop:
-                context.remove_omap_keys(operation, tuple(drop))
-            context.operate_write_op(operation, name)
+        with cluster.ioctx(pool) as context:
+            write_omap(context, name, {key: json.dumps(one) for key, one in put.items()}, drop)
     except rados.Error as error:
         raise ResourceError(f"The figures can't be saved in {pool}/{name} ({error}); see 'ceph status'.") from error

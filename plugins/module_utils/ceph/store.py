@@ -15,7 +15,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import PRIVATE, Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    PRIVATE,
+    Cluster,
+    librados,
+    read_omap,
+    write_entry,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 OBJECT = "secrets"
@@ -47,12 +53,8 @@ def load_secrets(cluster: Cluster, prefix: str) -> dict[str, Object]:
 def save_secret(cluster: Cluster, name: str, value: Object | None) -> None:
     """Store a secret; None removes it."""
     if cluster.external:
-        with private_part(cluster, cluster.external["pools"][0]) as ioctx, librados().WriteOpCtx() as operation:
-            if value is None:
-                ioctx.remove_omap_keys(operation, (name,))
-            else:
-                ioctx.set_omap(operation, (name,), (json.dumps(value).encode(),))
-            ioctx.operate_write_op(operation, OBJECT)
+        with private_part(cluster, cluster.external["pools"][0]) as ioctx:
+            write_entry(ioctx, OBJECT, name, value)
     elif value is None:
         cluster.command({"prefix": "config-key rm", "key": name})
     else:

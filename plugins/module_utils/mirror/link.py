@@ -10,11 +10,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import CLIENT, link_key
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
@@ -34,7 +33,7 @@ def caps(pool: str) -> dict[str, str]:
     return {"mon": "profile rbd-mirror-peer", "osd": f"profile rbd pool={pool}"}
 
 
-class CephMirrors(CephResource):
+class CephMirrors(RbdResource):
     """Pools that are mirrored; each has one peer."""
 
     plural = "mirrors"
@@ -42,15 +41,8 @@ class CephMirrors(CephResource):
     def open(self) -> None:
         """Connect."""
         super().open()
-        self.pools = Pools(self.cluster)
         self.rbd = self.pools.rbd
         self.api = self.rbd.RBD()
-
-    def close(self) -> None:
-        """Disconnect."""
-        if self.cluster.rados is not None:
-            self.pools.close()
-        super().close()
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the mirrored pools; `trusted` is whether both clusters have the key."""

@@ -18,7 +18,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, write_omap
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import directory
@@ -120,13 +120,7 @@ def from_facts(facts: Object) -> dict[str, list[Held]]:
 
 def put_json(pool: Any, name: str, values: dict[str, Object], gone: set[str]) -> None:
     """Write and remove keys of an object in one operation."""
-    if not (values or gone):
-        return
-    with librados().WriteOpCtx() as operation:
-        if values:
-            pool.set_omap(operation, tuple(values), tuple(json.dumps(value).encode() for value in values.values()))
-        if gone:
-            pool.remove_omap_keys(operation, tuple(sorted(gone)))
+    if values or gone:
         # There is nothing to remove from an object that does not exist.
         with suppress(librados().ObjectNotFound):
-            pool.operate_write_op(operation, name)
+            write_omap(pool, name, {key: json.dumps(value) for key, value in values.items()}, gone)

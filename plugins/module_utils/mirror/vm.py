@@ -12,7 +12,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import ANSWERS, contact, remember_contact
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import has_demotion, taken_at
@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import INVENTORY
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECONDS, OtherSite, load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
@@ -84,7 +84,7 @@ def plan_secondary(current: Object, peer: str, discard: bool) -> list[Change]:
     return [] if current["arrived"] else [Change("arrived", False, True)]
 
 
-class MirroredVms(CephResource):
+class MirroredVms(RbdResource):
     """VMs with disks in both clusters."""
 
     plural = "vms"
@@ -94,7 +94,6 @@ class MirroredVms(CephResource):
         super().open()
         self.settings = load_settings()
         self.pool = self.settings["pool"]
-        self.pools = Pools(self.cluster)
         self.other: OtherSite | None = other_site(self.settings, SECONDS)
         try:
             self.other.open()
@@ -104,8 +103,6 @@ class MirroredVms(CephResource):
 
     def close(self) -> None:
         """Disconnect."""
-        if self.cluster.rados is not None:
-            self.pools.close()
         other: OtherSite | None = getattr(self, "other", None)
         if other is not None:
             self.far.close()

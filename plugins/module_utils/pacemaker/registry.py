@@ -14,7 +14,12 @@ from __future__ import annotations
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    Cluster,
+    librados,
+    read_omap,
+    write_omap,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import is_isolated
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -43,13 +48,8 @@ def isolated_vms(cluster: Cluster, pools: set[str]) -> list[str]:
 
 def write_definitions(cluster: Cluster, pool: str, put: dict[str, str], remove: list[str]) -> None:
     """Write and remove definitions in one operation. Raise ResourceError when Ceph refuses."""
-    rados = librados()
-    with cluster.ioctx(pool) as ioctx, rados.WriteOpCtx() as operation:
-        if put:
-            ioctx.set_omap(operation, tuple(put), tuple(text.encode() for text in put.values()))
-        if remove:
-            ioctx.remove_omap_keys(operation, tuple(remove))
+    with cluster.ioctx(pool) as ioctx:
         try:
-            ioctx.operate_write_op(operation, OBJECT)
-        except rados.Error as error:
+            write_omap(ioctx, OBJECT, put, remove)
+        except librados().Error as error:
             raise ResourceError(f"The VM registry in the pool {pool} can't be written: {error}") from error

@@ -15,14 +15,13 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import plan as rbd_plan
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import Header, decode_header, is_plain, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins, waves
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, UNFINISHED, path_of, shows_users
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
@@ -31,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 THREADS = 32
 
 
-class Images(CephResource):
+class Images(RbdResource):
     """The images of RBD pools."""
 
     plural = "images"
@@ -39,7 +38,6 @@ class Images(CephResource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.pools: Pools
         self.maker: Maker
         self.stack = ExitStack()
         self.parents: dict[str, Object | None] = {}
@@ -50,8 +48,6 @@ class Images(CephResource):
         super().open()
         # Otherwise every image that is open for writing has its own cache.
         self.cluster.rados.conf_set("rbd_cache", "false")
-        self.pools = Pools(self.cluster)
-        self.stack.callback(self.pools.close)
         self.maker = Maker(self.pools)
 
     def close(self) -> None:

@@ -16,7 +16,7 @@ from contextlib import ExitStack, contextmanager
 from types import ModuleType
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, CephResource, Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import MIGRATING
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import (
     ORIGIN,
@@ -208,3 +208,20 @@ def has_data(pool: Any, prefix: str) -> bool:
     except librados().ObjectNotFound:
         return False
     return True
+
+
+class RbdResource(CephResource):
+    """A kind of object that consists of RBD images."""
+
+    pools: Pools
+
+    def open(self) -> None:
+        """Connect."""
+        super().open()
+        self.pools = Pools(self.cluster)
+
+    def close(self) -> None:
+        """Close the pools, and disconnect."""
+        if hasattr(self, "pools"):
+            self.pools.close()
+        super().close()

@@ -25,7 +25,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.records import (
     write_backup,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
+    Cluster,
+    read_omap,
+    write_entry,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
@@ -36,6 +40,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     secret_word,
     source,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 # The metadata of an image: the ID of the backup that it was made from.
 ORIGIN = "cairn.backup"
@@ -62,12 +67,7 @@ def needed_backups(ioctx: Any) -> set[str]:
 
 def write_record(ioctx: Any, path: str, record: Object | None) -> None:
     """Write or remove the record of an image."""
-    with librados().WriteOpCtx() as operation:
-        if record is None:
-            ioctx.remove_omap_keys(operation, (path,))
-        else:
-            ioctx.set_omap(operation, (path,), (json.dumps(record).encode(),))
-        ioctx.operate_write_op(operation, FETCHED)
+    write_entry(ioctx, FETCHED, path, record)
 
 
 def fetching(pools: Pools, pool: str) -> dict[str, Object]:
@@ -118,8 +118,7 @@ def image_exists(pools: Pools, path: str) -> bool:
 
 def made_from(pools: Pools, path: str) -> str | None:
     """Return the backup that an image was made from."""
-    pool, _slash, name = path.partition("/")
-    with pools.explained(path), pools.rbd.Image(pools[pool], name, read_only=True) as image:
+    with open_image(pools, path, read_only=True) as image:
         return dict(image.metadata_list()).get(ORIGIN)
 
 

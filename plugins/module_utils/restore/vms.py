@@ -13,7 +13,6 @@ from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
@@ -21,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import REC
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
@@ -69,7 +68,7 @@ def disks_to_make(manifest: Object, wanted: Object, home: str) -> list[Object]:
     return found[::-1]
 
 
-class RestoredVms(CephResource):
+class RestoredVms(RbdResource):
     """One object per VM. It exists as soon as its first disk does."""
 
     plural = "vms"
@@ -77,7 +76,6 @@ class RestoredVms(CephResource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.pools: Pools
         self.restic: Restic
         self.home = ""
         self.disks: dict[str, list[Object]] = {}
@@ -86,15 +84,8 @@ class RestoredVms(CephResource):
     def open(self) -> None:
         """Connect, and read the settings of the backups."""
         super().open()
-        self.pools = Pools(self.cluster)
         settings = read_settings()
         self.home, self.restic = settings.pool, Restic(settings, reader=True)
-
-    def close(self) -> None:
-        """Disconnect."""
-        if hasattr(self, "pools"):
-            self.pools.close()
-        super().close()
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""

@@ -18,7 +18,6 @@ from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.command import (
     run,
     start_unit,
@@ -30,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image import serve
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 FOLDER = Path("/var/lib/cairn-import")
@@ -69,7 +68,7 @@ def source_name(disk: Object) -> str:
     return f"{place}:{disk['length']}"
 
 
-class ArrivingImages(CephResource):
+class ArrivingImages(RbdResource):
     """The disks of one machine."""
 
     plural = "disks"
@@ -77,23 +76,11 @@ class ArrivingImages(CephResource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.pools: Pools
         self.folder = FOLDER / params["machine"]
         self.unit = f"cairn-import-{params['machine']}.service"
         self.file = Path("/etc/systemd/system") / self.unit
         # Where Ceph fetches each image that isn't copied yet. Whoever knows the address can read the disks.
         self.urls: dict[str, str] = {}
-
-    def open(self) -> None:
-        """Connect."""
-        super().open()
-        self.pools = Pools(self.cluster)
-
-    def close(self) -> None:
-        """Close the pools, and disconnect."""
-        if hasattr(self, "pools"):
-            self.pools.close()
-        super().close()
 
     def identity(self, item: Object) -> str:
         """`pool/name`."""

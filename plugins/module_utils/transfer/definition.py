@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
 
 # The metadata key of an image that is, or was, being filled from another disk, whose place is its value.
 MOVED_FROM = "cairn.moved_from"
@@ -41,7 +41,7 @@ def read_mark(pools: Pools, path: str) -> str:
     pool, name = split(path)
     if pool not in pools.names or name not in pools.images(pool):
         return ""
-    with pools.explained(path), pools.rbd.Image(pools[pool], name, read_only=True) as image:
+    with open_image(pools, path, read_only=True) as image:
         return str(dict(image.metadata_list()).get(MOVED_FROM, ""))
 
 
