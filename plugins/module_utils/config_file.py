@@ -14,6 +14,8 @@ import os
 import pwd
 import re
 import tempfile
+from contextlib import suppress
+from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import SYSTEMD, run, unit_states
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
@@ -63,22 +65,29 @@ def to_dict(path: str) -> Object | None:
     return found | owner_names(status) | {"changed_at": int(status.st_mtime)}
 
 
-def write_file(wanted: Object, text: str) -> None:
+def write_atomically(path: str | Path, data: bytes, mode: int = 0o600, owner: tuple[int, int] | None = None) -> None:
     """Replace a file atomically, with its mode and owner set beforehand."""
-    path = wanted["path"]
-    os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
-    handle, temporary = tempfile.mkstemp(dir=os.path.dirname(path), prefix=".cairn.")
+    handle, temporary = tempfile.mkstemp(dir=Path(path).parent, prefix=".cairn.")
     try:
-        with os.fdopen(handle, "w", encoding="utf-8") as file:
-            file.write(text)
-            os.fchown(file.fileno(), pwd.getpwnam(wanted["owner"]).pw_uid, grp.getgrnam(wanted["group"]).gr_gid)
-            os.fchmod(file.fileno(), int(wanted["mode"], 8))
+        with os.fdopen(handle, "wb") as file:
+            file.write(data)
+            if owner:
+                os.fchown(handle, *owner)
+            os.fchmod(handle, mode)
             file.flush()
-            os.fsync(file.fileno())
+            os.fsync(handle)
         os.replace(temporary, path)
     except BaseException:
-        os.unlink(temporary)
+        with suppress(OSError):
+            os.unlink(temporary)
         raise
+
+
+def write_file(wanted: Object, text: str) -> None:
+    """Write a file with the options of the module, and create its folder."""
+    os.makedirs(os.path.dirname(wanted["path"]), mode=0o755, exist_ok=True)
+    owner = pwd.getpwnam(wanted["owner"]).pw_uid, grp.getgrnam(wanted["group"]).gr_gid
+    write_atomically(wanted["path"], text.encode(), int(wanted["mode"], 8), owner)
 
 
 class ConfigFile(Resource):

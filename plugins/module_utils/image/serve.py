@@ -24,6 +24,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -101,13 +102,13 @@ def open_view(path: Path) -> Qcow2:
     return Qcow2(Chunks(size, CLUSTER, list(data_runs(handle, size))), read)
 
 
-class DiskHandler(BaseHTTPRequestHandler):
+class RangeHandler(BaseHTTPRequestHandler):
     """Answers HEAD and GET, with or without a range."""
 
     protocol_version = "HTTP/1.1"
+    # Header and data in one packet; without delay.
     disable_nagle_algorithm = True
     wbufsize = 1 << 17
-    server: DiskServer
 
     def log_message(self, *_words: object) -> None:
         """Log nothing: the address is a secret."""
@@ -122,6 +123,26 @@ class DiskHandler(BaseHTTPRequestHandler):
 
     def reply(self, *, body: bool) -> None:
         """Answer a request."""
+        raise NotImplementedError
+
+    def send_data(self, data: bytes, size: int, part: range | None) -> None:
+        """Answer with a file of `size` bytes, or a part of it. For HEAD, `data` is empty."""
+        self.send_response(HTTPStatus.OK if part is None else HTTPStatus.PARTIAL_CONTENT)
+        if part is not None:
+            self.send_header("Content-Range", f"bytes {part.start}-{part.stop - 1}/{size}")
+        self.send_header("Accept-Ranges", "bytes")
+        self.send_header("Content-Length", str(size if part is None else len(part)))
+        self.end_headers()
+        self.wfile.write(data)
+
+
+class DiskHandler(RangeHandler):
+    """Serves the disks of a machine."""
+
+    server: DiskServer
+
+    def reply(self, *, body: bool) -> None:
+        """Answer a request."""
         disk = self.server.disks.get(self.path)
         if disk is None:
             self.send_error(HTTPStatus.NOT_FOUND)
@@ -133,13 +154,7 @@ class DiskHandler(BaseHTTPRequestHandler):
         except OSError:
             self.send_error(HTTPStatus.SERVICE_UNAVAILABLE)
             return
-        self.send_response(HTTPStatus.PARTIAL_CONTENT if span else HTTPStatus.OK)
-        if span:
-            self.send_header("Content-Range", f"bytes {first}-{last}/{disk.size}")
-        self.send_header("Accept-Ranges", "bytes")
-        self.send_header("Content-Length", str(last - first + 1))
-        self.end_headers()
-        self.wfile.write(data)
+        self.send_data(data, disk.size, range(first, last + 1) if span else None)
 
 
 class DiskServer(ThreadingHTTPServer):
@@ -154,13 +169,6 @@ class DiskServer(ThreadingHTTPServer):
         self.disks = disks
 
 
-def store_json(path: Path, content: Object) -> None:
-    """Write a file as a whole."""
-    new = path.with_suffix(".new")
-    new.write_text(json.dumps(content))
-    new.replace(path)
-
-
 def main() -> None:
     """Serve until systemd stops the unit; end if QEMU's daemon does, so that systemd starts both again."""
     folder = Path(sys.argv[1])
@@ -171,9 +179,9 @@ def main() -> None:
     with DiskServer(settings["address"], settings["port"], files) as server:
         # After a restart, the images still know this address.
         settings["port"] = server.server_address[1]
-        store_json(folder / SETTINGS, settings)
+        write_atomically(folder / SETTINGS, json.dumps(settings).encode())
         sizes = {name: {"size": view.chunks.size, "data": view.chunks.data()} for name, view in views.items()}
-        store_json(folder / READY, {"port": settings["port"], "disks": sizes})
+        write_atomically(folder / READY, json.dumps({"port": settings["port"], "disks": sizes}).encode())
         server.timeout = 1
         while daemon.poll() is None:
             server.handle_request()

@@ -22,6 +22,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, run, succeeds
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
 from ansible_collections.cairn.hci.plugins.module_utils.network import dhcp, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import NodeNetwork
@@ -217,10 +218,7 @@ def replace_file(path: str, text: str | None) -> None:
         folder.mkdir(parents=True)
         # networkd isn't root, and can't load any file if it can't read a folder of drop-ins (umask 027).
         folder.chmod(0o755)
-    fresh = Path(f"{path}.cairn-new")
-    fresh.write_text(text, encoding="utf-8")
-    fresh.chmod(0o644)
-    os.replace(fresh, path)
+    write_atomically(path, text.encode(), 0o644)
 
 
 def save(node: NodeNetwork, change: network_change.NetworkChange, token: str) -> None:

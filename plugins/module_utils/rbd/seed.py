@@ -9,13 +9,13 @@ Private to the collection.
 from __future__ import annotations
 
 import os
-import tempfile
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image import iso
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
@@ -148,19 +148,8 @@ class Seeds(Resource):
 
     def write_file(self, name: str, data: bytes) -> None:
         """Write atomically, readable by root only; libvirt gives QEMU access while a domain runs."""
-        path = Path(name)
         try:
-            handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-            try:
-                with os.fdopen(handle, "wb") as output:
-                    output.write(data)
-                    output.flush()
-                    os.fsync(output.fileno())
-                os.replace(temporary, path)
-            except BaseException:
-                with suppress(OSError):
-                    os.unlink(temporary)
-                raise
+            write_atomically(name, data)
         except OSError as error:
             raise ResourceError(f"Seed {name}: {error.strerror}.") from error
 

@@ -17,13 +17,14 @@ import sys
 import threading
 import time
 from http import HTTPStatus
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import ThreadingHTTPServer
 from typing import TypeAlias
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.image.serve import RangeHandler
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, PORT, secret_word
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import (
@@ -90,25 +91,10 @@ class Shelf:
                 time.sleep(PAUSE)
 
 
-class Handler(BaseHTTPRequestHandler):
-    """Answers HEAD and GET, with or without a range."""
+class Handler(RangeHandler):
+    """Serves the disks of backups."""
 
-    protocol_version = "HTTP/1.1"
-    # Header and data in one packet; without delay.
-    wbufsize = 1 << 17
-    disable_nagle_algorithm = True
     server: Server
-
-    def log_message(self, *_words: object) -> None:
-        """Log nothing: the address is a secret."""
-
-    def do_HEAD(self) -> None:
-        """Return the size."""
-        self.reply(body=False)
-
-    def do_GET(self) -> None:
-        """Return a range."""
-        self.reply(body=True)
 
     def reply(self, *, body: bool) -> None:
         """Answer a request."""
@@ -127,13 +113,7 @@ class Handler(BaseHTTPRequestHandler):
         except (OSError, ResourceError, ValueError) as error:
             self.send_error(HTTPStatus.NOT_FOUND if isinstance(error, NoBackup) else HTTPStatus.SERVICE_UNAVAILABLE)
             return
-        self.send_response(HTTPStatus.PARTIAL_CONTENT if body else HTTPStatus.OK)
-        if body:
-            self.send_header("Content-Range", f"bytes {first}-{first + len(data) - 1}/{size}")
-        self.send_header("Accept-Ranges", "bytes")
-        self.send_header("Content-Length", str(len(data) if body else size))
-        self.end_headers()
-        self.wfile.write(data)
+        self.send_data(data, size, range(first, first + len(data)) if body else None)
 
 
 class Server(ThreadingHTTPServer):
