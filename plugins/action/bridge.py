@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import time
 import uuid
-from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.reported import reported_result
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import reported_result
 
 MODULE = "cairn.hci.bridge"
 RETURN_SECONDS = 120  # to wait for the node after its rollback; a switch port with spanning tree alone takes 30 to 50
@@ -19,17 +19,14 @@ PAUSE = 1.0
 # Detects a connection that the change has cut; TCP alone would take a quarter of an hour.
 KEEPALIVE = "-o ServerAliveInterval=3 -o ServerAliveCountMax=3"
 
-Result = dict[str, Any]
-
 
 class ActionModule(ActionBase):
     """Run the module three times: to apply the change, to wait until it takes effect, and to confirm it."""
 
-    _supports_check_mode = True
     _supports_async = False
     _supports_diff = True
 
-    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+    def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Apply and confirm the change. If it cuts the node off, wait for the rollback and report the failure."""
         super().run(tmp, task_vars)
         if self._task.check_mode:
@@ -57,13 +54,13 @@ class ActionModule(ActionBase):
             self._connection.set_option("ssh_extra_args", f"{extra} {KEEPALIVE}")
             self._connection.reset()
 
-    def phase(self, phase: str, token: str | None, task_vars: Result | None) -> Result:
+    def phase(self, phase: str, token: str | None, task_vars: Object | None) -> Object:
         """Run one phase of the module."""
         args = self._task.args | {"phase": phase, "token": token}
-        result: Result = self._execute_module(module_name=MODULE, module_args=args, task_vars=task_vars)
+        result: Object = self._execute_module(module_name=MODULE, module_args=args, task_vars=task_vars)
         return result
 
-    def insist(self, phase: str, token: str, deadline: float, task_vars: Result | None) -> Result:
+    def insist(self, phase: str, token: str, deadline: float, task_vars: Object | None) -> Object:
         """Run one phase over a new connection, and retry until the deadline."""
         reason = ""
         while time.monotonic() < deadline:
@@ -78,13 +75,13 @@ class ActionModule(ActionBase):
             time.sleep(PAUSE)
         return {"failed": True, "unreached": True, "msg": reason.strip()}
 
-    def kept(self, applied: Result, confirmed: Result) -> Result:
+    def kept(self, applied: Object, confirmed: Object) -> Object:
         """Return the result of a confirmed change."""
         changed = {entry["name"]: entry["changed"] for entry in applied.get("bridges", [])}
         bridges = [entry | {"changed": changed.get(entry["name"], True)} for entry in confirmed["bridges"]]
         return confirmed | {"changed": True, "bridges": bridges, "diff": applied.get("diff", {})}
 
-    def refused(self, applied: Result, outcome: Result) -> Result:
+    def refused(self, applied: Object, outcome: Object) -> Object:
         """Return the error for a change that was not kept."""
         changes = applied.get("diff", {}).get("after", {})
         what = "; ".join(f"{name}: {', '.join(fields)}" for name, fields in changes.items()) or "the whole change"

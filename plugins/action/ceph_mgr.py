@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.reported import ReportedAction
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import ReportedAction
 
 
 class ActionModule(ReportedAction):
-    """See :mod:`ansible_collections.cairn.hci.plugins.plugin_utils.reported`."""
+    """See :mod:`ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported`."""

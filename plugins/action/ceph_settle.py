@@ -6,26 +6,22 @@
 from __future__ import annotations
 
 import time
-from typing import Any
 
-from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
 
-Result = dict[str, Any]
 LOOK = 3.0
 
 
-class ActionModule(ActionBase):
+class ActionModule(PollingAction):
     """Call the module until Ceph has settled."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-    TRANSFERS_FILES = False
+    module = "cairn.hci.ceph_settle"
 
-    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+    def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Return the final state. Fail if Ceph has not settled in time."""
-        result: Result = super().run(tmp, task_vars)
+        result: Object = super().run(tmp, task_vars)
         start, wait, shown = time.monotonic(), float(self._task.args.get("wait", 86400)), list[str]()
         before = ""
         while True:
@@ -41,12 +37,3 @@ class ActionModule(ActionBase):
                 problem = settled.get("problem") or str(answer.get("msg") or answer.get("module_stderr"))
                 return result | answer | {"shown": shown, "failed": True, "msg": problem}
             time.sleep(LOOK)
-
-    def look(self, task_vars: Result | None) -> Result:
-        """Call the module once. A node that does not respond now may do so later."""
-        try:
-            answer: Result = self._execute_module(module_name="cairn.hci.ceph_settle", task_vars=task_vars)
-        except AnsibleConnectionFailure as error:
-            self._connection.reset()
-            return {"failed": True, "msg": str(error)}
-        return answer

@@ -54,9 +54,6 @@ def patience() -> Iterator[None]:
 class ActionModule(ActionBase):
     """Return the module's result and the clock offset, also as the fact cairn_node."""
 
-    _requires_connection = True
-    TRANSFERS_FILES = False
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, then read the clock over the connection that is now open."""
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -50,9 +50,7 @@ class ActionModule(ActionBase):
     """Return the plan, or all errors at once."""
 
     BYPASS_HOST_LOOP = True
-    TRANSFERS_FILES = False
     _requires_connection = False
-    _supports_check_mode = True
     _VALID_ARGS = frozenset(("leaving", "moving", "installing", "upgrading", "others"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

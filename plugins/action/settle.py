@@ -6,38 +6,33 @@
 from __future__ import annotations
 
 import time
-from typing import Any
 
-from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import progress
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
 
-Result = dict[str, Any]
-MODULE = "cairn.hci.settle"
 LOOK = 2.0
 # Pacemaker needs a moment to notice a change, so it must be idle twice in a row.
 LOOKS = 2
 
 
-class ActionModule(ActionBase):
+class ActionModule(PollingAction):
     """Call the module until Pacemaker is idle."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-    TRANSFERS_FILES = False
+    module = "cairn.hci.settle"
 
-    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+    def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Return the final location of all VMs. Fail with a sentence for each that is not in the expected state."""
-        result: Result = super().run(tmp, task_vars)
-        self.before: Result = dict(self._task.args.get("before") or {})
+        result: Object = super().run(tmp, task_vars)
+        self.before: Object = dict(self._task.args.get("before") or {})
         self.places = progress.places(self.before.get("vms", {}), {})
         self.shown: list[str] = []
-        self.failures: Result = {}
+        self.failures: Object = {}
         self.start = time.monotonic()
         timeout, idle = float(self._task.args.get("timeout", 3600)), 0
         while True:
-            answer = self.look(task_vars)
+            answer = self.look(task_vars, before=self.before)
             settled = answer.get("settled")
             if settled:
                 self.show(settled)
@@ -49,17 +44,7 @@ class ActionModule(ActionBase):
                 return result | self.outcome(answer, idle == LOOKS)
             time.sleep(LOOK)
 
-    def look(self, task_vars: Result | None) -> Result:
-        """Call the module once. A node that does not respond now may do so later."""
-        args = self._task.args | {"before": self.before}
-        try:
-            answer: Result = self._execute_module(module_name=MODULE, module_args=args, task_vars=task_vars)
-        except AnsibleConnectionFailure as error:
-            self._connection.reset()
-            return {"failed": True, "msg": str(error)}
-        return answer
-
-    def show(self, settled: Result) -> None:
+    def show(self, settled: Object) -> None:
         """Display what has changed since the previous call."""
         seconds = time.monotonic() - self.start
         if not self.before:
@@ -76,7 +61,7 @@ class ActionModule(ActionBase):
             Display().display(f"  {line}")
         self.shown += lines
 
-    def outcome(self, answer: Result, idle: bool) -> Result:
+    def outcome(self, answer: Object, idle: bool) -> Object:
         """Return the result, with an error for everything that is not in the expected state."""
         settled, problems = answer.get("settled"), []
         if settled is None:
@@ -97,6 +82,6 @@ class ActionModule(ActionBase):
         return done | ({"failed": True, "msg": "\n".join(problems)} if problems else {})
 
     @staticmethod
-    def expected(name: str, before: Result) -> bool:
+    def expected(name: str, before: Object) -> bool:
         """Return whether a VM should be running: it was before the change, or that is not known."""
         return "vms" not in before or before["vms"].get(name, {}).get("role") == "Started"

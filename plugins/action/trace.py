@@ -27,8 +27,6 @@ def reaches(ports: list[str], output: str) -> bool:
 class ActionModule(ActionBase):
     """Return the way of a packet in words."""
 
-    TRANSFERS_FILES = False
-    _supports_check_mode = True
     _VALID_ARGS = frozenset(("from", "to", "port"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

@@ -6,30 +6,26 @@
 from __future__ import annotations
 
 import time
-from typing import Any
 
-from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
 
-Result = dict[str, Any]
 LOOK = 2.0
 # Percent between two lines about the same VM.
 STEP = 10
 
 
-class ActionModule(ActionBase):
+class ActionModule(PollingAction):
     """Call the module until no backup is waiting or running."""
 
-    _requires_connection = True
-    _supports_check_mode = True
-    TRANSFERS_FILES = False
+    module = "cairn.hci.vm_backup"
 
-    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+    def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Return the state of the backups. Fail with a sentence for each that has failed."""
-        result: Result = super().run(tmp, task_vars)
-        answer: Result = self._execute_module(task_vars=task_vars)
+        result: Object = super().run(tmp, task_vars)
+        answer: Object = self._execute_module(task_vars=task_vars)
         patience, start = float(self._task.args.get("wait", 86400)), time.monotonic()
         shown: dict[str, tuple[str, int]] = {}
         while "backups" in answer and patience and not self._task.check_mode:
@@ -40,24 +36,13 @@ class ActionModule(ActionBase):
                 late = f"The backups are not done after {patience:g} s, and continue; see 'journalctl -u cairn-backup'."
                 return result | answer | {"failed": True, "msg": late}
             time.sleep(LOOK)
-            answer = self.look(answer, task_vars)
+            answer = self.look(task_vars, otherwise=answer, requested=True)
         failed = [line_of(name, one) for name, one in answer.get("backups", {}).items() if one["state"] == "failed"]
         changed = {"changed": True} if "backups" in answer else {}
         return result | answer | changed | ({"failed": True, "msg": "\n".join(failed)} if failed and patience else {})
 
-    def look(self, last: Result, task_vars: Result | None) -> Result:
-        """Call the module again. A node that does not respond now may do so later."""
-        try:
-            answer: Result = self._execute_module(
-                module_args=self._task.args | {"requested": True}, task_vars=task_vars
-            )
-        except AnsibleConnectionFailure:
-            self._connection.reset()
-            return last
-        return answer
-
     @staticmethod
-    def show(backups: Result, shown: dict[str, tuple[str, int]]) -> None:
+    def show(backups: Object, shown: dict[str, tuple[str, int]]) -> None:
         """Display what has changed since the previous call."""
         for name, one in backups.items():
             now = (one["state"], one["percent"] // STEP)

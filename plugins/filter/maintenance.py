@@ -10,7 +10,8 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Object, Request, plan
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Request, plan
 
 # A virtual machine that was started at the same moment may have either key.
 MARGIN = 10

@@ -33,6 +33,7 @@ LAYERS = (
 CONTROLLER = (
     {
         "plugin_utils",
+        "plugin_utils/actions",
         "plugin_utils/bootstrap",
         "plugin_utils/guest_networks",
         "plugin_utils/ha",

@@ -65,9 +65,7 @@ def end_with_parent(parent: int) -> None:
 class Dialog(ActionBase):
     """An action on the controller that may ask questions, and fails with a sentence."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
-    _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the result of `hold`."""

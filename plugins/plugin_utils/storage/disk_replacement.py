@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import Any
 
-Object = dict[str, Any]
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CAPS
 from ansible_collections.cairn.hci.plugins.module_utils.node.managed import digest
-from ansible_collections.cairn.hci.plugins.plugin_utils.reported import unchanged
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import unchanged
 
 PATH = "/etc/ceph/ceph.conf"
 FILE = {"digest": digest("key", "[global]\n"), "mode": "0644", "owner": "root", "group": "root", "changed_at": 100}

@@ -139,7 +139,6 @@ class ReportedAction(ActionBase):
     """Runs a module, unless that would change nothing. Then the task costs no connection."""
 
     _requires_connection = False
-    TRANSFERS_FILES = False
 
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Compare the task with the report, and run the module if something differs."""
