@@ -35,3 +35,16 @@ notes:
   - With C(ceph_external), C(client.admin) and C(client.libvirt) stand for the clients of the nodes and of the guests.
   - In check mode, a node without Ceph is treated as an empty cluster.
 """
+
+    # For BOOTSTRAP in the argument spec. List it first, so that it takes precedence.
+    BOOTSTRAP = r"""
+options:
+  client:
+    description: Name of the Ceph client to connect as, including its type.
+    type: str
+    default: client.bootstrap-osd
+  keyring:
+    description: Path of the keyring with the key of O(client).
+    type: path
+    default: /var/lib/ceph/bootstrap-osd/ceph.keyring
+"""

@@ -27,194 +27,102 @@ description:
 extends_documentation_fragment:
   - cairn.hci._attributes
 options:
-  bridges:
-    description: List of links to manage in one transaction. Mutually exclusive with O(name).
-    type: list
-    elements: dict
-    suboptions:
-      name:
-        description: Name of the link, at most 15 characters.
-        type: str
-        required: true
-      type:
-        description: Type of the link. V(interface) is an existing link of another type, such as a network card.
-        type: str
-        choices: [bridge, bond, vlan, interface]
-        default: bridge
-      ports:
-        description:
-          - Interfaces, bonds or VLANs that are the uplinks of the bridge. Do not list guest interfaces; they are left
-            alone.
-          - For a bond, the interfaces to combine, at least one.
-          - By default, the present ports are kept.
-        type: list
-        elements: str
-      bond:
-        description:
-          - Options of the bond. By default, its configured options are kept.
-          - Changing them recreates the bond, which briefly interrupts its traffic.
-        type: dict
-        suboptions:
-          mode: &mode
-            description:
-              - Bonding mode, which determines how the ports share traffic.
-              - V(active-backup), V(balance-tlb) and V(balance-alb) need no configuration on the switches. V(802.3ad)
-                needs LACP, and the other modes need a static port group.
-            type: str
-            choices: [active-backup, 802.3ad, balance-xor, balance-rr, balance-tlb, balance-alb, broadcast]
-            default: active-backup
-          miimon: &miimon
-            description: Interval for checking the link state of the ports in milliseconds, from 10 to 10000.
-            type: int
-            default: 100
-          lacp_rate: &lacp_rate
-            description:
-              - Interval at which the switch should send LACP packets, 30 seconds (V(slow)) or 1 second (V(fast)). For
-                V(802.3ad).
-            type: str
-            choices: [slow, fast]
-          hash_policy: &hash_policy
-            description:
-              - Packet headers that determine the port of a packet. For V(802.3ad), V(balance-xor) and V(balance-tlb).
-            type: str
-            choices: [layer2, layer3+4, layer2+3, encap2+3, encap3+4, vlan+srcmac]
-          primary: &primary
-            description: Port to use whenever it is up. For V(active-backup), V(balance-tlb) and V(balance-alb).
-            type: str
-      vlan:
-        description:
-          - Options of the VLAN. By default, its configured options are kept.
-          - Changing them recreates the VLAN, which briefly interrupts its traffic.
-        type: dict
-        suboptions:
-          id: &id
-            description: VLAN ID, from 1 to 4094.
-            type: int
-            required: true
-          interface: &interface
-            description:
-              - The interface, bond or bridge whose tagged packets the VLAN carries. It must be in the same task, or
-                already configured by this module.
-              - Use the bridge or bond instead of one of its ports.
-            type: str
-            required: true
-      vlan_aware:
-        description:
-          - Whether the bridge filters VLANs. Its uplinks carry all VLANs, with VLAN 1 untagged.
-          - Requires a kernel with VLAN filtering.
-        type: bool
-      mtu:
-        description:
-          - MTU of the link and its ports in bytes. By default, the present MTU is kept.
-          - A VLAN can't have a larger MTU than the link below it.
-        type: int
-      addresses:
-        description:
-          - IP addresses with their prefix length, such as V(192.0.2.11/24). V(dhcp) enables DHCPv4, V(auto) enables
-            IPv6 router advertisements.
-          - V(keep) keeps the addresses of the link, or of a port that it takes over, that are outside the networks of
-            the listed addresses. One that the task gives to another link moves there.
-          - The default is V(keep). An empty list removes all addresses.
-        type: list
-        elements: str
-      gateway:
-        description:
-          - Default gateways, at most one per IP version. By default, they are kept together with the addresses.
-        type: list
-        elements: str
-      dns:
-        description:
-          - Name servers. They are used only if systemd-resolved is installed. C(/etc/resolv.conf) is never changed.
-          - By default, the name servers in the link's configuration file are kept.
-        type: list
-        elements: str
-      routes:
-        description: Additional routes. By default, they are kept together with the addresses.
-        type: list
-        elements: dict
-        suboptions:
-          to:
-            description: Destination network, such as V(10.0.0.0/8).
-            type: str
-            required: true
-          via:
-            description: Gateway of the route. Omit it if the network is directly connected to the link.
-            type: str
-      vxlan:
-        description: Turn the bridge into an overlay by adding a VXLAN device, C(vxlanID), as a port.
-        type: dict
-        suboptions:
-          id:
-            description: VXLAN network identifier (VNI), from 1 to 16777215.
-            type: int
-            required: true
-          local:
-            description: Address of this node on the network that carries the overlay.
-            type: str
-            required: true
-          remotes:
-            description: Addresses of the other nodes on the same network.
-            type: list
-            elements: str
-            required: true
-          port:
-            description: UDP port of the overlay.
-            type: int
-            default: 4789
-      state:
-        description:
-          - Whether the link should exist. V(absent) removes the bridge, bond or VLAN. The addresses of a bridge or bond
-            return to its first port.
-          - An interface itself can't be removed. With V(absent), this module no longer configures it.
-        type: str
-        choices: [present, absent]
-        default: present
-  name:
+  name: &name
     description: Name of the link, at most 15 characters.
     type: str
-  type:
-    description: Type of the link. See O(bridges[].type).
+  type: &type
+    description: Type of the link. V(interface) is an existing link of another type, such as a network card.
     type: str
     choices: [bridge, bond, vlan, interface]
     default: bridge
-  ports:
-    description: Uplinks of the bridge, or the interfaces of the bond. See O(bridges[].ports).
+  ports: &ports
+    description:
+      - Interfaces, bonds or VLANs that are the uplinks of the bridge. Do not list guest interfaces; they are left
+        alone.
+      - For a bond, the interfaces to combine, at least one.
+      - By default, the present ports are kept.
     type: list
     elements: str
-  bond:
-    description: Options of the bond. See O(bridges[].bond).
+  bond: &bond
+    description:
+      - Options of the bond. By default, its configured options are kept.
+      - Changing them recreates the bond, which briefly interrupts its traffic.
     type: dict
     suboptions:
-      mode: *mode
-      miimon: *miimon
-      lacp_rate: *lacp_rate
-      hash_policy: *hash_policy
-      primary: *primary
-  vlan:
-    description: Options of the VLAN. See O(bridges[].vlan).
+      mode:
+        description:
+          - Bonding mode, which determines how the ports share traffic.
+          - V(active-backup), V(balance-tlb) and V(balance-alb) need no configuration on the switches. V(802.3ad)
+            needs LACP, and the other modes need a static port group.
+        type: str
+        choices: [active-backup, 802.3ad, balance-xor, balance-rr, balance-tlb, balance-alb, broadcast]
+        default: active-backup
+      miimon:
+        description: Interval for checking the link state of the ports in milliseconds, from 10 to 10000.
+        type: int
+        default: 100
+      lacp_rate:
+        description:
+          - Interval at which the switch should send LACP packets, 30 seconds (V(slow)) or 1 second (V(fast)). For
+            V(802.3ad).
+        type: str
+        choices: [slow, fast]
+      hash_policy:
+        description:
+          - Packet headers that determine the port of a packet. For V(802.3ad), V(balance-xor) and V(balance-tlb).
+        type: str
+        choices: [layer2, layer3+4, layer2+3, encap2+3, encap3+4, vlan+srcmac]
+      primary:
+        description: Port to use whenever it is up. For V(active-backup), V(balance-tlb) and V(balance-alb).
+        type: str
+  vlan: &vlan
+    description:
+      - Options of the VLAN. By default, its configured options are kept.
+      - Changing them recreates the VLAN, which briefly interrupts its traffic.
     type: dict
     suboptions:
-      id: *id
-      interface: *interface
-  vlan_aware:
-    description: Whether the bridge filters VLANs. See O(bridges[].vlan_aware).
+      id:
+        description: VLAN ID, from 1 to 4094.
+        type: int
+        required: true
+      interface:
+        description:
+          - The interface, bond or bridge whose tagged packets the VLAN carries. It must be in the same task, or
+            already configured by this module.
+          - Use the bridge or bond instead of one of its ports.
+        type: str
+        required: true
+  vlan_aware: &vlan_aware
+    description:
+      - Whether the bridge filters VLANs. Its uplinks carry all VLANs, with VLAN 1 untagged.
+      - Requires a kernel with VLAN filtering.
     type: bool
-  mtu:
-    description: MTU of the link and its ports in bytes. By default, the present MTU is kept.
+  mtu: &mtu
+    description:
+      - MTU of the link and its ports in bytes. By default, the present MTU is kept.
+      - A VLAN can't have a larger MTU than the link below it.
     type: int
-  addresses:
-    description: IP addresses with their prefix length, V(dhcp), V(auto) or V(keep). See O(bridges[].addresses).
+  addresses: &addresses
+    description:
+      - IP addresses with their prefix length, such as V(192.0.2.11/24). V(dhcp) enables DHCPv4, V(auto) enables
+        IPv6 router advertisements.
+      - V(keep) keeps the addresses of the link, or of a port that it takes over, that are outside the networks of
+        the listed addresses. One that the task gives to another link moves there.
+      - The default is V(keep). An empty list removes all addresses.
     type: list
     elements: str
-  gateway:
-    description: Default gateways, at most one per IP version. By default, they are kept together with the addresses.
+  gateway: &gateway
+    description:
+      - Default gateways, at most one per IP version. By default, they are kept together with the addresses.
     type: list
     elements: str
-  dns:
-    description: Name servers. See O(bridges[].dns).
+  dns: &dns
+    description:
+      - Name servers. They are used only if systemd-resolved is installed. C(/etc/resolv.conf) is never changed.
+      - By default, the name servers in the link's configuration file are kept.
     type: list
     elements: str
-  routes:
+  routes: &routes
     description: Additional routes. By default, they are kept together with the addresses.
     type: list
     elements: dict
@@ -226,8 +134,8 @@ options:
       via:
         description: Gateway of the route. Omit it if the network is directly connected to the link.
         type: str
-  vxlan:
-    description: Turn the bridge into an overlay. See O(bridges[].vxlan).
+  vxlan: &vxlan
+    description: Turn the bridge into an overlay by adding a VXLAN device, C(vxlanID), as a port.
     type: dict
     suboptions:
       id:
@@ -247,11 +155,35 @@ options:
         description: UDP port of the overlay.
         type: int
         default: 4789
-  state:
-    description: Whether the link should exist. See O(bridges[].state).
+  state: &state
+    description:
+      - Whether the link should exist. V(absent) removes the bridge, bond or VLAN. The addresses of a bridge or bond
+        return to its first port.
+      - An interface itself can't be removed. With V(absent), this module no longer configures it.
     type: str
     choices: [present, absent]
     default: present
+  bridges:
+    description:
+      - List of links to manage in one transaction, each with the options above. Mutually exclusive with O(name).
+    type: list
+    elements: dict
+    suboptions:
+      name:
+        <<: *name
+        required: true
+      type: *type
+      ports: *ports
+      bond: *bond
+      vlan: *vlan
+      vlan_aware: *vlan_aware
+      mtu: *mtu
+      addresses: *addresses
+      gateway: *gateway
+      dns: *dns
+      routes: *routes
+      vxlan: *vxlan
+      state: *state
   rollback_timeout:
     description: Seconds after which an unconfirmed change is rolled back, at least 20.
     type: int

@@ -24,6 +24,7 @@ description:
     if existing OSDs differ from these options.
 extends_documentation_fragment:
   - cairn.hci._attributes
+  - cairn.hci._ceph.bootstrap
   - cairn.hci._ceph
 options:
   device: &device
@@ -114,14 +115,6 @@ options:
   fsid:
     description: ID of the cluster. By default, it is read from O(conf).
     type: str
-  client:
-    description: Name of the Ceph client to connect as, including its type.
-    type: str
-    default: client.bootstrap-osd
-  keyring:
-    description: Path of the keyring with the key of O(client).
-    type: path
-    default: /var/lib/ceph/bootstrap-osd/ceph.keyring
   timeout:
     description: Seconds to wait for the connection, each command and the start of each daemon before the module fails.
     type: int
@@ -175,7 +168,7 @@ osds:
       db: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.osd.device import CephOsd
 
@@ -197,11 +190,9 @@ OPTIONS = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 COMMON = {
-    **CONNECTION,
+    **BOOTSTRAP,
     "ids": {"type": "list", "elements": "int", "default": []},
     "fsid": {"type": "str"},
-    "client": {"type": "str", "default": "client.bootstrap-osd"},
-    "keyring": {"type": "path", "default": "/var/lib/ceph/bootstrap-osd/ceph.keyring", "no_log": False},
     "timeout": {"type": "int", "default": 60},
 }
 

@@ -17,6 +17,7 @@ description:
   - Nodes without the OSD are left unchanged, so the task can run on all nodes.
 extends_documentation_fragment:
   - cairn.hci._attributes
+  - cairn.hci._ceph.bootstrap
   - cairn.hci._ceph
 options:
   id: &id
@@ -54,14 +55,6 @@ options:
       running: *running
       wipe: *wipe
       state: *state
-  client:
-    description: Name of the Ceph client to connect as, including its type.
-    type: str
-    default: client.bootstrap-osd
-  keyring:
-    description: Path of the keyring with the key of O(client).
-    type: path
-    default: /var/lib/ceph/bootstrap-osd/ceph.keyring
 seealso:
   - module: cairn.hci.ceph_osd_daemon_info
   - module: cairn.hci.ceph_osd_map
@@ -99,7 +92,7 @@ daemons:
       encrypted: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
 
@@ -109,16 +102,11 @@ OPTIONS = {
     "wipe": {"type": "str", "choices": ["nothing", "db", "all"], "default": "nothing"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
-COMMON = {
-    **CONNECTION,
-    "client": {"type": "str", "default": "client.bootstrap-osd"},
-    "keyring": {"type": "path", "default": "/var/lib/ceph/bootstrap-osd/ceph.keyring", "no_log": False},
-}
 
 
 def main() -> None:
     """Entry point."""
-    run_module(CephOsdDaemon, OPTIONS, COMMON)
+    run_module(CephOsdDaemon, OPTIONS, BOOTSTRAP)
 
 
 if __name__ == "__main__":

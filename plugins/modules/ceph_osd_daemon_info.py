@@ -15,20 +15,13 @@ description:
   - Returns the OSD daemons of a node and their disks, including daemons whose disk is gone.
 extends_documentation_fragment:
   - cairn.hci._attributes.info
+  - cairn.hci._ceph.bootstrap
   - cairn.hci._ceph
 options:
   id:
     description: IDs of the OSDs to return. By default, all are returned.
     type: list
     elements: str
-  client:
-    description: Name of the Ceph client to connect as, including its type.
-    type: str
-    default: client.bootstrap-osd
-  keyring:
-    description: Path of the keyring with the key of O(client).
-    type: path
-    default: /var/lib/ceph/bootstrap-osd/ceph.keyring
 seealso:
   - module: cairn.hci.ceph_osd_daemon
 """
@@ -58,20 +51,14 @@ daemons:
       encrypted: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
 from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
-
-CLIENT = {
-    **CONNECTION,
-    "client": {"type": "str", "default": "client.bootstrap-osd"},
-    "keyring": {"type": "path", "default": "/var/lib/ceph/bootstrap-osd/ceph.keyring", "no_log": False},
-}
 
 
 def main() -> None:
     """Entry point."""
-    run_info(CephOsdDaemon, CLIENT)
+    run_info(CephOsdDaemon, BOOTSTRAP)
 
 
 if __name__ == "__main__":

@@ -33,6 +33,11 @@ CONNECTION: Object = {
     "keyring": {"type": "path", "no_log": False},
     "timeout": {"type": "int", "default": 30},
 }
+# For nodes that have OSDs, and may lack the key of the administrator.
+BOOTSTRAP: Object = CONNECTION | {
+    "client": {"type": "str", "default": "client.bootstrap-osd"},
+    "keyring": {"type": "path", "default": "/var/lib/ceph/bootstrap-osd/ceph.keyring", "no_log": False},
+}
 # Number of keys of an object to read at once.
 PAGE = 1000
 # The prefix of the pools of services_clients. Others write to them, so nothing there may be taken for a part of a VM.
