@@ -30,7 +30,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 STATE = Path("/var/lib/cairn/network")
 PENDING = STATE / "pending"
-ROLLED_BACK = STATE / "rolled-back"
 CONFIRMED = STATE / "confirmed"
 LOCK = "/run/cairn-network.lock"
 KERNEL_TABLES = frozenset({"main", "local", "default"})

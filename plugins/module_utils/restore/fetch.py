@@ -60,11 +60,6 @@ def records(ioctx: Any) -> dict[str, Object]:
     return {path: json.loads(text) for path, text in read_omap(ioctx, FETCHED).items()}
 
 
-def needed_backups(ioctx: Any) -> set[str]:
-    """Return the IDs of the backups that are still needed for this."""
-    return {record["backup"] for record in records(ioctx).values()}
-
-
 def write_record(ioctx: Any, path: str, record: Object | None) -> None:
     """Write or remove the record of an image."""
     write_entry(ioctx, FETCHED, path, record)

@@ -41,7 +41,6 @@
 - name: Install the service of the storage VM
   cairn.hci.config_file:
     files: "{{ storage_vm_files }}"
-  register: _storage_vm_units
 
 - name: Enable the service of the storage VM
   ansible.builtin.systemd_service:
