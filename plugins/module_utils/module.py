@@ -120,3 +120,8 @@ def run_function(function: Callable[[Object, bool], Object], options: Object) ->
         module.exit_json(**function(module.params, module.check_mode))
     except ResourceError as error:
         module.fail_json(msg=str(error))
+
+
+def run_query(key: str, query: Callable[[Object], object], options: Object) -> None:
+    """The `main()` of a module that only reads. `query` gets the parameters; its answer is returned under `key`."""
+    run_function(lambda params, _check_mode: {"changed": False, key: query(params)}, options)

@@ -57,28 +57,22 @@ machine:
     nics: [{mac: "00:50:56:01:02:03", network: VM Network}]
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
+
+OPTIONS = {
+    "path": {"type": "path", "required": True},
+    "format": {"type": "str", "choices": ["auto", *FORMATS], "default": "auto"},
+    "verify": {"type": "bool", "default": True},
+}
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            "path": {"type": "path", "required": True},
-            "format": {"type": "str", "choices": ["auto", *FORMATS], "default": "auto"},
-            "verify": {"type": "bool", "default": True},
-        },
-        supports_check_mode=True,
+    run_query(
+        "machine", lambda params: read_machine(params["path"], params["format"], verify=params["verify"]), OPTIONS
     )
-    options = module.params
-    try:
-        machine = read_machine(options["path"], options["format"], verify=options["verify"])
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, machine=machine)
 
 
 if __name__ == "__main__":

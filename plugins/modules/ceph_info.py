@@ -65,14 +65,14 @@ ceph:
 
 from datetime import UTC, datetime
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, backup_records
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OPTIONS = {
     "wait": {"type": "int", "default": 0},
@@ -112,17 +112,18 @@ def awaited_state(cluster: Cluster, ignore: list[str], seconds: int) -> Object:
     return ceph | {"notes": notes(cluster, ceph["osds"])}
 
 
+def query_ceph(params: Object) -> Object:
+    """Return the state of Ceph, and of the backups."""
+    with Cluster(params) as cluster:
+        ceph = awaited_state(cluster, params["ignore"], params["wait"])
+        ceph["backups"] = backups(cluster, ceph["pools"])
+        ceph["notes"] += ceph["backups"]["problems"]
+    return ceph
+
+
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=CONNECTION | OPTIONS, supports_check_mode=True)
-    try:
-        with Cluster(module.params) as cluster:
-            ceph = awaited_state(cluster, module.params["ignore"], module.params["wait"])
-            ceph["backups"] = backups(cluster, ceph["pools"])
-            ceph["notes"] += ceph["backups"]["problems"]
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, ceph=ceph)
+    run_query("ceph", query_ceph, CONNECTION | OPTIONS)
 
 
 if __name__ == "__main__":

@@ -61,11 +61,11 @@ shown:
   sample: ["osd.3: 12 placement groups left, 8.4 % of the data is misplaced (after 31 s)"]
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import progress
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OPTIONS = {
     "empty": {"type": "list", "elements": "int", "default": []},
@@ -90,12 +90,7 @@ def look_at_ceph(params: Object) -> Object:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec=CONNECTION | OPTIONS, supports_check_mode=True)
-    try:
-        settled = look_at_ceph(module.params)
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=False, settled=settled)
+    run_query("settled", look_at_ceph, CONNECTION | OPTIONS)
 
 
 if __name__ == "__main__":

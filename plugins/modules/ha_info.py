@@ -65,13 +65,13 @@ ha:
     stale_locks: []
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OPTIONS = {
     "wait": {"type": "int", "default": 0},
@@ -120,11 +120,7 @@ def describe_cluster(params: Object) -> Object:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={**CONNECTION, **OPTIONS}, supports_check_mode=True)
-    try:
-        module.exit_json(changed=False, ha=describe_cluster(module.params))
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
+    run_query("ha", describe_cluster, CONNECTION | OPTIONS)
 
 
 if __name__ == "__main__":

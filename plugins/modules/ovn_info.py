@@ -53,26 +53,28 @@ ovn:
     lost: []
 """
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import Northbound
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.report import describe_networks
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+OPTIONS = {"wait": {"type": "int"}, "ignore": {"type": "list", "elements": "str", "default": []}}
+
+
+def query_ovn(params: Object) -> Object:
+    """Return the networks, and with `wait` the members of the database that are lost."""
+    northbound, seconds, ignored = Northbound(), params["wait"], params["ignore"]
+    found = describe_networks(northbound.read())
+    if seconds is not None:
+        there = wait(lambda: not northbound.lost_members(ignored), seconds)
+        found["lost"] = [] if there else northbound.lost_members(ignored)
+    return found
 
 
 def main() -> None:
     """Entry point."""
-    ignore = {"type": "list", "elements": "str", "default": []}
-    module = AnsibleModule(argument_spec={"wait": {"type": "int"}, "ignore": ignore}, supports_check_mode=True)
-    try:
-        northbound, seconds, ignored = Northbound(), module.params["wait"], module.params["ignore"]
-        found = describe_networks(northbound.read())
-        if seconds is not None:
-            there = wait(lambda: not northbound.lost_members(ignored), seconds)
-            found["lost"] = [] if there else northbound.lost_members(ignored)
-        module.exit_json(changed=False, ovn=found)
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
+    run_query("ovn", query_ovn, OPTIONS)
 
 
 if __name__ == "__main__":

@@ -86,9 +86,9 @@ moved:
 
 import time
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OPTIONS = {
     "timeout": {"type": "int", "default": 3600},
@@ -114,11 +114,7 @@ def look_at_pacemaker(since: float | None) -> Object:
 
 def main() -> None:
     """Return the state once; the action plugin repeats the call."""
-    module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
-    try:
-        module.exit_json(changed=False, settled=look_at_pacemaker(module.params["before"].get("time")))
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
+    run_query("settled", lambda params: look_at_pacemaker(params["before"].get("time")), OPTIONS)
 
 
 if __name__ == "__main__":

@@ -55,8 +55,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import records, r
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+OPTIONS = {
+    "name": {"type": "list", "elements": "str", "required": True},
+    "wait": {"type": "int", "default": 86400},
+    "requested": {"type": "bool", "default": False},
+}
 
 
 def back_up_now(params: Object, check_mode: bool) -> Object:
@@ -76,19 +82,7 @@ def back_up_now(params: Object, check_mode: bool) -> Object:
 
 def main() -> None:
     """Entry point."""
-    module = SilentModule(
-        argument_spec={
-            "name": {"type": "list", "elements": "str", "required": True},
-            "wait": {"type": "int", "default": 86400},
-            "requested": {"type": "bool", "default": False},
-            **CONNECTION,
-        },
-        supports_check_mode=True,
-    )
-    try:
-        module.exit_json(**back_up_now(module.params, module.check_mode))
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
+    run_function(back_up_now, CONNECTION | OPTIONS)
 
 
 if __name__ == "__main__":

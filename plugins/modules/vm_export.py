@@ -67,8 +67,8 @@ files:
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_vm
 
@@ -81,20 +81,21 @@ OPTIONS = {
 }
 
 
+def find_and_export(options: Object, check_mode: bool) -> Object:
+    """Export a VM; in check mode, only find it."""
+    files = []
+    with Cluster(options) as cluster:
+        pool, _nodes = cluster_settings(cluster.pool_names())
+        with VmFinder(cluster, options["pool"] or pool, options["nodes"]) as finder:
+            vm = finder.get(options["name"])
+            if not check_mode:
+                files = export_vm(finder, vm, Path(options["folder"]), options["format"])
+    return {"changed": True, "files": files}
+
+
 def main() -> None:
     """Entry point."""
-    module = SilentModule(argument_spec={**CONNECTION, **OPTIONS}, supports_check_mode=True)
-    options, files = module.params, []
-    try:
-        with Cluster(options) as cluster:
-            pool, _nodes = cluster_settings(cluster.pool_names())
-            with VmFinder(cluster, options["pool"] or pool, options["nodes"]) as finder:
-                vm = finder.get(options["name"])
-                if not module.check_mode:
-                    files = export_vm(finder, vm, Path(options["folder"]), options["format"])
-    except ResourceError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=True, files=files)
+    run_function(find_and_export, CONNECTION | OPTIONS)
 
 
 if __name__ == "__main__":
