@@ -23,12 +23,12 @@ from contextlib import suppress
 from pathlib import Path
 from stat import S_ISREG
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-FAN = 256
 # Seconds that restic may take to read the repository's index.
 STARTING = 300
 # Seconds that a mount without a lock stays in spite of errors, so that readers don't keep ending each other's.
@@ -156,7 +156,7 @@ class BackupDisk:
         with self.lock:
             handle = self.files.pop(number, None)
             if handle is None:
-                file = plain_file(self.folder, f"{self.name}/{number // FAN:04x}/{number % FAN:02x}")
+                file = plain_file(self.folder, f"{self.name}/{chunk_path(number)}")
                 handle = os.open(file, os.O_RDONLY)
             try:
                 data = b""
