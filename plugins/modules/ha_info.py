@@ -84,16 +84,15 @@ OPTIONS = {
 def state() -> Object:
     """Return what Pacemaker reports now."""
     cib, shown = cli.query(), cli.monitor()
-    resources = cli.resources(shown)
     return {
         "quorum": cli.is_ready(cib),
-        "busy": any(one["pending"] for one in resources.values()),
+        "busy": not cli.is_idle(shown),
         "nodes": cli.nodes(shown),
         "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
         "halted": sleep.halted(cib),
         "maintenance": cli.in_maintenance(shown),
         "notes": [f"{vm}: {why}." for vm, why in moves.held_by_hand(cib).items()],
-        "resources": resources,
+        "resources": cli.resources(shown),
         "failures": cli.latest_failures(shown),
     }
 

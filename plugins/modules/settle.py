@@ -104,7 +104,7 @@ def look_at_pacemaker(since: float | None) -> Object:
     resources = cli.resources(shown)
     vms = moves.vms(resources)
     return {
-        "idle": cli.is_ready(cib) and not any(one["pending"] for one in resources.values()) and cli.is_idle(shown),
+        "idle": cli.is_ready(cib) and cli.is_idle(shown),
         "time": time.time(),
         "vms": vms,
         "missing": progress.missing_vms(vms, cli.latest_failures(shown)),

@@ -88,7 +88,7 @@ def in_maintenance(shown: ET.Element) -> bool:
 def is_idle(shown: ET.Element) -> bool:
     """Whether the coordinator has nothing to do: `pending` alone would miss what it is about to start."""
     coordinator = shown.find("summary/current_dc")
-    if coordinator is None or not coordinator.get("name"):
+    if coordinator is None or not coordinator.get("name") or any(one["pending"] for one in resources(shown).values()):
         return False
     try:
         answer = ask_pacemaker("crmadmin", "--status", coordinator.get("name", ""), "--output-as=xml")

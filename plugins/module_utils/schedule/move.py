@@ -126,8 +126,7 @@ def finish_migrations() -> None:
 
     def idle() -> bool:
         time.sleep(2)
-        shown = cli.monitor()
-        return not any(one["pending"] for one in cli.resources(shown).values()) and cli.is_idle(shown)
+        return cli.is_idle(cli.monitor())
 
     # Pacemaker needs a moment to notice a change.
     wait(lambda: all(idle() for _look in range(2)), LONGEST, "Pacemaker has not become idle")
