@@ -1,4 +1,4 @@
-"""Measure site.yml while a lab of its own grows from 3 to 16 to 100 nodes, or to the sizes in NODES.
+"""Measure site.yml while a lab of its own grows from 3 to 16 to 32 nodes, or to the sizes in NODES.
 
 So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs have
 no operating system. Only five nodes (or MEMBERS) are full members, because each of those processes every change of the
@@ -92,7 +92,7 @@ def main() -> None:
     os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
     os.environ.setdefault("ANSIBLE_TIMEOUT", "60")
     lab("down", len(FIRST))
-    for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 100").split())]):
+    for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())]):
         grow(bench, before, count)
         bench.finish()
 

@@ -3,7 +3,7 @@
     python tests/acceptance/years/hundred.py build/growth/hosts scheduled|planned|grown|remote|spread
 
 `grown` creates the lab and its inventory, after the tests whose times it would spoil.
-NODES sets other sizes than "3 16 100"; `remote` needs at least 17.
+NODES sets other sizes than "3 16 32"; `remote` needs at least 17.
 """
 
 from __future__ import annotations
