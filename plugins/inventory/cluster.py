@@ -15,7 +15,7 @@ description:
   - The file must be named C(cluster.yml) or C(cluster.yaml), or end with C(.cluster.yml) or C(.cluster.yaml).
   - VMs are in the group C(vms), in their groups of the cluster's own inventory, in one named after their state, such as
     C(running) or C(stopped), and in one named after their node, such as C(on_node1).
-  - Nodes are in the group C(nodes), and in one named after their state, such as C(online) or C(in_maintenance).
+  - Nodes are in the group C(nodes), and in one named after their state, such as C(online) or C(drained).
   - The variable C(cairn) of each host has the fields that the manager's API returns, such as C(cairn.node),
     C(cairn.memory) or C(cairn.disks). C(ansible_host) is the address.
   - VMs in isolated networks are reached through the nodes, with the C(ansible_user) and key that you set for those.

@@ -78,7 +78,7 @@ def test_hosts_have_groups_for_what_they_do(manager: str, read: Read) -> None:
     found = parsed(done.stdout)
     groups = {name: set(group.get("hosts", [])) for name, group in found.items()}
     assert groups["nodes"] == {"node1", "node2"}
-    assert groups["in_maintenance"] == {"node2"}
+    assert groups["drained"] == {"node2"}
     assert groups["vms"] == {"web1", "db1", "old1", "inner1"}
     assert groups["running"] == groups["on_node1"] == {"web1", "db1"}
     assert groups["stopped"] == {"old1", "inner1"}
