@@ -236,7 +236,7 @@ bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
 
-bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"; needs 20 GiB
+bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 
 bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
 
