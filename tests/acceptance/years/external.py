@@ -8,6 +8,7 @@ Each test continues with the labs of the one before; the first one recreates bot
 from __future__ import annotations
 
 import json
+import os
 import re
 import subprocess
 import time
@@ -245,4 +246,6 @@ def left(inventory: Path) -> None:
 
 
 if __name__ == "__main__":
+    # The other cluster is built by hand, from packages that must be there.
+    os.environ.setdefault("LAB_PACKAGES", "roles")
     main(foreign, refused, used, taken, failover, cut_off, operated, saved, left)
