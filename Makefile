@@ -9,6 +9,8 @@ LAB := python3 lab/lab.py
 LINES_OF := python tests/acceptance/field.py
 # Ends a test that hangs; field.py has a limit for each of its lines.
 LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
+# A test that hangs ends the run with the stacks of all threads.
+PYTEST := pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
 APT := $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o DPkg::Lock::Timeout=300
@@ -79,7 +81,7 @@ types: venv ## run mypy
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /var/lib/dpkg/info/python3-apt.list /var/lib/dpkg/info/python3-rbd.list
 
 units: venv $(TOOLS) ## run the unit tests
-	pytest
+	$(PYTEST)
 
 # One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus.
 $(TOOLS) &:
@@ -90,7 +92,7 @@ $(TOOLS) &:
 # Debian's Chromium, Debian 13's JavaScript, and axe-core, which finds what people with disabilities could not use.
 # After the other tools, because two apt processes would block each other.
 console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a cluster that is played
-	pytest tests/console
+	$(PYTEST) tests/console
 
 $(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
 	$(APT) update

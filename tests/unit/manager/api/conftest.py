@@ -67,9 +67,9 @@ class Server:
         }
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    """Serve the demo, with a real inventory."""
+    """Serve the demo, with a real inventory. Its thread must not outlive the module: other tests fake the clock."""
     home = tmp_path_factory.mktemp("server")
     manager = demo_manager(home, real=True)
     certify(home)
