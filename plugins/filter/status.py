@@ -74,8 +74,8 @@ def status_table(
     reports = [hostvars[name].get("cairn_ha", {}).get("ha") for name in nodes]
     # A node without a quorum doesn't know the state of the cluster.
     ha = next((one for one in reports if one and one["quorum"]), None) or next((one for one in reports if one), None)
-    certificates = [one for name in nodes for one in hostvars[name].get("cairn_tls", {}).get("certificates", [])]
-    lines = unanswered(hostvars, (name for name in nodes if not sleep_state(name, ha))) + ending(certificates, 60)
+    lines = unanswered(hostvars, (name for name in nodes if not sleep_state(name, ha)))
+    lines += certificate_warnings([hostvars[name].get("cairn_tls", {}) for name in nodes])
     lines += status(nodes, next((a for a in answers if a), None), vms, ha)
     ovn = next((found["ovn"] for name in nodes if "ovn" in (found := hostvars[name].get("cairn_ovn") or {})), None)
     return "\n".join([*lines, *network_tables(hostvars[first], {name: hostvars[name] for name in vms}, ovn)])
@@ -123,6 +123,14 @@ def cluster_problems(
 def ending(certificates: list[Object], days: int = 0) -> list[str]:
     """Return a sentence for each certificate that has expired or will within `days`."""
     return expiring(certificates, days, certificate.now())
+
+
+def certificate_warnings(results: list[Object]) -> list[str]:
+    """Return which certificates expire soon, or why no node could tell, from the results of tls_certificate_info."""
+    if answer := next((one for one in results if "certificates" in one), None):
+        return ending(answer["certificates"], 60)
+    reasons = [complaint(one) for one in results if "msg" in one]
+    return [f"The expiry dates of the certificates are unknown: {reason}" for reason in reasons[:1]]
 
 
 def waiting_updates(plan: Object, hostvars: Mapping[str, Object]) -> list[str]:

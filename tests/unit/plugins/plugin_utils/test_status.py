@@ -111,6 +111,13 @@ def test_an_expired_certificate_shows() -> None:
     assert text.count("The certificate of node1 expired on 2020-01-15; run site.yml") == 1
 
 
+@pytest.mark.parametrize(("other", "count"), [({"skipped": True}, 1), ({"msg": "No."}, 1), ({"certificates": []}, 0)])
+def test_certificates_that_no_node_can_read(other: dict[str, object], count: int) -> None:
+    nodes: dict[str, dict[str, object]] = {"node1": {"cairn_tls": {"msg": "Timed out."}}, "node2": {"cairn_tls": other}}
+    text = status_table(nodes, {"nodes": list(nodes)})
+    assert text.count("The expiry dates of the certificates are unknown: Timed out.") == count
+
+
 def test_no_monitor_answers() -> None:
     assert status({"node1": facts()}, None, {})[0] == "Ceph DOES NOT ANSWER"
 
