@@ -46,6 +46,8 @@ PROC = Path("/proc")
 QUORUM = STATE / "quorum"
 # A transient attribute in Pacemaker: whether a node has storage, and how often it is sent again.
 ATTRIBUTE, SAY = "cairn-storage", 30.0
+# The longest pause after Pacemaker has failed to take it.
+RETRY = 10.0
 LOOK = 0.5
 # The next three are multiplied by ha_storage_timeout. Seconds of silence after which the storage counts as lost, and
 # then for the other nodes to notice it, too.
@@ -202,7 +204,7 @@ class Peers:
     def __init__(self) -> None:
         """Assume that the other nodes have storage."""
         self._said: str | None = None
-        self._when = 0.0
+        self._due, self._pause = 0.0, LOOK
         self._without = -math.inf
 
     @staticmethod
@@ -216,9 +218,15 @@ class Peers:
     def say(self, *, lost: bool) -> None:
         """Send the state of this node, and repeat it regularly for nodes that have restarted."""
         value = str(int(not lost))
-        if value != self._said or time.monotonic() - self._when > SAY:
-            self._said = value if self._attribute("--private", "--update", value) is not None else None
-            self._when = time.monotonic()
+        if value != self._said:
+            self._said, self._due, self._pause = value, 0.0, LOOK
+        if time.monotonic() < self._due:
+            return
+        if self._attribute("--private", "--update", value) is not None:
+            self._due, self._pause = time.monotonic() + SAY, LOOK
+        elif not lost:  # A loss can't wait: others may end their guests if they believe that this node has storage.
+            self._pause = min(2 * self._pause, RETRY)
+            self._due = time.monotonic() + self._pause
 
     def have_storage(self, storage: Storage) -> bool:
         """Whether the other nodes have had storage for the last RETURN timeouts. Must be called regularly.

@@ -183,6 +183,19 @@ def test_guests_outlive_an_outage_of_the_storage_that_ends_elsewhere_first(node:
     assert node.ended, "after this time, its own link must be broken"
 
 
+def test_an_overloaded_pacemaker_is_spared_all_but_the_loss_of_the_storage(node: Node) -> None:
+    """Others that believe an outdated report of storage would end their guests."""
+    calls = node.tools / "calls"
+    (node.tools / "attrd_updater").write_text(f'#!/bin/sh\necho "$@" >> {calls}\nexit 1\n')
+    node.watch(60)
+    assert 6 <= calls.read_text().count("--update 1") <= 10
+    for _look in range(3):
+        node.peers.say(lost=True)
+    assert calls.read_text().count("--update 0") == 3
+    node.peers.say(lost=False)
+    assert calls.read_text().endswith("--update 1\n")
+
+
 def test_a_node_that_hangs_speaks_for_no_quorum(node: Node) -> None:
     """The hanging node still reports that it has storage. With three monitors, at least two nodes must report that."""
     node.watch(5)
