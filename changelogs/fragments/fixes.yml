@@ -31,6 +31,7 @@ bugfixes:
   - >-
     An unanswered question of an AWX survey counts as not set. With an empty ``rolling_timeout``, or one such as ``1h``, nodes were rebooted
     without waiting for their VMs to leave.
+  - Rolling playbooks say after 30 seconds which of Ceph's warnings they wait for. They used to wait for an hour in silence.
   - >-
     If all monitors were lost and ``ceph_osd_wipe`` still had an old pattern, ``site.yml`` created a new cluster and erased every OSD. It
     now stops, also if the disks belong to storage VMs.

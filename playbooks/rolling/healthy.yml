@@ -1,11 +1,9 @@
 ---
 - name: Wait until the storage is healthy
-  cairn.hci.ceph_info:
-    wait: "{{ rolling_timeout | default(3600) | int(3600) }}"
+  ansible.builtin.import_tasks: await_ceph.yml
+  vars:
     # A cluster on one server may have single copies, also when two more are just joining it.
-    ignore: [OSD_FLAGS, OSDMAP_FLAGS, POOL_NO_REDUNDANCY]
-  delegate_to: "{{ speaker }}"
-  register: rolling_ceph
+    rolling_tolerated: [POOL_NO_REDUNDANCY]
 
 - name: Fail if the storage is not healthy
   ansible.builtin.assert:

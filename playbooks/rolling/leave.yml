@@ -1,11 +1,7 @@
 ---
 # Before a node goes down: check that nothing else is wrong, move its VMs away, and keep Ceph from replacing its OSDs.
 - name: Wait until the storage is healthy
-  cairn.hci.ceph_info:
-    wait: "{{ rolling_timeout | default(3600) | int(3600) }}"
-    ignore: [OSD_FLAGS, OSDMAP_FLAGS]
-  delegate_to: "{{ speaker }}"
-  register: rolling_ceph
+  ansible.builtin.import_tasks: await_ceph.yml
 
 - name: Get the nodes of the cluster
   cairn.hci.cluster_node_info:
@@ -47,11 +43,7 @@
   delegate_to: "{{ speaker }}"
 
 - name: Wait until the storage is healthy again
-  cairn.hci.ceph_info:
-    wait: "{{ rolling_timeout | default(3600) | int(3600) }}"
-    ignore: [OSD_FLAGS, OSDMAP_FLAGS]
-  delegate_to: "{{ speaker }}"
-  register: rolling_ceph
+  ansible.builtin.import_tasks: await_ceph.yml
 
 - name: Fail if the storage is not healthy any more
   ansible.builtin.assert:

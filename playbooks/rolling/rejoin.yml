@@ -10,11 +10,7 @@
   delay: 5
 
 - name: Wait until the storage is healthy
-  cairn.hci.ceph_info:
-    wait: "{{ rolling_timeout | default(3600) | int(3600) }}"
-    ignore: [OSD_FLAGS, OSDMAP_FLAGS]
-  delegate_to: "{{ speaker }}"
-  register: rolling_ceph
+  ansible.builtin.import_tasks: await_ceph.yml
 
 - name: Fail if the storage is not healthy
   ansible.builtin.assert:

@@ -81,6 +81,9 @@ class World:
                 self.daemons[str(ident)] = {"id": ident, "data": disks, "db": []}
         return {"changed": bool(disks), "osds": [{"device": disk, "changed": True} for disk in disks]}
 
+    def ceph_info(self, wait: int, **_options: Any) -> Object:
+        return {"ceph": {"healthy": wait >= self.state["heals_in"], "checks": self.state["checks"]}}
+
     def ceph_settle(self, **_options: Any) -> Object:
         return {}
 

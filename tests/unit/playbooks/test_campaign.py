@@ -55,3 +55,16 @@ def test_a_run_ends_with_a_node_that_becomes_unreachable() -> None:
     files = {path: yaml.safe_load(path.read_text()) for path in (ROOT / "playbooks").rglob("*.yml")}
     plays = [(path.name, one) for path, found in files.items() if isinstance(found, list) for one in found]
     assert not [name for name, one in plays if "serial" in one and one.get("any_errors_fatal")]
+
+
+@pytest.mark.parametrize(("heals_in", "says", "fails"), [(5, False, False), (600, True, False), (9999, True, True)])
+def test_a_long_wait_for_ceph_is_explained(play: Play, tmp_path: Path, heals_in: int, says: bool, fails: bool) -> None:
+    tasks = [{"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/healthy.yml")}]
+    playbook = tmp_path / "wait.yml"
+    playbook.write_text(yaml.safe_dump([{"hosts": "nodes", "gather_facts": False, "tasks": tasks}]))
+    checks = ["OSD_FLAGS: noout", "POOL_NO_REDUNDANCY: 1 pool", "OSD_NEARFULL: 1 nearfull osd(s)"]
+    world = {"heals_in": heals_in, "checks": checks}
+    done = play(playbook, {"nodes": {"hosts": {"node1": {"speaker": "node1"}}}}, world)
+    assert ("for Ceph, which reports OSD_NEARFULL: 1 nearfull osd(s). " in " ".join(done.text.split())) == says
+    assert (done.status != 0) == fails, done.text
+    assert [call[2]["wait"] for call in done.calls] == [30, 3570]
