@@ -82,6 +82,21 @@ def test_a_silent_node_keeps_its_last_picture(healthy: Recording) -> None:
     assert healthy.sentences == ["node2 doesn't answer the manager, but the other nodes."]
 
 
+def test_pacemaker_was_left_in_maintenance_mode(healthy: Recording) -> None:
+    pair = '<nvpair id="by-hand" name="maintenance-mode" value="true"/>'
+    healthy.cib(lambda cib: cib.replace("</cluster_property_set>", f"{pair}</cluster_property_set>", 1))
+    (sentence,) = healthy.sentences
+    assert "crm_attribute -n maintenance-mode -D" in sentence
+
+
+def test_a_vm_was_banned_by_hand(healthy: Recording) -> None:
+    ban = '<rsc_location id="cli-ban-vm-db1-on-node3" rsc="vm-db1" node="node3" score="-INFINITY"/>'
+    healthy.cib(lambda cib: cib.replace("</constraints>", f"{ban}</constraints>"))
+    (problem,) = healthy.problems
+    assert (problem.about, problem.level) == ("db1", Level.WARNING)
+    assert "crm_resource -r vm-db1 --clear" in problem.text
+
+
 def test_a_lost_node(healthy: Recording) -> None:
     healthy.watch.hear("node2", None)
     healthy.cib(away("node2", expected="member"))

@@ -30,6 +30,7 @@ class Status:
     nodes: dict[str, dict[str, Any]]
     resources: dict[str, dict[str, Any]]
     failures: dict[str, str]
+    maintenance: bool  # of the whole cluster
 
     @cached_property
     def essence(self) -> tuple[object, ...]:
@@ -70,7 +71,7 @@ def understand(text: str) -> Status:
     """Read a CIB."""
     cib = portable(ET.fromstring(text))
     shown = ask(cib, "crm_mon", "--one-shot", "--inactive")
-    return Status(cib, cli.nodes(shown), cli.resources(shown), cli.latest_failures(shown))
+    return Status(cib, cli.nodes(shown), cli.resources(shown), cli.latest_failures(shown), cli.in_maintenance(shown))
 
 
 def portable(cib: ET.Element) -> ET.Element:

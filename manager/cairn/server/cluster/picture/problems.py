@@ -6,8 +6,9 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import maintenance_problems
 
 from cairn.models import Level, Loss, NodeState, Problem, State, VmState
 from cairn.server.cluster.news.known import Known
@@ -22,7 +23,7 @@ SAID = ("OSD_DOWN", "OSD_HOST_DOWN", "OSD_ZONE_DOWN", "OSD_ROOT_DOWN", "MON_DOWN
 def problems(known: Known, state: State, losses: Sequence[Loss]) -> list[Problem]:
     """Return all problems, the urgent ones first."""
     found = chain(_cluster(known, state), _nodes(known, state), _storage(known, state), _vms(known, state))
-    more = chain(_fencing(known, state), _reserve(state, losses), _backups(known, state))
+    more = chain(_by_hand(known), _fencing(known, state), _reserve(state, losses), _backups(known, state))
     return sorted((*found, *more), key=lambda one: one.level != Level.ERROR)
 
 
@@ -122,6 +123,18 @@ def _vms(known: Known, state: State) -> Iterator[Problem]:
         elif not vm.declared and vm.state != VmState.STOPPED:
             text = f"{vm.name} runs, but the inventory doesn't have it."
             yield _problem("undeclared", text, vm.name, page="vms/virtual-machines", soon=True)
+
+
+def _by_hand(known: Known) -> Iterator[Problem]:
+    """Yield what somebody has set in Pacemaker, and no run takes back."""
+    if known.pacemaker is None:
+        return
+    page = "recovery/by-hand#what-you-undo-yourself"
+    # A single node in maintenance mode shows as not watched.
+    for text in maintenance_problems({"maintenance": known.pacemaker.maintenance, "nodes": {}}):
+        yield _problem("maintenance", text, page=page, soon=True)
+    for vm, why in moves.held_by_hand(known.pacemaker.cib).items():
+        yield _problem("held", f"{vm}: {why}.", vm, page=page, soon=True)
 
 
 def _backups(known: Known, state: State) -> Iterator[Problem]:
