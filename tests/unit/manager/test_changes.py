@@ -90,6 +90,19 @@ def test_from_proposal_to_done(changes: Changes, runs: Played) -> None:
     assert changes.inventory.log("web1")[0].author == "ops1"
 
 
+def test_prometheus_learns_which_vms_to_watch(changes: Changes, runs: Played) -> None:
+    def reaches_manager(**settings: Any) -> bool:
+        change = changes.propose([Edit(host="web1", settings=settings)], OPS1)
+        run = changes.apply(change.id, OPS1)
+        assert runs.tags[change.run] == runs.tags[run.id]
+        return "manager" in runs.tags[run.id]
+
+    assert reaches_manager(vm_monitoring=True)
+    assert not reaches_manager(vm_memory="4GiB")
+    assert reaches_manager(ansible_host="192.0.2.177")
+    assert reaches_manager(vm_monitoring=None)
+
+
 def test_overtaken(changes: Changes, runs: Played) -> None:
     """The second of two people sees what the first one has changed."""
     mine, other, elsewhere = (

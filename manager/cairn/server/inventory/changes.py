@@ -121,8 +121,16 @@ class Changes:
         rest = [edit for edit in draft.edits if edit.remove]
         return self.inventory.commit(rest, title, user, through), through
 
-    def _check(self, record: Record, user: User) -> Change:
+    def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
+        """Return how to establish a change. A run for VMs includes the manager if it has to watch other ones."""
         verb, answers, about = progress.how(record)
+        declared = self.inventory.declared
+        if "tags" in about and declared(record.base).monitored != declared(about["commit"]).monitored:
+            about["tags"] = [*about["tags"], "monitoring", "manager"]
+        return verb, answers, about
+
+    def _check(self, record: Record, user: User) -> Change:
+        verb, answers, about = self._how(record)
         if verb != "power" and not record.problems:
             record.check = self.runs.start(verb, answers, user, **about, check=True).id
             self.history.save(record)
@@ -149,7 +157,7 @@ class Changes:
                 raise Refused(*now.problems)
             if not record.merged:
                 record = self._merge(record, user, why)
-            verb, answers, about = progress.how(record)
+            verb, answers, about = self._how(record)
             vms = self.inventory.declared().vms
             if verb == "power" and any(vms.get(vm, {}).get("vm_power") != answers["power"] for vm in answers["vms"]):
                 raise Conflict(f"{record.title}: the inventory says something else by now; make a new change.")

@@ -37,6 +37,11 @@ class Declared:
         """What preflight would say before it asks the nodes."""
         return list(added([], self.findings))
 
+    @property
+    def monitored(self) -> dict[str, str]:
+        """The addresses of the VMs that Prometheus watches from inside."""
+        return {name: vm.get("ansible_host", name) for name, vm in self.vms.items() if vm.get("vm_monitoring")}
+
     def variables(self, host: str) -> dict[str, Any]:
         """Return the variables of a VM or node. Raise Missing if the inventory has none with this name."""
         found = self.find(host)
