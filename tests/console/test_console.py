@@ -73,6 +73,18 @@ def test_keyboard(console: Console) -> None:
         assert console.browser.current_url.endswith("/vms/erp1")
 
 
+def test_a_drawer_has_its_address_as_soon_as_it_shows(console: Console) -> None:
+    """Otherwise a quick Back leaves the page."""
+    console.open("/vms/erp1")
+    console.browser.execute_script("""
+        new MutationObserver(() => { window.shownAt ??= location.pathname; })
+          .observe(document.querySelector("#drawer"), { childList: true });
+    """)
+    console.press("Stop", ".actions")
+    console.see(".drawer h1", "erp1: stop")
+    assert console.browser.execute_script("return window.shownAt") == "/vms/erp1/power/stopped"
+
+
 def test_a_stop_is_seen_on_other_pages(console: Console) -> None:
     """What happens in the cluster appears on all open pages by itself."""
     console.open("/vms?text=proxy1")
