@@ -90,7 +90,8 @@ class Cluster:
         while True:
             await self._moved.wait()
             with suppress(TimeoutError):
-                await asyncio.wait_for(self._happened.wait(), GATHER_FIGURES)
+                async with asyncio.timeout(GATHER_FIGURES):
+                    await self._happened.wait()
                 await asyncio.sleep(GATHER)
             self._moved.clear()
             self._happened.clear()

@@ -74,7 +74,8 @@ async def end(process: Process) -> None:
     if process.stdin:
         process.stdin.close()
     try:
-        await asyncio.wait_for(process.wait(), LAST)
+        async with asyncio.timeout(LAST):
+            await process.wait()
     except TimeoutError:
         process.kill()
         await process.wait()

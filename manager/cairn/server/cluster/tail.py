@@ -30,7 +30,8 @@ async def tail(ssh: Ssh, address: str, vm: str) -> str:
         *ssh.command(address), command, stdin=DEVNULL, stdout=PIPE, stderr=DEVNULL
     )
     try:
-        said, _other = await asyncio.wait_for(process.communicate(), PATIENCE)
+        async with asyncio.timeout(PATIENCE):
+            said, _other = await process.communicate()
     except TimeoutError:
         process.kill()
         raise Unavailable("Its node does not answer.") from None

@@ -115,8 +115,8 @@ class News:
     async def after(self, version: int) -> int:
         """Wait for news, but not for ever. Return the version that the next call waits to be over."""
         try:
-            async with self.happened:
-                await asyncio.wait_for(self.happened.wait_for(lambda: self.version > version), BEAT)
+            async with self.happened, asyncio.timeout(BEAT):
+                await self.happened.wait_for(lambda: self.version > version)
             await asyncio.sleep(GATHER)
         except TimeoutError:
             pass

@@ -5,11 +5,13 @@ from __future__ import annotations
 import asyncio
 import os
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
 
 import pytest
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
-from cairn.server.cluster.ssh import Ssh
+from cairn.server.cluster.ssh import Ssh, end
 
 
 @pytest.fixture
@@ -57,3 +59,17 @@ def test_a_lost_line_is_news_and_comes_back() -> None:
         ssh.close()
 
     asyncio.run(asyncio.wait_for(listen(), 60))
+
+
+def test_a_shutdown_is_not_lost_when_a_connection_ends_at_the_same_moment() -> None:
+    async def cancelled() -> bool:
+        exited = asyncio.Event()
+        process: Any = SimpleNamespace(stdin=None, wait=exited.wait)
+        ending = asyncio.create_task(end(process))
+        await asyncio.sleep(0)
+        exited.set()
+        ending.cancel()
+        await asyncio.wait([ending])
+        return ending.cancelled()
+
+    assert asyncio.run(cancelled())
