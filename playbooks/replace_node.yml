@@ -1,6 +1,7 @@
 ---
 # ansible-playbook playbooks/replace_node.yml -e node=node2
 # The node is a new server with the name of the old one, or a member whose storage address changes.
+# Servers that were lost together are replaced together: -e node=node3,node4
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 
@@ -34,9 +35,9 @@
 
     - name: Fail unless the node answers, and another one with a monitor
       ansible.builtin.assert:
-        that: node_names | length == 1 and groups['replaced'] is defined and groups['replaced_speakers'] is defined
+        that: groups['replaced'] is defined and node_names is subset(groups['replaced']) and groups['replaced_speakers'] is defined
         fail_msg: >-
-          Nothing was changed: pass one node, such as -e node=node2, as soon as its new server answers at its address and another node has a
+          Nothing was changed: pass the node, such as -e node=node2, as soon as its new server answers at its address and another node has a
           monitor in quorum.
         quiet: true
       run_once: true
@@ -53,7 +54,8 @@
         name: cairn.hci.preflight
         rolespec_validate: false
       vars:
-        _preflight_moving: "{{ node_names }}"
+        # Only one member at a time may leave to change its address.
+        _preflight_moving: "{{ node_names if node_names | length == 1 else [] }}"
         _preflight_installing: true
 
 - name: Remove the OSDs that have gone with the old server
@@ -62,13 +64,13 @@
   any_errors_fatal: true
   vars_files: [node/vars.yml]
   vars:
-    node_facts: "{{ hostvars[node_names[0]].cairn_node }}"
-    node_disks: "{{ node_facts.ceph.osds | map(attribute='osd_uuid') | list }}"
+    node_facts: "{{ node_names | map('extract', hostvars, 'cairn_node') }}"
+    node_disks: "{{ node_facts | map(attribute='ceph.osds') | flatten | map(attribute='osd_uuid') | list }}"
     node_missing: >-
-      {{ node_map.osds | selectattr('host', 'equalto', node_names[0]) | rejectattr('up') | rejectattr('uuid', 'in', node_disks)
+      {{ node_map.osds | selectattr('host', 'in', node_names) | rejectattr('up') | rejectattr('uuid', 'in', node_disks)
          | map(attribute='id') }}
     # The node can't see the disks that its storage VM has.
-    node_hidden: "{{ node_facts.domains | map(attribute='name') | intersect(groups['storage_vms'] | default([])) }}"
+    node_hidden: "{{ node_facts | map(attribute='domains') | flatten | map(attribute='name') | intersect(groups['storage_vms'] | default([])) }}"
     node_lost: "{{ node_hidden | ternary([], node_missing) }}"
   tasks:
     - name: Leave the OSDs of an external cluster alone
@@ -110,7 +112,7 @@
 - name: Return the node to service
   hosts: replaced
   gather_facts: false
-  any_errors_fatal: true
+  serial: 1
   vars:
     campaign: cairn-replace
     speaker: "{{ groups['replaced_speakers'][0] }}"

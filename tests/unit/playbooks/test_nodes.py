@@ -31,16 +31,27 @@ def test_only_osds_that_have_gone_with_the_old_server_are_removed(play: Play) ->
     assert changes == [[{"id": 2, "state": "destroyed"}], [{"id": 2, "state": "absent"}]], done.text
 
 
+def test_the_servers_of_a_lost_room_are_replaced_together(play: Play) -> None:
+    """osd.4 is on a disk that was saved."""
+    hosts = {1: "node1", 2: "node2", 3: "node3", 4: "node3"}
+    osds = {str(n): {"id": n, "uuid": f"new-{n}", "host": host, "up": False} for n, host in hosts.items()}
+    world = {"osds": osds, "daemons": {"node3": {"4": {}}}, "valid": True}
+    done = play("playbooks/replace_node.yml", NODES, world, "-e", "node=node2,node3")
+    assert [osd["id"] for osd in done.osds.values() if osd.get("destroyed")] == [2, 3], done.text
+    assert not any(call[2]["moving"] for call in done.calls if call[0] == "preflight")
+
+
 def test_no_osd_is_removed_while_the_inventory_has_a_mistake(play: Play) -> None:
     osd = {"id": 2, "uuid": "old", "host": "node2", "up": False, "destroyed": False}
     done = play("playbooks/replace_node.yml", NODES, {"osds": {"2": osd}, "valid": False}, "-e", "node=node2")
     assert {call[0] for call in done.calls} == {"node_info", "preflight"}, done.text
 
 
-def test_another_node_at_the_address_of_the_new_server_is_left_alone(play: Play) -> None:
+@pytest.mark.parametrize("node", ["node2", "node1,node2"])
+def test_another_node_at_the_address_of_the_new_server_is_left_alone(play: Play, node: str) -> None:
     osd = {"id": 2, "uuid": "old", "host": "node2", "up": False, "destroyed": False}
     world = {"osds": {"2": osd}, "names": {"node2": "node3"}}
-    done = play("playbooks/replace_node.yml", NODES, world, "-e", "node=node2")
+    done = play("playbooks/replace_node.yml", NODES, world, "-e", f"node={node}")
     assert done.status != 0
     assert "as soon as its new server answers at its address" in " ".join(done.text.split())
     assert {call[0] for call in done.calls} == {"node_info"}
