@@ -98,7 +98,7 @@ verbs:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: point, title: Backup, type: point, help: "The newest one by default. A time such as 2026-12-24 means the newest one up to then.", own: true}
       - {name: new_name, title: Name of the new VM, help: "By default, the old name with -restored."}
-      - {name: network, title: Connect it to the network, type: bool, default: true}
+      - {name: connected, title: Connect it to the network, type: bool, default: true}
       - *lock
 
   - name: restore_over

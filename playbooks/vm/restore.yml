@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/vm/restore.yml -e vm=web1 [-e point=2026-12-24] [-e new_name=web1-old] [-e network=false]
+# ansible-playbook playbooks/vm/restore.yml -e vm=web1 [-e point=2026-12-24] [-e new_name=web1-old] [-e connected=false]
 # ansible-playbook playbooks/vm/restore.yml -e vm=web1 -e over=web1 [-e point=2026-12-24]
 #
 # The first form makes a new VM, web1-restored by default, and touches no other. The second one replaces the disks of web1.
@@ -17,7 +17,7 @@
     # The verb restore_over only asks for `over`.
     restore_vm: "{{ vm | default(over | default(''), true) }}"
     restore_name: "{{ over | default(new_name | default(restore_vm ~ '-restored', true), true) }}"
-    restore_network: "{{ network | default(true) | string | default(true, true) | bool }}"
+    restore_connected: "{{ connected | default(true) | string | default(true, true) | bool }}"
   tasks:
     - name: Fail if no VM is given
       ansible.builtin.assert:
@@ -30,7 +30,7 @@
 
     - name: Fail if the old VM should lose its network
       ansible.builtin.assert:
-        that: restore_network or over | default('', true) | length == 0
+        that: restore_connected or over | default('', true) | length == 0
         fail_msg: Nothing was changed, because {{ restore_vm }} would keep its network. Leave out over=, and look at a copy without one.
         quiet: true
 
@@ -68,7 +68,7 @@
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
         restore_from: "{{ restore_found.stdout | from_json }}"
-        restore_vars: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_network) }}"
+        restore_vars: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_connected) }}"
       no_log: true
 
     - name: Fail if the new VM exists

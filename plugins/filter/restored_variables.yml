@@ -6,7 +6,7 @@ DOCUMENTATION:
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns the variables that a VM had in the inventory when it was backed up. If it gets another name, it doesn't get the old addresses.
-  positional: vm, name, network
+  positional: vm, name, connected
   options:
     _input:
       description: The variables from the backup.
@@ -20,7 +20,7 @@ DOCUMENTATION:
       description: The name that it will have.
       type: str
       required: true
-    network:
+    connected:
       description: Whether it gets network interfaces.
       type: bool
       default: true
@@ -28,7 +28,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Choose the variables of a copy that nobody can reach
     ansible.builtin.set_fact:
-      new_vm: "{{ old_variables | cairn.hci.restored_variables('web1', 'web1-old', network=false) }}"
+      new_vm: "{{ old_variables | cairn.hci.restored_variables('web1', 'web1-old', connected=false) }}"
 
 RETURN:
   _value:

@@ -69,10 +69,10 @@ def is_harmless(name: str, value: Any) -> bool:
     return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:@-]*", str(value)) is not None)
 
 
-def restored_variables(variables: dict[str, Any], vm: str, name: str, network: bool = True) -> dict[str, Any]:
+def restored_variables(variables: dict[str, Any], vm: str, name: str, connected: bool = True) -> dict[str, Any]:
     """Return the variables of a VM that is restored from the backup of another one, or of itself.
 
-    A copy with another name gets addresses of its own. Without `network`, it has no interfaces.
+    A copy with another name gets addresses of its own. Unless `connected`, it has no interfaces.
     """
     found = {
         key: value
@@ -86,7 +86,7 @@ def restored_variables(variables: dict[str, Any], vm: str, name: str, network: b
             found["vm_nics"] = [
                 {key: value for key, value in nic.items() if key not in UNIQUE} for nic in found["vm_nics"]
             ]
-    if not network:
+    if not connected:
         found["vm_nics"] = []
     return found
 

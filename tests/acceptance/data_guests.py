@@ -97,7 +97,7 @@ def renamed(site: Site) -> str:
     listed = site.succeed("vm/snapshots", "-e", f"vms={RENAMED}")
     held = re.search(r"Together they hold (.*?),", listed)
     words = ("vm/restore", "-e", f"vm={RENAMED}", "-e", f"over={RENAMED}")
-    site.refuse("would keep its network", *words, "-e", "network=false")
+    site.refuse("would keep its network", *words, "-e", "connected=false")
     boots(site, RENAMED, "from disk", *words)
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, RENAMED)

@@ -53,7 +53,7 @@ def restored_copy(site: Site) -> Iterator[None]:
         site.cluster.on(node, HOLDING)
     clear_console(site, COPY)
     try:
-        site.succeed("vm/restore", "-e", f"vm={VM}", "-e", "network=false")
+        site.succeed("vm/restore", "-e", f"vm={VM}", "-e", "connected=false")
         site.adopt()
         yield
     finally:

@@ -109,7 +109,7 @@ class Proof:
         """
         vm = self.finder.find([name]).get(name)
         if vm is None:
-            raise NotNow("No node that answers has this VM; to test a removed one, restore it with -e network=false.")
+            raise NotNow("No node that answers has this VM; to test a removed one, restore it with -e connected=false.")
         need = int(ET.fromstring(vm.text).findtext("currentMemory") or 0) * KIB
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")

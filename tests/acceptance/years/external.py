@@ -222,7 +222,7 @@ def saved(inventory: Path) -> None:
     shell(THEIRS, "rbd bench --io-type write --io-size 1M --io-total 8M cairn/small.disk0")
     succeed(inventory, "site", "--tags", "base,backup", *more)
     succeed(inventory, "vm/backup", "-e", "vms=small", *more)
-    succeed(inventory, "vm/restore", "-e", "vm=small network=false", *more)
+    succeed(inventory, "vm/restore", "-e", "vm=small connected=false", *more)
     wait(lambda: re.findall("Migration", shell(NODE, "rbd --id cairn status cairn/small-restored.disk0")), 900)
     sums = {shell(THEIRS, f"rbd export cairn/{vm}.disk0 - | sha256sum") for vm in ("small", "small-restored")}
     expect(len(sums) == 1, "the restored disk differs")

@@ -65,6 +65,12 @@ def test_no_means_no(file: str, name: str, expression: str) -> None:
     assert JINJA.compile_expression(expression)(**{name: False}) is False, file
 
 
+def test_no_variable_is_a_switch_in_one_playbook_and_a_value_in_another() -> None:
+    questions = [one for verb in VERBS for one in verb.get("questions", [])]
+    switches = {one["name"] for one in questions if one.get("type") == "bool"}
+    assert not switches & {one["name"] for one in questions if one.get("type") != "bool"}
+
+
 def test_returning_a_vm_to_a_backup_takes_its_name_once() -> None:
     """The verb restore_over asks for `over` only."""
     plays = yaml.safe_load((PLAYBOOKS / "vm/restore.yml").read_text(encoding="utf-8"))

@@ -16,7 +16,7 @@ OUTDATED = {"vm_from": "backup", "vm_images": {"debian-13": {"url": "https://exa
 
 def test_a_copy_gets_addresses_of_its_own() -> None:
     assert restored_variables(OLD | OUTDATED, "web1", "web2") == {"vm_memory": "2GiB", "vm_nics": [{"network": "lan"}]}
-    assert restored_variables(OLD, "web1", "web2", network=False)["vm_nics"] == []
+    assert restored_variables(OLD, "web1", "web2", connected=False)["vm_nics"] == []
 
 
 def test_a_lost_vm_gets_everything_back() -> None:
