@@ -92,11 +92,11 @@ def run_module(resource: type[Resource], options: Object, common: Object | None 
     module.exit_json(**outcome, **given)
 
 
-def run_info(resource: type[Resource], common: Object | None = None, *, required: bool = False) -> None:
-    """The `main()` of an `_info` module: return all objects, or those named. `required`: names must be given."""
+def run_info(resource: type[Resource], common: Object | None = None) -> None:
+    """The `main()` of an `_info` module: return all objects, or those named."""
     key = resource.key
     module = AnsibleModule(
-        argument_spec={key: {"type": "list", "elements": "str", "required": required}, **(common or {})},
+        argument_spec={key: {"type": "list", "elements": "str"}, **(common or {})},
         supports_check_mode=True,
     )
     names = module.params[key]

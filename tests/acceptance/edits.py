@@ -52,7 +52,6 @@ class Edit:
 
 NETWORK = frozenset({"cairn.hci.network : Change the network of this node"})
 RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
-RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Import images, clone and grow disks"})
 SEEDS = frozenset({"cairn.hci.vm : Write the cloud-init seeds"})

@@ -25,7 +25,6 @@ OPTIONS: Object = {
     "secret": {"type": "str", "no_log": True},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
-FIELDS = ("site", "peer", "monitors", "trusted")
 
 
 def caps(pool: str) -> dict[str, str]:

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown as network_ifupdown
 from ansible_collections.cairn.hci.plugins.module_utils.network import networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, remove
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, remove
 
 FIELDS = ("type", "ports", "bond", "vlan_aware", "mtu", "addresses", "gateway", "dns", "routes", "vxlan", "vlan")
 BOND = ("mode", "miimon", "lacp_rate", "hash_policy", "primary")
@@ -479,9 +479,3 @@ def interrupts(node: NodeNetwork, wanted: Object, changes: list[Change]) -> bool
     if overlay and [change.field for change in changes] == ["vxlan"]:
         return any(overlay[key] != wanted["vxlan"][key] for key in ("id", "local", "port"))
     return any(carries(node, name) for name in touched(wanted))
-
-
-def require(holds: bool, text: str) -> None:
-    """Raise ResourceError with `text` unless it holds."""
-    if not holds:
-        raise ResourceError(text)

@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 SECONDS, TRIES = 2.0, 2
 RMCP = b"\x06\x00\xff\x07"
-OPEN, OPENED, RAKP1, RAKP2 = 0x10, 0x11, 0x12, 0x13
+OPEN, RAKP1 = 0x10, 0x12
 # Cipher suites: authentication, integrity and confidentiality algorithm, and the hash of the first.
 SUITES = {17: (3, 4, 1, "sha256"), 3: (1, 1, 1, "sha1")}
 # The levels that the fence agent can ask for. An operator may power off a node.

@@ -99,19 +99,8 @@ def cluster_ids(cib: Element) -> set[str]:
             found.add(name)
         if primitive.get("type") == "remote" and remote is not None and remote.get("id", "").startswith(REMOTE):
             found.add(name)
-    return found | _constraints(cib, CLUSTER_CONSTRAINTS)
-
-
-def vm_ids(cib: Element) -> set[str]:
-    """Return the IDs in a CIB that `cib_vms.vm_elements` created."""
-    primitives = cib.iterfind(f"configuration/resources/primitive[@template='{TEMPLATE}']")
-    return {primitive.get("id", "") for primitive in primitives} | _constraints(cib, VM_CONSTRAINTS)
-
-
-def _constraints(cib: Element, prefixes: tuple[str, ...]) -> set[str]:
-    """Return the IDs of constraints that have one of these prefixes."""
-    section = cib.find("configuration/constraints")
-    return {one.get("id", "") for one in (() if section is None else section) if one.get("id", "").startswith(prefixes)}
+    constraints = (one.get("id", "") for one in cib.iterfind("configuration/constraints/*"))
+    return found | {name for name in constraints if name.startswith(CLUSTER_CONSTRAINTS)}
 
 
 def merge(cib: Element, wanted: Wanted, ours: Iterable[str]) -> Element:

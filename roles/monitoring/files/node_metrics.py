@@ -82,16 +82,7 @@ def disk_samples(found: dict[str, Any]) -> Iterator[Sample]:
 def disks() -> Iterator[Sample]:
     """Yield the metrics of all disks. Those that sleep may go on sleeping."""
     for device in json.loads(output("smartctl", "--json", "--scan-open")).get("devices", []):
-        options = (
-            "--info",
-            "--health",
-            "--attributes",
-            "--log=devstat",
-            "--nocheck=standby",
-            "--device",
-            device["type"],
-        )
-        yield from disk_samples(json.loads(output("smartctl", "--json", *options, device["name"])))
+        yield from disk_samples(json.loads(output(*SMARTCTL, "--device", device["type"], device["name"])))
 
 
 def certificates(folder: Path = CERTIFICATES) -> Iterator[Sample]:

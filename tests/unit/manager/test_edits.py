@@ -11,7 +11,6 @@ from cairn.models import Edit
 from cairn.server.inventory import Inventory
 
 Bring = Callable[[dict[str, str]], Inventory]
-SMALL: dict[str, Any] = {"vm_memory": "4GiB"}
 
 
 def edit(**settings: Any) -> list[Edit]:

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import o
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import owner
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 from ...plugin_utils.conftest import GIB, World
@@ -139,6 +140,11 @@ def moves(answer: Element) -> Moves:
     }
 
 
+def vm_ids(found: Element) -> set[str]:
+    """Return the IDs of the resources and constraints that the module vm takes for its own."""
+    return {one.attrib["id"] for one in found.iterfind("configuration/*/*") if owner(one)}
+
+
 class Cluster:
     """A cluster in a file."""
 
@@ -147,7 +153,7 @@ class Cluster:
         self.file = folder / "cib.xml"
         self.plan = plan
         self.cib = cib.merge(empty(plan["ha"]["members"]), cluster_elements(plan["ha"]), [])
-        self.cib = cib.merge(self.cib, vm_elements(plan["ha_vms"]), cib.vm_ids(self.cib))
+        self.cib = cib.merge(self.cib, vm_elements(plan["ha_vms"]), vm_ids(self.cib))
         names = [spec["name"] for spec in plan["ha_vms"]]
         self.at: dict[str, str | None] = dict.fromkeys(names)
         full = [one["name"] for one in plan["ha"]["members"] if one["id"]]

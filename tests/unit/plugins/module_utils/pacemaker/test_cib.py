@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-from .simulator import Cluster
+from .simulator import Cluster, vm_ids
 
 Build = Callable[..., Cluster]
 UNIT = Path(__file__).parents[5] / "roles/ha/templates/pacemaker.service.j2"
@@ -61,7 +61,7 @@ def cluster(build: Build) -> Cluster:
 
 def test_the_same_again_changes_nothing(cluster: Cluster) -> None:
     cib = cluster.cib
-    ours = pacemaker_cib.cluster_ids(cib) | pacemaker_cib.vm_ids(cib)
+    ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
     wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
     assert ours == {element.get("id") for section, element in wanted if section != "nodes"}
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cib)
@@ -71,7 +71,7 @@ def test_what_an_interrupted_destroy_has_left_is_ours(cluster: Cluster) -> None:
     cib = copy.deepcopy(cluster.cib)
     left = ElementTree.SubElement(find(cib, "configuration/crm_config"), "cluster_property_set", id="cairn-destroy")
     ElementTree.SubElement(left, "nvpair", id="cairn-destroy-1", name="maintenance-mode", value="true")
-    ours = pacemaker_cib.cluster_ids(cib) | pacemaker_cib.vm_ids(cib)
+    ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
     wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
     assert "cairn-destroy" in ours
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cluster.cib)
@@ -98,13 +98,11 @@ def test_another_spelling_changes_nothing(cluster: Cluster) -> None:
         one.attrib.update(reversed(pairs))
     before = text(cib)
     wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
-    assert text(pacemaker_cib.merge(cib, wanted, pacemaker_cib.cluster_ids(cib) | pacemaker_cib.vm_ids(cib))) == before
+    assert text(pacemaker_cib.merge(cib, wanted, pacemaker_cib.cluster_ids(cib) | vm_ids(cib))) == before
 
 
 def test_what_is_not_ours_survives(cluster: Cluster) -> None:
-    made = pacemaker_cib.merge(
-        cluster.cib, [], pacemaker_cib.cluster_ids(cluster.cib) | pacemaker_cib.vm_ids(cluster.cib)
-    )
+    made = pacemaker_cib.merge(cluster.cib, [], pacemaker_cib.cluster_ids(cluster.cib) | vm_ids(cluster.cib))
     left = {section.tag: [one.get("id") for one in section] for section in find(made, "configuration")}
     assert left.pop("nodes") == ["1", "2", "3"]
     assert left == {
@@ -116,19 +114,19 @@ def test_what_is_not_ours_survives(cluster: Cluster) -> None:
 
 
 def test_each_module_removes_only_its_own(cluster: Cluster) -> None:
-    vms = pacemaker_cib.vm_ids(cluster.cib)
+    vms = vm_ids(cluster.cib)
     assert vms & pacemaker_cib.cluster_ids(cluster.cib) == set()
     assert vms >= {"vm-web1", "cairn-nodes-web1", "cairn-prefer-1-web1", "cairn-order-web1", "cairn-apart-web"}
     made = pacemaker_cib.merge(cluster.cib, [], vms)
-    assert pacemaker_cib.vm_ids(made) == set()
+    assert vm_ids(made) == set()
     assert pacemaker_cib.cluster_ids(made) == pacemaker_cib.cluster_ids(cluster.cib)
 
 
 def test_a_removed_vm_takes_its_constraints_along(cluster: Cluster) -> None:
     specs = [spec if spec["name"] != "web1" else {"name": "web1", "state": "absent"} for spec in cluster.plan["ha_vms"]]
-    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), pacemaker_cib.vm_ids(cluster.cib))
-    assert "cairn-apart-web" not in pacemaker_cib.vm_ids(made)
-    assert not [one for one in pacemaker_cib.vm_ids(made) if "web1" in one]
+    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), vm_ids(cluster.cib))
+    assert "cairn-apart-web" not in vm_ids(made)
+    assert not [one for one in vm_ids(made) if "web1" in one]
     assert text(find(made, "configuration/resources/primitive[@id='vm-web2']")) == text(
         find(cluster.cib, "configuration/resources/primitive[@id='vm-web2']")
     )
@@ -137,7 +135,7 @@ def test_a_removed_vm_takes_its_constraints_along(cluster: Cluster) -> None:
 def test_a_change_is_made_in_place(cluster: Cluster) -> None:
     specs = copy.deepcopy(cluster.plan["ha_vms"])
     specs[0] |= {"memory": "3GiB", "power": "stopped", "nodes": None}
-    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), pacemaker_cib.vm_ids(cluster.cib))
+    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), vm_ids(cluster.cib))
     order = [[one.get("id") for one in find(cib, "configuration/resources")] for cib in (cluster.cib, made)]
     assert order[0] == order[1]
     web1 = find(made, "configuration/resources/primitive[@id='vm-web1']")
@@ -149,7 +147,7 @@ def test_a_change_is_made_in_place(cluster: Cluster) -> None:
         "memory": str(3072 + 96),
         "vcpus": "1",
     }
-    assert pacemaker_cib.vm_ids(cluster.cib) - pacemaker_cib.vm_ids(made) == {"cairn-nodes-web1"}
+    assert vm_ids(cluster.cib) - vm_ids(made) == {"cairn-nodes-web1"}
 
 
 def test_a_node_keeps_what_others_gave_it(cluster: Cluster) -> None:

@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import
 
 from tests.unit.programs import load_program
 
-from .simulator import Cluster, gib
+from .simulator import Cluster, gib, vm_ids
 
 Build = Callable[..., Cluster]
 
@@ -192,7 +192,7 @@ def test_a_running_vm_goes_to_an_older_processor_only_if_no_other_node_can_take_
     # node2 is fuller than node3, where web1 would restart.
     cluster = build({"web1": {"vm_prefer": ["node1"]}} | many(5, vm_nodes=["node2"]))
     specs = [spec | {"closed": {"node3"} if spec["name"] == "web1" else set()} for spec in cluster.plan["ha_vms"]]
-    cluster.cib = cib.merge(cluster.cib, vm_elements(specs), cib.vm_ids(cluster.cib))
+    cluster.cib = cib.merge(cluster.cib, vm_elements(specs), vm_ids(cluster.cib))
     assert cluster.valid() == ""
     assert (cluster.decide(), cluster.at["web1"]) == ({}, "node1")
     cluster.standby("node1", on=True)
