@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import importlib
 import json
-import os
-import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -14,7 +12,8 @@ from typing import Any
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.unit.programs import ansible
+
 ModuleRunner = Callable[..., dict[str, Any]]
 PlayRunner = Callable[..., str]
 
@@ -26,9 +25,7 @@ def run_plays(tmp_path: Path) -> PlayRunner:
     def run(plays: list[dict[str, Any]], *options: str) -> str:
         (tmp_path / "play.yml").write_text(json.dumps(plays))
         own = ("-i", "localhost,", "-c", "local", "-e", f"ansible_python_interpreter={sys.executable}")
-        command = [sys.executable, "-m", "ansible", "playbook", *own, str(tmp_path / "play.yml"), *options]
-        environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-        done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+        done = ansible("playbook", *own, tmp_path / "play.yml", *options)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout + done.stderr
 

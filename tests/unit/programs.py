@@ -1,10 +1,36 @@
-"""The programs that roles copy to the nodes."""
+"""Programs under test: Ansible, and those that roles copy to the nodes."""
 
 from __future__ import annotations
 
 import importlib.util
+import json
+import os
+import subprocess
+import sys
 from pathlib import Path
 from types import ModuleType
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+# The variables of a host that is this machine.
+LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+Done = subprocess.CompletedProcess[str]
+
+
+def ansible(*words: str | Path, **variables: str) -> Done:
+    """Run a command of Ansible, such as "playbook", with our ansible.cfg and these environment variables."""
+    command = (sys.executable, "-m", "ansible", *words)
+    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **variables}
+    return subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+
+
+def run_playbook(folder: Path, inventory: dict[str, Any], plays: list[Any], *options: str, fails: bool = False) -> Done:
+    """Write an inventory and plays to a folder, and run them. They must succeed, unless `fails`."""
+    (folder / "hosts").write_text(json.dumps(inventory))
+    (folder / "play.yml").write_text(json.dumps(plays))
+    done = ansible("playbook", "-i", folder / "hosts", folder / "play.yml", *options)
+    assert bool(done.returncode) == fails, done.stdout + done.stderr
+    return done
 
 
 def load_program(path: Path) -> ModuleType:

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
-import sys
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import LOCAL, ansible
 
 ROOT = Path(__file__).resolve().parents[3]
 # What people run. Other folders have parts of these.
@@ -50,21 +49,14 @@ def play(tmp_path: Path) -> Play:
         (plugins / "action" / path.name).symlink_to(FAKE)
 
     def run(playbook: str | Path, inventory: dict[str, Any], world: dict[str, Any], *options: str) -> Run:
-        local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False}
+        local = LOCAL | {"ansible_become": False}
         (tmp_path / "hosts").write_text(json.dumps(inventory | {"all": {"vars": local}}))
         file = tmp_path / "world"
         empty: dict[str, Any] = {"osds": {}, "daemons": {}, "empty": {}, "judged": {}, "nodes": [], "calls": []}
         empty["names"] = {}
         file.write_text(json.dumps(empty | world))
-        line = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), str(ROOT / playbook)]
-        environment = {
-            **os.environ,
-            "ANSIBLE_COLLECTIONS_PATH": str(tmp_path),
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_NOCOLOR": "1",
-            "CAIRN_WORLD": str(file),
-        }
-        done = subprocess.run([*line, *options], capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+        environment = {"ANSIBLE_COLLECTIONS_PATH": str(tmp_path), "CAIRN_WORLD": str(file)}
+        done = ansible("playbook", "-i", tmp_path / "hosts", ROOT / playbook, *options, **environment)
         after = json.loads(file.read_text())
         return Run(done.returncode, done.stdout + done.stderr, after["calls"], after["osds"])
 

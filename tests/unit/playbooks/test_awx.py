@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import yaml
 from ansible_collections.cairn.hci.plugins.filter.job_templates import job_templates
+
+from tests.unit.programs import ansible
 
 from .conftest import ROOT
 
@@ -47,10 +46,8 @@ def test_an_inventory_that_awx_can_not_read_is_refused(tmp_path: Path) -> None:
     (tmp_path / "secrets.yml").write_text("$ANSIBLE_VAULT;1.1;AES256\n")  # Only jobs look it up.
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/other.yml").write_text("$ANSIBLE_VAULT;1.1;AES256\n")
-    line = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), "playbooks/awx.yml"]
-    environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "CONTROLLER_HOST": "http://127.0.0.1:1"}
-    settings = ["-e", "{awx_project: x, awx_image: x, awx_credentials: {}}"]
-    done = subprocess.run([*line, *settings], capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+    options = ("-i", tmp_path / "hosts", "-e", "{awx_project: x, awx_image: x, awx_credentials: {}}")
+    done = ansible("playbook", "playbooks/awx.yml", *options, CONTROLLER_HOST="http://127.0.0.1:1")
     assert "group_vars/other.yml is encrypted as a whole" in " ".join(done.stdout.split())
     assert "secrets.yml" not in done.stdout
     assert done.returncode != 0

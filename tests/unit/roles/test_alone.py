@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
+
+from tests.unit.programs import ansible
 
 ROOT = Path(__file__).resolve().parents[3]
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.name not in ("cairn", "installer", "preflight"))
@@ -26,10 +25,7 @@ def output(tmp_path_factory: pytest.TempPathFactory) -> str:
     ]
     path = tmp_path_factory.mktemp("alone") / "play.yml"
     path.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-    command = [sys.executable, "-m", "ansible", "playbook", "--check", "-i", "localhost,", "-c", "local", str(path)]
-    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    environment["ANSIBLE_STDOUT_CALLBACK"] = "default"
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
+    done = ansible("playbook", "--check", "-i", "localhost,", "-c", "local", path, ANSIBLE_STDOUT_CALLBACK="default")
     return " ".join(done.stdout.split())
 
 

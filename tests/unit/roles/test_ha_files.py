@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import json
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 import yaml
+
+from tests.unit.programs import LOCAL, run_playbook
 
 ROLE = Path(__file__).parents[3] / "roles/ha"
 
@@ -37,10 +36,7 @@ def test_a_member_gets_no_other_key_than_the_rest(tmp_path: Path, running: bool,
         "vars_files": [str(ROLE / "vars/main.yml")],
         "tasks": [{"ansible.builtin.debug": {"msg": "kept: {{ ha_kept_keys | length > 0 }}"}}],
     }
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-    (tmp_path / "hosts").write_text(json.dumps({"nodes": {"hosts": {"node1": None, "node2": None}}}))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), str(tmp_path / "play.yml")]
-    told = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROLE.parents[1]).stdout
+    told = run_playbook(tmp_path, {"nodes": {"hosts": {"node1": None, "node2": None}}}, [play]).stdout
     assert f"kept: {kept}" in told
     assert f"kept: {not kept}" not in told
 
@@ -74,12 +70,7 @@ def test_the_configuration_of_nut(tmp_path: Path) -> None:
             }
         ],
     }
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    (tmp_path / "hosts").write_text(json.dumps({"all": {"hosts": {"node1": local}}}))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), str(tmp_path / "play.yml")]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROLE.parents[1])
-    assert done.returncode == 0, done.stdout
+    run_playbook(tmp_path, {"all": {"hosts": {"node1": LOCAL}}}, [play])
     monitor, drivers = ((tmp_path / name).read_text() for name in ("upsmon.conf", "ups.conf"))
     assert 'MONITOR ups@localhost 1 "cairn" "' in monitor
     assert 'MONITOR nas@192.0.2.9 1 "me" "a\\"b\\\\c" secondary\n' in monitor

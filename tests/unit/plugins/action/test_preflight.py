@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[4]
+from tests.unit.programs import run_playbook
+
 INVENTORY: dict[str, Any] = {
     "nodes": {"hosts": {f"node{n}": {"ansible_host": f"192.0.2.1{n}"} for n in (1, 2, 3)}},
     "vms": {
@@ -26,18 +23,8 @@ PLAYBOOK = [
 ]
 
 
-def playbook(directory: Path, inventory: dict[str, Any], path: Path) -> subprocess.CompletedProcess[str]:
-    """Run a playbook."""
-    (directory / "hosts").write_text(json.dumps(inventory))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", str(directory / "hosts"), str(path)]
-    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    return subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
-
-
 def test_a_bad_inventory_ends_the_play(tmp_path: Path) -> None:
-    (tmp_path / "play.yml").write_text(json.dumps(PLAYBOOK))
-    done = playbook(tmp_path, INVENTORY, tmp_path / "play.yml")
-    assert done.returncode != 0
+    done = run_playbook(tmp_path, INVENTORY, PLAYBOOK, fails=True)
     lines = [line.strip() for line in done.stdout.splitlines()]
     size = "web2: vm_memory: '512' is not a size; write a positive number with a unit, such as 20GiB or 512MiB."
     assert size in lines
@@ -50,17 +37,14 @@ def test_a_bad_inventory_ends_the_play(tmp_path: Path) -> None:
 def test_a_status_without_any_answer_is_an_error(tmp_path: Path) -> None:
     address = {"ansible_host": "127.0.0.1", "ansible_port": 9}
     silent = {"nodes": {"hosts": {"node1": None, "node2": None}, "vars": address}}
-    done = playbook(tmp_path, silent, ROOT / "playbooks/status.yml")
+    done = run_playbook(tmp_path, silent, [{"import_playbook": "cairn.hci.status"}], fails=True)
     assert "DOES NOT ANSWER" in done.stdout
     assert "None of node1, node2 answers" in done.stdout
-    assert done.returncode != 0
 
 
 def test_another_run_is_the_only_problem_to_report(tmp_path: Path) -> None:
     """What is wrong with the nodes may be the work of that run."""
     answer = {"_preflight_node": {"holder": {"user": "alice"}, "msg": "Alice is changing this cluster."}}
-    (tmp_path / "play.yml").write_text(json.dumps(PLAYBOOK))
-    done = playbook(tmp_path, INVENTORY | {"nodes": INVENTORY["nodes"] | {"vars": answer}}, tmp_path / "play.yml")
-    assert done.returncode != 0
+    done = run_playbook(tmp_path, INVENTORY | {"nodes": INVENTORY["nodes"] | {"vars": answer}}, PLAYBOOK, fails=True)
     assert "Alice is changing this cluster." in done.stdout
     assert "vm_memory" not in done.stdout

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -16,7 +14,8 @@ from typing import Any
 import pytest
 from cairn.models import Nic, Node, NodeState, State, Vm, VmState
 
-ROOT = Path(__file__).resolve().parents[4]
+from tests.unit.programs import ansible
+
 GIB = 2**30
 NODES = [
     Node(name="node1", state=NodeState.ONLINE, address="192.0.2.11"),
@@ -65,10 +64,8 @@ def read(tmp_path: Path) -> Read:
 
     def run(options: dict[str, Any] | None = None, **variables: str) -> subprocess.CompletedProcess[str]:
         (tmp_path / "cluster.yml").write_text(json.dumps({"plugin": "cairn.hci.cluster"} | (options or {})))
-        command = [sys.executable, "-m", "ansible", "inventory", "-i", str(tmp_path / "cluster.yml"), "--list"]
-        environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **variables}
         strict = {"ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true"}
-        return subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment | strict)
+        return ansible("inventory", "-i", tmp_path / "cluster.yml", "--list", **variables, **strict)
 
     return run
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
+
+from tests.unit.programs import run_playbook
 
 ROOT = Path(__file__).resolve().parents[4]
 ROLE = ROOT / "roles/monitoring"
@@ -46,10 +47,7 @@ def render(tmp_path_factory: pytest.TempPathFactory) -> Render:
                 }
             ],
         }
-        (folder / "play.yml").write_text(json.dumps([play]))
-        (folder / "hosts").write_text(json.dumps(HOSTS))
-        command = [sys.executable, "-m", "ansible", "playbook", "-i", str(folder / "hosts"), str(folder / "play.yml")]
-        subprocess.run([*command, "-e", json.dumps(variables)], check=True, cwd=ROOT, stdout=subprocess.DEVNULL)
+        run_playbook(folder, HOSTS, [play], "-e", json.dumps(variables))
         for file in json.loads((folder / "files.json").read_text()):
             text = file.get("content") or file["secret"]
             (folder / Path(file["path"]).name).write_text(text.replace("/etc/prometheus/", f"{folder}/"))

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import json
 import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+
+from tests.unit.programs import LOCAL, run_playbook
 
 ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
@@ -124,10 +123,5 @@ def run(tmp_path: Path, having: list[str], tasks: list[Any], tool: str, hosts: s
         "environment": {"PATH": f"{tmp_path}:{os.environ['PATH']}", "CALLS": str(log)},
         "tasks": tasks,
     }
-    (tmp_path / "play.yml").write_text(json.dumps([gather, play]))
-    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    (tmp_path / "hosts").write_text(json.dumps({"all": {"hosts": dict.fromkeys(NODES, local)}}))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), str(tmp_path / "play.yml")]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROLE.parents[1])
-    assert done.returncode == 0, done.stdout
+    run_playbook(tmp_path, {"all": {"hosts": dict.fromkeys(NODES, LOCAL)}}, [gather, play])
     return log.read_text().splitlines()

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
+
+from tests.unit.programs import LOCAL, run_playbook
 
 ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
@@ -61,12 +61,7 @@ def written(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
             }
         ],
     }
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    (tmp_path / "hosts").write_text(json.dumps({"all": {"hosts": dict.fromkeys(NODES, local)}}))
-    command = [sys.executable, "-m", "ansible", "playbook", "-i", str(tmp_path / "hosts"), str(tmp_path / "play.yml")]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROLE.parents[1])
-    assert done.returncode == 0, done.stdout
+    run_playbook(tmp_path, {"all": {"hosts": dict.fromkeys(NODES, LOCAL)}}, [play])
     found: dict[str, str] = json.loads((tmp_path / "files").read_text())
     return found
 
