@@ -6,11 +6,11 @@ import os
 import shlex
 import signal
 import time
-from collections.abc import Callable
 from pathlib import Path
 from types import ModuleType
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 
 from tests.unit.programs import load_program
 
@@ -46,14 +46,6 @@ class Bmc:
         return ""
 
 
-def wait(what: Callable[[], bool]) -> bool:
-    """Wait for a condition; return whether it became true."""
-    end = time.monotonic() + SECONDS
-    while not what() and time.monotonic() < end:
-        time.sleep(0.01)
-    return what()
-
-
 def begin(agent: ModuleType, action: str) -> int:
     """Run the agent in its own process group, as Pacemaker does; return its process ID."""
     if child := os.fork():
@@ -75,10 +67,10 @@ def test_a_node_that_was_switched_off_late_is_switched_on_again(
     bmc = Bmc(tmp_path / "log", 0.3)
     monkeypatch.setattr(agent, "ask", bmc)
     begun = begin(agent, "off")
-    assert wait(lambda: bmc.asked() == ["off"])
+    assert wait(lambda: bmc.asked() == ["off"], SECONDS, pause=0.01)
     os.killpg(begun, signal.SIGKILL)
     os.waitpid(begun, 0)
-    assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"])
+    assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
 
 
 def test_nobody_waits_for_a_node_to_be_on(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -87,7 +79,7 @@ def test_nobody_waits_for_a_node_to_be_on(agent: ModuleType, tmp_path: Path, mon
     monkeypatch.setitem(agent.PAUSE, "on", 0)
     assert os.waitpid(begin(agent, "on"), 0)[1] == 0
     assert len(bmc.asked()) <= 1
-    assert wait(lambda: bmc.asked().count("on") == 3), "unanswered requests are repeated"
+    assert wait(lambda: bmc.asked().count("on") == 3, SECONDS, pause=0.01), "unanswered requests are repeated"
 
 
 def test_a_bmc_that_is_silent_has_not_switched_off(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,6 +15,7 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 
 from tests.unit.programs import load_program
 
@@ -228,10 +229,7 @@ def test_an_outage_leaves_no_connections_behind(node: Node) -> None:
     node.quorum.held = False
     for node.monitors.away in (True, False, True, False):
         node.watch(60)
-    until = time.monotonic() + 10
-    while len(node.monitors.clients) > 1 and time.monotonic() < until:
-        time.sleep(0.01)
-    assert len(node.monitors.clients) == 1
+    assert wait(lambda: len(node.monitors.clients) == 1, 10)
 
 
 @pytest.mark.parametrize("pacemaker", ["runs, or stops", "has ended"])

@@ -6,13 +6,13 @@ import os
 import subprocess
 import sys
 import threading
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 import uvicorn
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from cairn.server.app import create_app
 from cairn.server.manager import Manager
 from fastapi.testclient import TestClient
@@ -85,8 +85,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     serving = uvicorn.Server(config)
     thread = threading.Thread(target=serving.run)
     thread.start()
-    while not serving.started:
-        time.sleep(0.05)
+    assert wait(lambda: serving.started, 300, pause=0.05)
     port = serving.servers[0].sockets[0].getsockname()[1]
     yield Server(f"https://127.0.0.1:{port}", home / "ca.pem", home)
     serving.should_exit = True

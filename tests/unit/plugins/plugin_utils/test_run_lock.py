@@ -5,10 +5,10 @@ from __future__ import annotations
 import signal
 import subprocess
 import time
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
 
@@ -16,14 +16,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
 def execute(command: str) -> int:
     """Run a command on the node, which is this machine."""
     return subprocess.run(["sh", "-c", command], capture_output=True, check=False).returncode
-
-
-def soon(condition: Callable[[], bool]) -> bool:
-    """Whether a condition is met within some seconds."""
-    deadline = time.monotonic() + 10
-    while not condition() and time.monotonic() < deadline:
-        time.sleep(0.05)
-    return condition()
 
 
 @pytest.fixture
@@ -41,11 +33,11 @@ def test_the_lock_of_a_killed_run_is_released(file: Path) -> None:
         assert lock.take_lock(run) is None
         taken = file.stat().st_mtime_ns
         run_lock.keep_lock(execute, run)
-        assert soon(lambda: file.stat().st_mtime_ns > taken)
+        assert wait(lambda: file.stat().st_mtime_ns > taken, 10, pause=0.05)
         assert "alice" in file.read_text()
         main.kill()
         # Nobody has waited for it yet, as in a container without init.
-        assert soon(lambda: file.read_text() == "")
+        assert wait(lambda: file.read_text() == "", 10, pause=0.05)
 
 
 def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -53,7 +45,7 @@ def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pyt
     with subprocess.Popen(["sleep", "60"]) as main:
         run = run_lock.describe_run({}) | {"process": main.pid}
         run_lock.keep_lock(execute, run)
-        assert soon(lambda: file.exists() and run["id"] in file.read_text())
+        assert wait(lambda: file.exists() and run["id"] in file.read_text(), 10, pause=0.05)
         file.write_text('{"id": "another"}')
         assert main.wait(10) == -signal.SIGTERM
 
@@ -62,7 +54,7 @@ def test_a_run_goes_on_while_another_one_tries_to_start(file: Path) -> None:
     with subprocess.Popen(["sleep", "60"]) as main:
         run = run_lock.describe_run({}) | {"process": main.pid}
         run_lock.keep_lock(execute, run)
-        assert soon(lambda: file.exists() and run["id"] in file.read_text())
+        assert wait(lambda: file.exists() and run["id"] in file.read_text(), 10, pause=0.05)
         file.write_text('{"id": "another"}')
         time.sleep(1)
         assert main.poll() is None

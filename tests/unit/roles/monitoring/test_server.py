@@ -17,6 +17,7 @@ from typing import Any, ClassVar
 
 import pytest
 import yaml
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 
 from .conftest import ROLE, Render
 
@@ -104,9 +105,7 @@ def send(*alerts: dict[str, Any]) -> None:
 def test_a_lost_node_is_one_message() -> None:
     consequences = [alert("OsdDown", node="node1"), alert("LinkDown", node="node1"), alert("StorageWarning")]
     send(alert("NodeDown", node="node1"), *consequences)
-    deadline = time.monotonic() + 300
-    while not (Mailbox.mails and Hook.posts) and time.monotonic() < deadline:
-        time.sleep(0.1)
+    assert wait(lambda: bool(Mailbox.mails and Hook.posts), 300)
     (mail,), (post,) = Mailbox.mails, Hook.posts
     assert mail["Subject"] == "node1 does not answer."
     assert mail["To"] == mail["From"] == "ops@example.com"
