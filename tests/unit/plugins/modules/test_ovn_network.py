@@ -2,26 +2,18 @@
 
 from __future__ import annotations
 
-import json
-import os
 import re
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
-from ansible_collections.cairn.hci.plugins.module_utils.ovn import database
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import Northbound
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac
 
-pytest.importorskip("ovs")
-SCHEMA = Path("/usr/share/ovn/ovn-nb.ovsschema")
-if not SCHEMA.exists():
-    pytest.skip("needs the package ovn-central", allow_module_level=True)
 Configure = Callable[..., dict[str, Any]]
 WEB1, WEB2, DB1 = (f"52:54:00:00:00:0{number}" for number in (1, 2, 3))
 RULE: dict[str, Any] = {"protocol": "tcp", "ports": [80, 80], "group": None, "cidrs": []}
@@ -60,33 +52,6 @@ PLAN: dict[str, Any] = {
     "hosts": ["192.0.2.11", "192.0.2.12"],
     "undeclared": [],
 }
-
-
-@pytest.fixture
-def northbound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
-    """The environment for ovn-nbctl and ovn-trace: empty databases, and the daemon that derives one from the other."""
-    schema = json.loads(SCHEMA.read_text())
-    # Debian 12 lacks it.
-    text = {"type": {"key": "string", "value": "string", "min": 0, "max": "unlimited"}}
-    schema["tables"]["DNS"]["columns"].setdefault("options", text)
-    (tmp_path / "nb.schema").write_text(json.dumps(schema))
-    remotes = {name: f"unix:{tmp_path}/{name}.socket" for name in ("nb", "sb")}
-    commands = [["ovn-northd", f"--ovnnb-db={remotes['nb']}", f"--ovnsb-db={remotes['sb']}"]]
-    for name, file in (("nb", tmp_path / "nb.schema"), ("sb", SCHEMA.with_name("ovn-sb.ovsschema"))):
-        subprocess.run(["ovsdb-tool", "create", tmp_path / name, file], check=True)
-        commands.insert(0, ["ovsdb-server", f"--remote=p{remotes[name]}", str(tmp_path / name)])
-    running = [
-        subprocess.Popen([*command, f"--unixctl={tmp_path}/{place}"], stderr=subprocess.DEVNULL)
-        for place, command in enumerate(commands)
-    ]
-    (tmp_path / "environment").write_text(f'OVN_NB_DB="{remotes["nb"]}"\nOVN_SB_DB="{remotes["sb"]}"\n')
-    monkeypatch.setattr(database, "SETTINGS", tmp_path / "environment")
-    while not (tmp_path / "nb.socket").exists():
-        time.sleep(0.01)
-    yield os.environ | {"OVN_NB_DB": remotes["nb"], "OVN_SB_DB": remotes["sb"]}
-    for process in running:
-        process.terminate()
-        process.wait()
 
 
 @pytest.fixture
