@@ -104,6 +104,10 @@ def test_a_folder_can_be_taken_in_at_a_glance() -> None:
     assert {name: size for name, size in sizes.items() if size > MOST_FILES and name not in CALLED} == {}
 
 
+def test_a_task_file_has_under_80_lines() -> None:
+    assert [path for path in ROOT.glob("roles/*/tasks/*.yml") if path.read_text().count("\n") >= 80] == []
+
+
 def test_a_name_has_one_meaning() -> None:
     files = [path for path in PLUGINS.rglob("*.py") if folder(path) != "doc_fragments"]
     places: dict[str, list[str]] = {}

@@ -1,62 +1,6 @@
 ---
-- name: Copy the images from the controller to a monitor
-  ansible.builtin.include_tasks: upload.yml
-  when: cairn_plan.uploads | length > 0
-
-- name: Restore disks from backups
-  cairn.hci.restored_vm:
-    vms: "{{ cairn_plan.restores }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.restores | length > 0
-
-- name: Move disks to their pools
-  cairn.hci.vm_disk:
-    vms: "{{ cairn_plan.moves }}"
-    pool: "{{ cairn_plan.vm_pool }}"
-    nodes: "{{ cairn_plan.nodes.keys() | list }}"
-    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
-    ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.moves | length > 0
-
-- name: Clone the disks of other VMs
-  cairn.hci.vm_clone:
-    clones: "{{ cairn_plan.clones }}"
-    pool: "{{ cairn_plan.vm_pool }}"
-    nodes: "{{ cairn_plan.nodes | list }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.clones | length > 0
-
-- name: Import images, clone and grow disks
-  cairn.hci.rbd_image:
-    images: "{{ cairn_plan.images + cairn_plan.disks }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-
-# A killed run may have left them behind.
-- name: Remove the copied images
-  ansible.builtin.file:
-    path: /var/tmp/cairn.hci
-    state: absent
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.uploads | length > 0 or hostvars[cairn_plan.speaker].cairn_node.uploads
-
-- name: Write the cloud-init seeds
-  cairn.hci.cloud_init_seed:
-    seeds: "{{ cairn_plan.seeds | cairn.hci.with_user_data(hostvars) }}"
-  # With pipelining, no password is written to a file on the controller.
-  vars:
-    ansible_pipelining: true
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
+- name: Prepare the disks and seeds
+  ansible.builtin.import_tasks: disks.yml
 
 - name: Configure the isolated networks
   ansible.builtin.include_tasks: networks.yml
@@ -120,17 +64,5 @@
   loop_control:
     label: "{{ item.name }}"
 
-- name: Move the disks of removed VMs to the trash
-  cairn.hci.rbd_image:
-    images: "{{ cairn_plan.disks_absent }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.disks_absent | length > 0
-
-- name: Remove the seeds of removed VMs
-  cairn.hci.cloud_init_seed:
-    seeds: "{{ cairn_plan.seeds_absent }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.seeds_absent | length > 0
+- name: Remove the disks and seeds of removed VMs
+  ansible.builtin.import_tasks: remove.yml

@@ -1,0 +1,42 @@
+---
+- name: Create the Ceph key for fencing
+  cairn.hci.ceph_key:
+    name: client.fence
+    caps: {mon: 'allow r, allow command "osd blocklist", allow command "osd down"'}
+    with_secret: true
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  no_log: true
+  register: _ha_key
+  when: not cairn_external
+
+# Corosync can't change the address of a node that it knows, so it must forget the node first. The node itself is stopped.
+- name: Let Corosync forget the nodes whose address changes
+  ansible.builtin.include_tasks: forget.yml
+  when: ha_moved | length > 0 and cairn_node.ha.running
+
+- name: Stop a pacemaker_remote that was started without this cluster's settings
+  ansible.builtin.systemd_service:
+    name: "{{ ha_service }}"
+    state: stopped
+  when: ha_remote and cairn_node.services[ha_service].running and not cairn_node.ha.settings
+
+- name: Configure Corosync and Pacemaker, and install the agents and BMC passwords
+  cairn.hci.config_file:
+    files: >-
+      {{ (ha_units + ha_files
+          + ha_remote | ternary([], hostvars | cairn.hci.password_files(cairn_plan.nodes)
+                                    + ha_corosync_files | map('combine', {'unit': 'corosync.service'})))
+         | rejectattr('path', 'in', ha_kept_keys) }}
+  # With pipelining, no key is written to a file on the controller.
+  vars:
+    ansible_pipelining: true
+  register: _ha_config
+  notify: Reload Corosync
+
+- name: Install cairn-guard
+  cairn.hci.config_file:
+    files: "{{ ha_guard_files }}"
+  vars:
+    ansible_pipelining: true
+  register: _ha_guard

@@ -1,0 +1,35 @@
+---
+- name: Create the service's user, and the key with which it logs in to the nodes
+  ansible.builtin.user:
+    name: cairn
+    system: true
+    home: /var/lib/cairn
+    shell: /bin/sh
+    password: "*"
+    generate_ssh_key: true
+    ssh_key_type: ed25519
+    ssh_key_file: .ssh/manager
+    ssh_key_comment: "{{ manager_login }}"
+    # Replaces the key.
+    force: "{{ manager_renews }}"
+  register: _manager_user
+  when: manager_renews or not manager_has_key
+
+- name: Let the manager log in to the nodes and to itself
+  ansible.builtin.lineinfile:
+    path: /root/.ssh/authorized_keys
+    regexp: " {{ manager_login | regex_escape }}$"
+    line: "{{ manager_key_line }}"
+    create: true
+    mode: "0600"
+  loop: "{{ manager_closed }}"
+  delegate_to: "{{ item }}"
+
+- name: Issue the manager's certificate
+  cairn.hci.tls_certificate:
+    certificates: "{{ cairn_plan.certificates | selectattr('name', 'equalto', inventory_hostname) }}"
+    with_key: true
+  delegate_to: "{{ cairn_plan.speaker }}"
+  no_log: true
+  register: _manager_tls
+  when: manager_certificate is not defined and manager_tls | length == 0
