@@ -77,17 +77,18 @@ types: venv ## run mypy
 	mypy -p ansible_collections.cairn.hci.plugins
 	mypy $(OURS)
 
-# The unit tests use Pacemaker's scheduler (offline), qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /var/lib/dpkg/info/python3-apt.list /var/lib/dpkg/info/python3-rbd.list
+# The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img $(patsubst %,/var/lib/dpkg/info/%.list,ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests
 	$(PYTEST)
 
-# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus.
+# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus and OVN.
 $(TOOLS) &:
 	$(APT) update
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
-	$(APT) install --no-install-recommends curl jq knot knot-dnsutils nftables pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils python3-apt python3-rados python3-rbd
+	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
+	$(APT) install --no-install-recommends curl jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils python3-apt python3-openvswitch python3-rados python3-rbd
 
 # Debian's Chromium, Debian 13's JavaScript, and axe-core, which finds what people with disabilities could not use.
 # After the other tools, because two apt processes would block each other.
