@@ -28,6 +28,13 @@
           Nothing was changed. Pass the VM whose backup you need, such as -e vm=web1. To replace its disks, name it twice: -e vm=web1 -e over=web1.
         quiet: true
 
+    # Ignoring it would connect a copy that was meant to be isolated.
+    - name: Fail if connected is given by its old name
+      ansible.builtin.assert:
+        that: network | default('') | string | lower not in ['false', 'no', 'off', '0']
+        fail_msg: Nothing was changed, because network=false is now called connected=false.
+        quiet: true
+
     - name: Fail if the old VM should lose its network
       ansible.builtin.assert:
         that: restore_connected or over | default('', true) | length == 0
