@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 from cairn.errors import Conflict
-from cairn.models import Edit, Role, User
+from cairn.models import ChangeState, Edit, Role, User
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.first import adopt
+from cairn.server.inventory.progress import describe
 
 
 def test_the_manager_follows_a_laptop_until_somebody_changes_the_inventory_here(
@@ -27,6 +28,17 @@ def test_the_manager_follows_a_laptop_until_somebody_changes_the_inventory_here(
     with pytest.raises(Conflict):
         adopt(inventory.settings, hosts.parent, "alice")
     assert inventory.declared().vms["db1"]["vm_memory"] == "16GiB"
-    adopt(inventory.settings, hosts.parent, "alice", undo="undo")
+    adopt(inventory.settings, hosts.parent, "alice", "digest", "undo")
     assert inventory.declared().vms["db1"]["vm_memory"] == "8GiB"
     adopt(inventory.settings, hosts.parent, "alice")
+
+
+@pytest.mark.parametrize(("flags", "state"), [(["applied"], ChangeState.APPLIED), ([], ChangeState.READY)])
+def test_what_a_whole_run_brings_is_applied(
+    inventory: Inventory, tmp_path: Path, flags: list[str], state: ChangeState
+) -> None:
+    hosts = tmp_path / "laptop/hosts"
+    hosts.write_text(hosts.read_text().replace("vm_memory: 4GiB", "vm_memory: 8GiB"))
+    adopt(inventory.settings, hosts.parent, "alice", "digest", *flags)
+    inventory.notice_pushes()
+    assert [describe(one, None, None, reverted=False).state for one in inventory.history.list()] == [state]

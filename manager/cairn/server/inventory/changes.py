@@ -50,7 +50,7 @@ class Changes:
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))
         by_site = not any(edit.replaced for edit in record.edits)
-        if record.merged and by_site and (run is None or run.state not in progress.GOOD):
+        if record.merged and by_site and not record.applied and (run is None or run.state not in progress.GOOD):
             run = self._later(record) or run
         reverted = any(one.reverts == record.id and one.merged for one in self.history.list())
         change = self.inventory.public(progress.describe(record, check, run, reverted=reverted))

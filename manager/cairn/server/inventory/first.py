@@ -2,7 +2,7 @@
 
 The first one makes the repository, and continues the history of an earlier manager if the nodes have that. Later ones
 follow, until somebody changes the inventory in the console or by a push: then it is up to people to clone it from here,
-or to undo those changes with a fourth word, `undo`.
+or to undo those changes with the flag `undo` after DIGEST. The flag `applied` says that the run has applied all of it.
 
 Private keys and large files, such as images of VMs, stay out of git. They move to `home/files`, from where every
 checkout has them in their place.
@@ -18,6 +18,7 @@ from pathlib import Path
 from cairn.errors import Conflict
 from cairn.server.inventory.copies import Copies
 from cairn.server.inventory.git import MAIN, Git
+from cairn.server.inventory.history import APPLIED
 from cairn.server.settings import Settings, load
 
 # How the log of the main branch calls such a commit. The folder's digest follows, by which the next run recognizes it.
@@ -46,7 +47,7 @@ def find(folder: Path) -> Iterator[Path]:
             yield path
 
 
-def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = "", undo: str = "") -> dict[str, str]:
+def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = "", *flags: str) -> dict[str, str]:
     """Commit a folder. Return the files that were left out, and why.
 
     Raise Conflict if people have changed the inventory here, unless the run is to `undo` that.
@@ -54,7 +55,11 @@ def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = ""
     git = Git(settings.home / "inventory.git")
     git.create()
     head = git.head()
-    if head and not undo and not git.text("log", "--walk-reflogs", "-1", "--format=%gs", MAIN).startswith(WHY):
+    if (
+        head
+        and "undo" not in flags
+        and not git.text("log", "--walk-reflogs", "-1", "--format=%gs", MAIN).startswith(WHY)
+    ):
         raise Conflict("The inventory was changed in the console or by a push since the last run from elsewhere.")
     files = {str(path.relative_to(folder)): path for path in find(folder)}
     left_out = {name: why for name, path in files.items() if (why := why_not(path))}
@@ -66,7 +71,8 @@ def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = ""
     content: dict[str, bytes | None] = dict.fromkeys(git.files(parent) if parent else ())
     content |= {name: path.read_bytes() for name, path in files.items() if name not in left_out}
     title = f"The inventory with which {who} ran site.yml" if parent else "The inventory, as it was before the manager"
-    git.move(git.write(parent, content, title, who, settings.home / "index"), head, f"{WHY} {digest}", who)
+    note = f"{WHY} {digest}" + (APPLIED if "applied" in flags else "")
+    git.move(git.write(parent, content, title, who, settings.home / "index"), head, note, who)
     return left_out
 
 

@@ -16,6 +16,7 @@ from cairn.private import write_private
 from cairn.server.inventory.git import MAIN, Git
 
 OWN = "change "  # how the reflog calls our changes
+APPLIED = " (applied)"  # how its line ends if a run of site.yml elsewhere has applied the commit
 
 
 class Record(BaseModel):
@@ -36,6 +37,7 @@ class Record(BaseModel):
     check: str = ""  # the run that predicts it
     run: str = ""  # the run that applies it
     merged: bool = False  # the main branch has it
+    applied: bool = False  # by a run of site.yml elsewhere
     overtaken: bool = False  # it was rebased, and nobody has looked at it since
     discarded: bool = False
     reverts: str = ""  # the change that it takes back
@@ -100,7 +102,7 @@ class History:
             if head == self._seen:
                 return
             merged = {record.commit for record in self._records.values() if record.merged}
-            for old, new, who, at in self.pushes():
+            for old, new, who, at, why in self.pushes():
                 if old and new not in merged:
                     title, edits, diff = describe(old, new)
                     self.save(
@@ -115,15 +117,16 @@ class History:
                             commit=new,
                             diff=diff,
                             merged=True,
+                            applied=why.endswith(APPLIED),
                         )
                     )
             self._seen = head
 
-    def pushes(self) -> Iterator[tuple[str, str, str, datetime]]:
-        """Yield what others did to the main branch: commit before, commit after, who and when."""
+    def pushes(self) -> Iterator[tuple[str, str, str, datetime, str]]:
+        """Yield what others did to the main branch: commit before, commit after, who, when and why."""
         lines = self.git.text("log", "-g", "--date=unix", "--format=%H%x09%gn%x09%gd%x09%gs", MAIN).splitlines()
         moves = [line.split("\t", 3) for line in reversed(lines)]
         for before, (new, who, when, why) in zip([["", "", "", ""], *moves], moves, strict=False):
             if not why.startswith(OWN):
                 seconds = int(when.rpartition("@{")[2].rstrip("}"))
-                yield before[0], new, who, datetime.fromtimestamp(seconds, UTC)
+                yield before[0], new, who, datetime.fromtimestamp(seconds, UTC), why

@@ -50,8 +50,8 @@ def state_of(record: Record, check: Run | None, run: Run | None, *, reverted: bo
     """Return how far a change is."""
     if record.discarded or (record.merged and reverted):
         return ChangeState.DISCARDED if record.discarded else ChangeState.REVERTED
-    if record.merged and run:
-        return _after(run)
+    if record.applied or (record.merged and run):
+        return _after(run) if run else ChangeState.APPLIED
     if record.overtaken:
         return ChangeState.OVERTAKEN
     if record.problems or (check and check.state not in GOOD):
