@@ -51,6 +51,7 @@ ha:
     - C(halted) says why C(ha_sleep) and C(ha_balance) migrate no more VMs, if that is so.
     - C(maintenance) is true if the whole cluster is in maintenance mode.
     - C(notes) has a sentence for each VM that was moved or banned with C(crm_resource).
+    - C(last_fenced) has the time at which each node was last fenced, if it ever was since the cluster started.
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.
   returned: success
   type: dict
@@ -94,6 +95,7 @@ def state() -> Object:
         "notes": [f"{vm}: {why}." for vm, why in moves.held_by_hand(cib).items()],
         "resources": cli.resources(shown),
         "failures": cli.latest_failures(shown),
+        "last_fenced": cli.last_fenced(shown),
     }
 
 

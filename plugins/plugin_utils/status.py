@@ -139,6 +139,7 @@ def ha_headline(ha: Object | None) -> list[str]:
     ]
     failed += [ha["halted"]] if ha.get("halted") else []
     failed += [*maintenance_problems(ha), *ha.get("notes", [])]
+    failed += [f"{node} was last fenced at {when}." for node, when in ha.get("last_fenced", {}).items()]
     served = [f"{name}: {seen(one)}" for name, one in ha["resources"].items() if name.startswith(SERVICE)]
     return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *served, *failed, ""]
 

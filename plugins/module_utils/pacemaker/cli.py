@@ -11,6 +11,7 @@ Private to the collection.
 from __future__ import annotations
 
 import os
+import re
 import tempfile
 from xml.etree import ElementTree as ET
 
@@ -151,6 +152,12 @@ def nodes(shown: ET.Element) -> dict[str, Object]:
     for node in shown.iterfind(f"node_attributes/node/attribute[@name='{WITNESS}']/.."):
         found[node.get("name", "")]["witness"] = True
     return found
+
+
+def last_fenced(shown: ET.Element) -> dict[str, str]:
+    """Return when each node was last fenced, to the second. Pacemaker forgets that when the whole cluster stops."""
+    done = [one for one in shown.iterfind("fence_history/fence_event[@status='success']") if one.get("action") != "on"]
+    return dict(sorted((one.get("target", ""), re.sub(r"\.\d+", "", one.get("completed", ""))) for one in done))
 
 
 def latest_failures(shown: ET.Element) -> dict[str, str]:

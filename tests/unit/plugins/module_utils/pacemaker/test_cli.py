@@ -34,6 +34,13 @@ SHOWN = ET.fromstring("""
     <failure op_key="vm-db1_start_0" node="node1" exitstatus="Error occurred" exitreason="no such image" task="start"/>
     <failure op_key="vm-a_b_monitor_10000" node="node1" exitstatus="Not running" exitreason="" task="monitor"/>
   </failures>
+  <fence_history>
+    <fence_event action="reboot" target="node2" status="pending"/>
+    <fence_event action="reboot" target="node2" status="failed" completed="2026-12-28 01:40:00Z"/>
+    <fence_event action="on" target="node1" status="success" completed="2026-12-28 01:35:00Z"/>
+    <fence_event action="reboot" target="node1" status="success" completed="2026-12-28 01:34:10.695051Z"/>
+    <fence_event action="off" target="node1" status="success" completed="2026-12-27 09:00:00Z"/>
+  </fence_history>
 </pacemaker-result>""")
 
 CIB = ET.fromstring("""
@@ -56,6 +63,10 @@ CIB = ET.fromstring("""
     </constraints>
   </configuration>
 </cib>""")
+
+
+def test_only_the_latest_fencing_that_worked_counts() -> None:
+    assert cli.last_fenced(SHOWN) == {"node1": "2026-12-28 01:34:10Z"}
 
 
 def test_nodes_resources_and_failures() -> None:
