@@ -119,10 +119,15 @@
   roles:
     - {role: cairn.hci.vm, tags: vm}
 
-- name: Show the lines for the inventory
+- name: Show what was restored
   hosts: speakers[0]
   gather_facts: false
   tasks:
+    - name: Show the backup that has replaced the disks
+      ansible.builtin.debug:
+        msg: "{{ over }} is restored from the backup of {{ restore_from.at[:16] }} UTC. Its old disks are in Ceph's trash."
+      when: over | default('', true) | length > 0 and not ansible_check_mode
+
     - name: Show the lines for the inventory
       ansible.builtin.debug:
         msg: "{{ restore_said + ({restore_new: restore_vars | combine(restore_origin)} | cairn.hci.inventory_lines).splitlines() }}"
