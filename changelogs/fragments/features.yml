@@ -89,4 +89,6 @@ minor_changes:
   - >-
     Your own variables may start like those of this collection, such as ``vm_name`` or ``base_url``. Only what looks like a misspelling of
     ours is refused.
+  - status.yml - Says when each node was last fenced, so that a failure is still visible after the node has returned.
+  - brief - A task that waits for something prints ``not yet`` instead of ``FAILED - RETRYING``.
   - A run that changes nothing takes less than half the time.

@@ -4,7 +4,7 @@
   vars:
     _preflight_installing: true
 
-- name: Install Debian on nodes that run from memory
+- name: Install Debian if a node has no system yet
   hosts: nodes
   gather_facts: false
   max_fail_percentage: 0 # any_errors_fatal would end the run silently for a node that does not come back.

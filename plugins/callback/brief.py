@@ -78,6 +78,14 @@ class CallbackModule(Default):
         if not (self.brief and result.task.ignore_unreachable):
             super().v2_runner_on_unreachable(result)
 
+    def v2_runner_retry(self, result: Any) -> None:
+        """Show a task that waits for something, without calling it failed."""
+        if self.brief:
+            left = result.result["retries"] - result.result["attempts"]
+            self._display.display(f"not yet: [{self.host_label(result)}] {result.task_name} ({left} retries left)")
+        else:
+            super().v2_runner_retry(result)
+
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Show a play when its first task starts, so that one without hosts doesn't appear."""
         self.next_play = play

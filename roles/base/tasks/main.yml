@@ -24,6 +24,8 @@
     path: /etc/hosts
     marker: "# {mark} cairn.hci"
     block: "{{ __base_hosts }}"
+  vars:
+    ansible_remote_tmp: /tmp # A new node has no ~/.ansible/tmp yet, about which the module would warn.
   when: cairn_node.hosts_block != __base_hosts | trim
 
 - name: Configure the time servers, sysctl and automatic updates

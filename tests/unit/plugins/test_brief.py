@@ -60,3 +60,11 @@ def test_a_host_that_may_be_away_is_not_an_alarm(run_plays: Callable[..., str]) 
     ]
     assert "UNREACHABLE" not in run_plays(plays)
     assert "UNREACHABLE" in run_plays(plays, "-v")
+
+
+def test_waiting_is_not_a_failure(run_plays: Callable[..., str], tmp_path: Path) -> None:
+    late = f"test -e {tmp_path}/up || ! touch {tmp_path}/up"
+    task = {"name": "Wait for it", "ansible.builtin.shell": late, "retries": 3, "delay": 0}
+    output = run_plays([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])
+    assert "not yet: [localhost] Wait for it (3 retries left)" in output
+    assert "FAILED" not in output
