@@ -15,7 +15,7 @@ from pathlib import Path
 
 WIDTH, ROWS, LINE, SECONDS = 900, 37, 16, 14
 STYLE = """\
-text {{ font: 12px ui-monospace, "DejaVu Sans Mono", monospace; fill: #d1d7e0 }}
+text {{ font: 12px ui-monospace, "DejaVu Sans Mono", monospace; fill: #d1d7e0; white-space: pre }}
 .h {{ font-weight: 600; fill: #fff }}
 .o {{ fill: #57ab5a }}
 .c {{ fill: #daaa3f }}
