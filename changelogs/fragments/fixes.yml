@@ -1,5 +1,6 @@
 ---
 bugfixes:
+  - ha - A dead BMC no longer keeps Pacemaker busy with restarts of its fence device, for which failovers and playbooks had to wait.
   - ha_info - wait until Pacemaker is idle, not only until a pause in its work; ``site.yml`` could report new remote nodes as lost.
   - >-
     preflight - A node keeps its storage address, its number and its monitor, whatever the order of hosts in the inventory. The address used

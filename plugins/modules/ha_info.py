@@ -16,7 +16,7 @@ description:
 extends_documentation_fragment: [cairn.hci._attributes.info, cairn.hci._ceph]
 options:
   wait:
-    description: Seconds to wait until the cluster has a quorum and Pacemaker has no pending actions.
+    description: Seconds to wait until the cluster has a quorum, Pacemaker is idle, and the BMCs of online nodes answer.
     type: int
     default: 0
   pool:
@@ -105,7 +105,9 @@ def describe_cluster(params: Object) -> Object:
 
     def at_rest() -> bool:
         found.update(state())
-        return bool(found["quorum"]) and not found["busy"]
+        # Pacemaker needs up to a minute to notice that a BMC is back.
+        bmcs = {f"fence-bmc-{name}" for name, node in found["nodes"].items() if node["online"]}
+        return bool(found["quorum"]) and not found["busy"] and bmcs.isdisjoint(found["failures"])
 
     wait(at_rest, params["wait"])
     locks = []

@@ -100,12 +100,18 @@ def fence_device(device: Object) -> Element:
     """Return a fence device as a resource."""
     found = Element("primitive", {"id": device["id"], "class": "stonith", "type": device["agent"]})
     found.append(nvpairs("instance_attributes", "params", device["id"], device["parameters"]))
-    # Otherwise a device that works again would be reported forever.
-    meta = {"resource-stickiness": 1, "failure-timeout": FAILURE_TIMEOUT}
+    meta: Object = {"resource-stickiness": 1}
+    # Both operations query the device, and a BMC may be slow.
+    both = {"timeout": "60s"}
+    if device["agent"] == "fence_cairn_bmc":
+        # Failovers would wait for each restart of a dead BMC's device, also after a failure-timeout. The monitor goes
+        # on without a restart, and cli.resources() reports its latest result.
+        both["on-fail"] = "ignore"
+    else:
+        # Otherwise a device that works again would be reported forever.
+        meta["failure-timeout"] = FAILURE_TIMEOUT
     found.append(nvpairs("meta_attributes", "meta", device["id"], meta))
-    # Both query the device, and a BMC may be slow.
-    start, monitor = {"name": "start", "timeout": "60s"}, {"name": "monitor", "interval": "60s", "timeout": "60s"}
-    found.append(operations(device["id"], start, monitor))
+    found.append(operations(device["id"], {"name": "start", **both}, {"name": "monitor", "interval": "60s", **both}))
     return found
 
 

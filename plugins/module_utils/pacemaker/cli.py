@@ -125,11 +125,22 @@ def transition(cib: ET.Element) -> tuple[dict[str, tuple[str, str]], ET.Element]
         return found, ET.parse(after).getroot()
 
 
+def _ignored(shown: ET.Element) -> dict[str, bool]:
+    """Return the resources whose failures Pacemaker ignores, each with whether its latest operation has succeeded."""
+    found = {}
+    for one in shown.iterfind("resources//resource[@failure_ignored='true']"):
+        for node in one.iterfind("node"):
+            path = f"node_history/node[@name='{node.get('name')}']/resource_history[@id='{one.get('id')}']/*"
+            results = [operation.get("rc") for operation in shown.iterfind(path) if operation.get("call") != "-1"]
+            found[one.get("id", "")] = not results or results[-1] == "0"
+    return found
+
+
 def resources(shown: ET.Element) -> dict[str, Object]:
     """Return the resources by ID: agent, current and target role, nodes, and whether Pacemaker has given up (blocked),
-    has yet to recover from a failure (failed), or is working on it (pending).
+    has yet to recover from a failure (failed), or is working on it (pending). A dead BMC counts as stopped.
     """
-    return {
+    found: dict[str, Object] = {
         one.get("id", ""): {
             "agent": one.get("resource_agent"),
             "role": one.get("role"),
@@ -141,6 +152,10 @@ def resources(shown: ET.Element) -> dict[str, Object]:
         }
         for one in shown.iterfind("resources//resource")
     }
+    for name, works in _ignored(shown).items():
+        if not works:
+            found[name] |= {"role": "Stopped", "pending": None}
+    return found
 
 
 def nodes(shown: ET.Element) -> dict[str, Object]:
@@ -161,9 +176,11 @@ def last_fenced(shown: ET.Element) -> dict[str, str]:
 
 
 def latest_failures(shown: ET.Element) -> dict[str, str]:
-    """Return the latest failure of each resource, in Pacemaker's words."""
-    return {
+    """Return the latest failure of each resource, in Pacemaker's words; but not of a BMC that answers again."""
+    found = {
         failure.get("op_key", "").rsplit("_", 2)[0]: f"{failure.get('task')} on {failure.get('node')}: "
         f"{failure.get('exitreason') or failure.get('exitstatus')}"
         for failure in shown.iterfind("failures/failure")
     }
+    works = _ignored(shown)
+    return {name: text for name, text in found.items() if not works.get(name)}

@@ -186,6 +186,7 @@ groups:
         expr: |
           count by (resource) (ha_cluster_pacemaker_resources{agent=~"stonith:.*"})
           unless on (resource) ha_cluster_pacemaker_resources{role="started", status="active"} == 1
+          or count by (resource) (label_replace(cairn_problem{kind="bmc"}, "resource", "fence-bmc-$1", "about", "(.*)"))
         for: 5m
         labels: {severity: error, follows: node}
         annotations:

@@ -170,6 +170,8 @@ def room_lost(inventory: Path) -> None:
         before = ceph(cluster, "osd crush dump"), copies(cluster)
         with cluster.without(*room) as seconds:
             succeed(variant(inventory, *room), "site")
+            state = "crmadmin --status $(crmadmin --dc_lookup --quiet)"
+            wait(lambda: [] if "S_IDLE" in cluster.ask(state) else ["the dead BMCs keep Pacemaker busy"], 120)
             expect((ceph(cluster, "osd crush dump"), copies(cluster)) == before, "site.yml moves data")
     print(f"room and its BMCs lost, failover in {seconds:.0f} s; {cluster.figure()}")
 

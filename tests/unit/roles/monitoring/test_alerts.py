@@ -270,6 +270,13 @@ CASES = [
     ),
     Case(
         "FenceDeviceFails",
+        fence("started", 1) | problem("bmc", "node3"),
+        fence("started", 1),
+        "The fence device fence-bmc-node3 does not work.",
+        {"resource": "fence-bmc-node3"},
+    ),
+    Case(
+        "FenceDeviceFails",
         fence("starting", 1),
         fence("started", 1),
         "The fence device fence-bmc-node3 does not work.",
