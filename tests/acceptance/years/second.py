@@ -100,11 +100,14 @@ def built(inventory: Path) -> None:
 def update(library: str) -> None:
     """Replace a library as dpkg does, on all nodes but the writer. After the update, no daemon has the old one."""
     replace = f'f=$(realpath /usr/lib/*/{library}* | head -n 1) && cp "$f" "$f.new" && mv "$f.new" "$f"'
+    # Our own sampler uses Ceph, too, in a session of SSH.
+    groups = f"grep -ls '{library}.*deleted' /proc/*/maps | sed s/maps/cgroup/"
+    in_use = f"{groups} | xargs -r grep -Ls /session- | grep ."
     with undisturbed() as cluster:
         nodes = sorted(cluster.nodes.keys() - {WRITER})
 
         def outdated() -> list[str]:
-            return [one for one in nodes if drift.succeeds(cluster, one, f"grep -qs '{library}.*deleted' /proc/*/maps")]
+            return [one for one in nodes if drift.succeeds(cluster, one, in_use)]
 
         for node in nodes:
             enter(cluster, replace, node)
