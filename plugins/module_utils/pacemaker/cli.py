@@ -148,13 +148,14 @@ def resources(shown: ET.Element) -> dict[str, Object]:
             "nodes": [node.get("name") for node in one.iterfind("node")],
             "blocked": one.get("blocked") == "true",
             "failed": one.get("failed") == "true",
-            "pending": one.get("pending"),
+            # A monitor that has never succeeded stays pending, even after the resource has left that node.
+            "pending": None if one.get("failure_ignored") == "true" else one.get("pending"),
         }
         for one in shown.iterfind("resources//resource")
     }
     for name, works in _ignored(shown).items():
         if not works:
-            found[name] |= {"role": "Stopped", "pending": None}
+            found[name]["role"] = "Stopped"
     return found
 
 

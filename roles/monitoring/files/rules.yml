@@ -182,6 +182,7 @@ groups:
 
   - name: availability
     rules:
+      # To Pacemaker's exporter, a dead BMC looks started. Only the manager reports that.
       - alert: FenceDeviceFails
         expr: |
           count by (resource) (ha_cluster_pacemaker_resources{agent=~"stonith:.*"})
@@ -191,7 +192,7 @@ groups:
         labels: {severity: error, follows: node}
         annotations:
           summary: The fence device {{ $labels.resource }} does not work.
-          action: Check the BMC's address and password. Until it works, the VMs of that node may stay off if it is lost.
+          action: Check the BMC's address and password, then run 'crm_resource --cleanup'. Until it works, the VMs of that node may stay off if it is lost.
           page: setup/fencing#test-it
       # The manager's own sentences. Those that exporters report have rules above, which work without the manager.
       - alert: VmDown

@@ -52,3 +52,7 @@ def test_a_run_waits_for_it_unless_its_node_is_down(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(cli, "SETTINGS", __file__)
     monkeypatch.setattr(cli, "ask_pacemaker", lambda tool, *_options: answers[tool].pop(0))
     assert ha_info.describe_cluster({"wait": 60, "disks": {}})["resources"][BMC]["role"] == role
+
+
+def test_the_monitor_that_it_has_left_on_another_node_is_no_work() -> None:
+    assert cli.resources(ElementTree.fromstring(shown(OK, PENDING)))[BMC]["pending"] is None
