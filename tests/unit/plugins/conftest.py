@@ -18,9 +18,9 @@ SCHEMA = Path("/usr/share/ovn/ovn-nb.ovsschema")
 @pytest.fixture
 def northbound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
     """The environment for ovn-nbctl and ovn-trace: empty databases, and the daemon that derives one from the other."""
+    assert SCHEMA.exists(), "the package ovn-central is missing; `make units` installs it"
+    # The Python of `make newest` can't use Debian's packages.
     pytest.importorskip("ovs")
-    if not SCHEMA.exists():
-        pytest.skip("needs the package ovn-central")
     schema = json.loads(SCHEMA.read_text())
     # Debian 12 lacks it.
     text = {"type": {"key": "string", "value": "string", "min": 0, "max": "unlimited"}}
