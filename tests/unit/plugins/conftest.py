@@ -37,7 +37,8 @@ def northbound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict
     ]
     (tmp_path / "environment").write_text(f'OVN_NB_DB="{remotes["nb"]}"\nOVN_SB_DB="{remotes["sb"]}"\n')
     monkeypatch.setattr(database, "SETTINGS", tmp_path / "environment")
-    assert wait((tmp_path / "nb.socket").exists, 60, pause=0.01)
+    # A socket exists before its server listens.
+    assert wait(lambda: all(database.ask(remote, "list_dbs") for remote in remotes.values()), 60, pause=0.01)
     yield os.environ | {"OVN_NB_DB": remotes["nb"], "OVN_SB_DB": remotes["sb"]}
     for process in running:
         process.terminate()
