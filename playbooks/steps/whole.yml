@@ -23,3 +23,17 @@
           {{ awx_job_template_name | default('') }} to 1. If it isn't sliced, give its workflow another name.
         quiet: true
       run_once: true
+
+# Playbooks for one VM take `vm`, those for several `vms`. Each fails without its word, but would ignore the other one beside it.
+- name: Fail if it is unclear which VMs are meant
+  hosts: "{{ (whole_one and whole_several and whole_one != whole_several) | ternary('all', 'all:!all') }}"
+  gather_facts: false
+  tags: always
+  vars:
+    whole_one: "{{ vm | default(over | default([]), true) | cairn.hci.comma_separated }}"
+    whole_several: "{{ vms | default([]) | cairn.hci.comma_separated }}"
+  tasks:
+    - name: Fail if vm and vms differ
+      ansible.builtin.fail:
+        msg: "Nothing was changed: {{ 'vm' if vm | default('') else 'over' }} and vms name different VMs; pass only the one that this playbook takes."
+      run_once: true

@@ -12,7 +12,7 @@
   tasks:
     - name: Get the snapshots
       cairn.hci.vm_snapshot_info:
-        name: "{{ vms | default([]) | cairn.hci.comma_separated or omit }}"
+        name: "{{ vms | default(vm | default([]), true) | cairn.hci.comma_separated or omit }}"
       register: snapshots_found
 
     - name: Show the snapshots

@@ -99,6 +99,15 @@ class World:
     def vm_snapshot(self, **_options: Any) -> Object:
         return {"changed": True}
 
+    def vm_snapshot_info(self, **_options: Any) -> Object:
+        return {"vms": []}
+
+    def settle(self, **_options: Any) -> Object:
+        return {"settled": {}}
+
+    def bridge(self, **_options: Any) -> Object:
+        return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}
+
     def vm_power(self, vms: list[Object], **_options: Any) -> Object:
         trouble = self.state["trouble"].get(self.host)
         return trouble or {"changed": True, "vms": vms}

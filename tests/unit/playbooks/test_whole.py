@@ -54,3 +54,19 @@ def test_only_what_was_checked_is_applied(play: Play) -> None:
     done = play("playbooks/steps/preflight.yml", HOSTS, {}, "-e", json.dumps(play_vars))
     assert done.status != 0
     assert "the check was of commit aaaaaaaa, but the project is now at bbbbbbbb" in " ".join(done.text.split())
+
+
+@pytest.mark.parametrize(
+    ("name", "given"), [("power", "vm=web1 vms=web1,db1 power=stopped"), ("restore", "vms=db1 over=web1")]
+)
+def test_neither_vm_nor_vms_is_ignored(play: Play, name: str, given: str) -> None:
+    done = play(f"playbooks/vm/{name}.yml", HOSTS, {}, "-e", given)
+    assert done.status != 0
+    assert "name different VMs" in " ".join(done.text.split())
+    assert done.calls == []
+
+
+@pytest.mark.parametrize("given", ["vm=web1", "vm= vms=web1", '{"vm": "web1", "vms": ["web1"]}'])
+def test_one_vm_never_means_all(play: Play, given: str) -> None:
+    done = play("playbooks/vm/snapshots.yml", HOSTS, {}, "-e", given)
+    assert done.calls[-1][2] == {"name": ["web1"]}, done.text
