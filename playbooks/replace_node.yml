@@ -42,6 +42,14 @@
         quiet: true
       run_once: true
 
+    # group_by adds to a group of the inventory with the same name.
+    - name: Fail if other hosts would be replaced, too
+      ansible.builtin.assert:
+        that: groups['replaced'] | default([]) is subset(node_names)
+        fail_msg: "Nothing was changed: the group replaced has other hosts, which would be replaced, too; rename that group in your inventory."
+        quiet: true
+      run_once: true
+
 # Before any change: once the node has left, a mistake in the inventory would keep it out.
 - name: Check the inventory and the nodes
   hosts: nodes

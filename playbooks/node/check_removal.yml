@@ -35,6 +35,14 @@
         node_known: "{{ groups['nodes'] | union(node_hosts) | union(node_peers) | sort }}"
       run_once: true
 
+    # group_by adds to a group of the inventory with the same name.
+    - name: Fail if other hosts would be erased, too
+      ansible.builtin.assert:
+        that: groups['departing'] | default([]) is subset(node_names)
+        fail_msg: "Nothing was changed: the group departing has other hosts, which would be erased, too; rename that group in your inventory."
+        quiet: true
+      run_once: true
+
     - name: Fail if --limit leaves out a node
       ansible.builtin.assert:
         that: groups['nodes'] | difference(ansible_play_hosts) | length == 0

@@ -63,3 +63,10 @@ def test_every_bmc_but_that_of_the_removed_node_is_tested(play: Play) -> None:
     done = play("playbooks/remove_node.yml", {"nodes": {"hosts": hosts}}, {}, "-e", "node=node2")
     tests = {(host, options["bmc"]["name"]) for _name, host, options, *_more in done.calls if "bmc" in options}
     assert tests == {("node1", "node3"), ("node3", "node1")}, done.text
+
+
+@pytest.mark.parametrize(("verb", "group"), [("remove", "departing"), ("replace", "replaced")])
+def test_a_group_of_the_inventory_adds_no_node(play: Play, verb: str, group: str) -> None:
+    done = play(f"playbooks/{verb}_node.yml", NODES | {group: {"hosts": {"node3": {}}}}, {}, "-e", "node=node2")
+    assert f"the group {group} has other hosts" in " ".join(done.text.split())
+    assert {call[0] for call in done.calls} == {"node_info"}
