@@ -18,7 +18,22 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
-# The roles that run before there is a plan.
+# Modules that 1.0.0 has removed, with their successors.
+REMOVED = {
+    "ceph_config_info": "ceph_config in check mode",
+    "ceph_flag_info": "ceph_flag in check mode",
+    "ceph_mgr_info": "ceph_info",
+    "ceph_mon_info": "ceph_info",
+    "ceph_osd_info": "ceph_osd_map_info and ceph_osd_daemon_info",
+    "ceph_pool_info": "ceph_pool in check mode",
+    "cib_info": "ha_info, or cib in check mode",
+    "cloud_init_seed_info": "cloud_init_seed in check mode",
+    "config_file_info": "config_file in check mode",
+    "image_file_info": "image_file in check mode",
+    "libvirt_secret_info": "libvirt_secret in check mode",
+    "migration_info": "ha_info",
+    "vm_info": "domain_info and ha_info",
+}
 PLAY = """\
 - hosts: {group}
   gather_facts: false
@@ -218,7 +233,12 @@ def runtime() -> str:
     """meta/runtime.yml, with one action group of all modules, for `module_defaults: {group/cairn.hci.all: ...}`."""
     modules = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
     names = "".join(f"    - {name}\n" for name in modules)
-    return f'---\n# Made by `make docs`.\nrequires_ansible: ">=2.19.0"\naction_groups:\n  all:\n{names}'
+    gone = {
+        name: {"tombstone": {"removal_version": "1.0.0", "warning_text": f"Use {successor}."}}
+        for name, successor in REMOVED.items()
+    }
+    routing = yaml.safe_dump({"plugin_routing": {"modules": gone}})
+    return f'---\n# Made by `make docs`.\nrequires_ansible: ">=2.19.0"\naction_groups:\n  all:\n{names}{routing}'
 
 
 def files() -> dict[Path, str]:

@@ -78,3 +78,57 @@ action_groups:
     - vm_rename
     - vm_snapshot
     - vm_snapshot_info
+plugin_routing:
+  modules:
+    ceph_config_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_config in check mode.
+    ceph_flag_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_flag in check mode.
+    ceph_mgr_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_info.
+    ceph_mon_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_info.
+    ceph_osd_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_osd_map_info and ceph_osd_daemon_info.
+    ceph_pool_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ceph_pool in check mode.
+    cib_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ha_info, or cib in check mode.
+    cloud_init_seed_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use cloud_init_seed in check mode.
+    config_file_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use config_file in check mode.
+    image_file_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use image_file in check mode.
+    libvirt_secret_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use libvirt_secret in check mode.
+    migration_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ha_info.
+    vm_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use domain_info and ha_info.

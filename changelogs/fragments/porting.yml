@@ -59,6 +59,17 @@ breaking_changes:
     ``ANSIBLE_STDOUT_CALLBACK=default``.
   - The execution environment is based on Debian 13 instead of Fedora 42. Rebuild it, and install packages of your own with apt.
   - >-
+    network - The role no longer changes links that a running cluster uses. If your own playbook calls it, add
+    ``import_playbook: cairn.hci.steps.network`` after that play, which changes them one node at a time.
+  - >-
+    ``site.yml`` installs the manager on a host in the group ``manager``, and gives it root's access to all nodes. If your inventory has
+    such a group for something else, rename it first. Also rename groups called ``departing``, ``staying``, ``replaced``, ``osd_hosts``,
+    ``network_waiting``, ``upgrade_now`` or ``upgrade_old``, which the playbooks fill themselves.
+  - >-
+    New variables begin with ``backup_``, ``installer_``, ``manager_``, ``mirror_``, ``monitoring_`` and ``services_``. Rename those of your
+    own that ``docs/variables.md`` lists, too: ``backup_repository`` and ``backup_password``, for example, now turn on backups of all VMs.
+  - The playbooks refuse the extra variables ``vm`` and ``vms`` together if they differ. Rename one if it is your own.
+  - >-
     The modules ``ceph_config_info``, ``ceph_flag_info``, ``ceph_mgr_info``, ``ceph_mon_info``, ``ceph_osd_info``, ``ceph_pool_info``,
     ``cib_info``, ``cloud_init_seed_info``, ``config_file_info``, ``image_file_info``, ``libvirt_secret_info``, ``migration_info`` and
     ``vm_info`` are gone. Use ``ceph_info``, ``ceph_osd_map_info``, ``domain_info`` and ``ha_info``, or run the module without ``_info`` in

@@ -31,7 +31,7 @@
   cairn.hci.cluster_node:
     name: "{{ inventory_hostname }}"
     availability: drained
-    leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+    leave_domains: "{{ rolling_stays_up | default(false) or lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
   delegate_to: "{{ speaker }}"
 

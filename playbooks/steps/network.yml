@@ -8,7 +8,7 @@
   vars:
     campaign: cairn-network
     speaker: "{{ cairn_plan.monitors | map(attribute='name') | difference([inventory_hostname]) | first | default(inventory_hostname) }}"
-    leave_vms: true # They stay on the node, which stays up.
+    rolling_stays_up: true # So VMs that can't move may stay.
     rolling_timeout: 600
     network_member: "{{ cairn_plan.nodes[inventory_hostname].member }}"
     network_services: "{{ ['ceph-mon.target', 'ceph-mgr.target', 'ceph-osd.target'] + (network_member | ternary(cairn_node.ha.services, [])) }}"

@@ -5,8 +5,8 @@ argument_specs:
     description:
       - Configures systemd-networkd in one transaction. The node rolls it back unless the controller confirms it over a new connection.
       - One node changes first. When it can be reached again, the others follow, all at once.
-      - Nodes whose links are used by a running cluster are skipped. C(site.yml) changes them afterwards, with
-        C(playbooks/rolling/network.yml).
+      - Nodes whose links are used by a running cluster are skipped. C(site.yml) changes them afterwards. In a playbook of your own,
+        import C(cairn.hci.steps.network) after the play with this role.
       - Links that you no longer declare are kept. Remove them with M(cairn.hci.bridge) and C(state=absent).
     options:
       network_bridges:

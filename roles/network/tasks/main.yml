@@ -18,6 +18,14 @@
     - __network_node.in_use
     - __network_node.left_out or __network_compared.bridges | selectattr('interrupts', 'defined') | selectattr('interrupts') | length > 0
 
+- name: Report the postponed change
+  ansible.builtin.debug:
+    msg: >-
+      The network of {{ groups['network_waiting'] | join(', ') }} is in use, and has not changed yet. The playbook cairn.hci.steps.network,
+      which is part of site.yml, changes it one node at a time.
+  run_once: true
+  when: groups['network_waiting'] is defined
+
 # One node goes first, so that a mistake can't cut off all of them.
 - name: Change the network of the first node
   ansible.builtin.import_tasks: change.yml

@@ -1,12 +1,15 @@
-"""Old names in playbooks and roles."""
+"""Old names in playbooks and roles, and playbooks that people have written for an earlier release."""
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
+from typing import Any
 
 import pytest
+import yaml
 
-from .conftest import Play
+from .conftest import ROOT, Play
 from .test_campaign import campaign
 
 HOSTS = {"nodes": {"hosts": {"node1": None}}}
@@ -34,3 +37,30 @@ def test_a_role_takes_either_name(play: Play, name: str) -> None:
     hosts = {"nodes": {"hosts": {"node1": {name: "{{ mine }}", "mine": {"web": {"allow": []}}, "ha_enabled": False}}}}
     done = play("playbooks/steps/preflight.yml", hosts, {})
     assert ("nftables" in done.calls[0][2]["packages"]) == name.startswith("network_")
+
+
+def test_a_change_of_the_network_leaves_vms_whatever_the_old_name_says(play: Play, tmp_path: Path) -> None:
+    [change] = yaml.safe_load((ROOT / "playbooks/steps/network.yml").read_text())
+    tasks = [{"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/leave.yml")}]
+    playbook = tmp_path / "leave.yml"
+    playbook.write_text(json.dumps([change | {"hosts": "nodes", "tasks": tasks}]))
+    done = play(playbook, HOSTS, {"heals_in": 0, "checks": []}, "-e", "speaker=node1 leave_domains=false")
+    assert [call[2]["leave_domains"] for call in done.calls if call[0] == "cluster_node"] == [True], done.text
+
+
+def output(play: Play, folder: Path, task: dict[str, Any], **variables: Any) -> str:
+    """Run one task on a node."""
+    playbook = folder / "own.yml"
+    playbook.write_text(json.dumps([{"hosts": "nodes", "gather_facts": False, "tasks": [task]}]))
+    return " ".join(play(playbook, {"nodes": {"hosts": {"node1": variables}}}, {}).text.split())
+
+
+def test_a_removed_module_names_its_successor(play: Play, tmp_path: Path) -> None:
+    assert "Use domain_info and ha_info." in output(play, tmp_path, {"cairn.hci.vm_info": {}})
+
+
+def test_the_role_network_says_what_it_leaves_undone(play: Play, tmp_path: Path) -> None:
+    links: dict[str, Any] = {kind: [] for kind in ("interfaces", "bonds", "vlans", "bridges", "overlays")}
+    plan = {"nodes": {"node1": links | {"in_use": True, "left_out": False}}}
+    text = output(play, tmp_path, {"ansible.builtin.import_role": {"name": "cairn.hci.network"}}, cairn_plan=plan)
+    assert "The network of node1 is in use, and has not changed yet." in text
