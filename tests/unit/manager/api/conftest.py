@@ -69,7 +69,7 @@ class Server:
 
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    """Serve the demo, with a real inventory. Its thread must not outlive the module: other tests fake the clock."""
+    """Serve the demo, with a real inventory."""
     home = tmp_path_factory.mktemp("server")
     manager = demo_manager(home, real=True)
     certify(home)

@@ -5,9 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+import pytest
 import schemathesis
 from cairn.server.app import create_app
 from hypothesis import HealthCheck, given, settings
+from schemathesis.python.asgi import shutdown_lifespans
 from schemathesis.specs.openapi.checks import positive_data_acceptance
 
 from ..demo.manager import TOKEN, demo_manager
@@ -15,7 +17,9 @@ from ..demo.manager import TOKEN, demo_manager
 TWICE = settings(max_examples=2, deadline=None, suppress_health_check=list(HealthCheck), database=None)
 
 
-def test_answers_are_as_described(tmp_path: Path) -> None:
+def test_answers_are_as_described(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+    # Schemathesis would keep the manager running beside all later tests.
+    request.addfinalizer(shutdown_lifespans)
     manager = demo_manager(tmp_path, real=True)
     description = schemathesis.openapi.from_asgi("/api/v1/openapi.json", create_app(manager.settings, manager))
 

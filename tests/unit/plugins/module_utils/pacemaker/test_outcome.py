@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from contextlib import nullcontext
+from types import SimpleNamespace
 from xml.etree.ElementTree import Element
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -18,8 +19,8 @@ STARTED = {"role": "Started", "pending": None, "blocked": False}
 def test_the_wait_lasts_while_vms_start(monkeypatch: pytest.MonkeyPatch, starting: int) -> None:
     naps: list[float] = []
     # One more VM every five seconds.
-    monkeypatch.setattr(time, "sleep", naps.append)
-    monkeypatch.setattr(time, "monotonic", lambda: 5 * len(naps))
+    for module in (command, outcome):
+        monkeypatch.setattr(module, "time", SimpleNamespace(sleep=naps.append, monotonic=lambda: 5 * len(naps)))
     monkeypatch.setattr(cli, "resources", lambda _shown: {f"vm-{vm}": STARTED for vm in NAMES[:starting][: len(naps)]})
     monkeypatch.setattr(cli, "is_idle", lambda _shown: False)
     for name in ("query", "monitor"):
