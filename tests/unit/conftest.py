@@ -11,8 +11,13 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
+from hypothesis import HealthCheck, settings
 
 from tests.unit.programs import ansible
+
+# A slow machine must not fail the tests.
+settings.register_profile("cairn", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+settings.load_profile("cairn")
 
 ModuleRunner = Callable[..., dict[str, Any]]
 PlayRunner = Callable[..., str]
@@ -42,13 +47,13 @@ def run_module(capsys: pytest.CaptureFixture[str]) -> ModuleRunner:
     def run(name: str, /, *, check_mode: bool = False, **options: Any) -> dict[str, Any]:
         module = importlib.import_module(f"ansible_collections.cairn.hci.plugins.modules.{name}")
         # As for a task without no_log, which takes precedence over the module's own setting.
-        settings = {"_ansible_check_mode": check_mode, "_ansible_diff": True, "_ansible_no_log": False}
+        internal = {"_ansible_check_mode": check_mode, "_ansible_diff": True, "_ansible_no_log": False}
         capsys.readouterr()
         # Since ansible-core 2.22, the controller masks secrets, not the module.
         secrets: Any = sys.modules.get("ansible.module_utils.secrets")
         if secrets:
             secrets._secret_masker = type(secrets._secret_masker)()
-        with patch_module_args({**options, **settings}), pytest.raises(SystemExit):
+        with patch_module_args({**options, **internal}), pytest.raises(SystemExit):
             module.main()
         answer = capsys.readouterr().out
         if secrets:

@@ -16,11 +16,6 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.action.preflight import ActionModule
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from hypothesis import settings
-
-# A slow machine must not fail the tests.
-settings.register_profile("cairn", deadline=None)
-settings.load_profile("cairn")
 
 BMCS = ip_address("192.0.2.200")
 GIB = 1024**3
