@@ -22,8 +22,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from .conftest import ROLE, Render
 
 RULES = yaml.safe_load((ROLE / "files/rules.yml").read_text())["groups"]
-with socketserver.TCPServer(("127.0.0.1", 0), socketserver.BaseRequestHandler) as free:
-    PORT = free.server_address[1]
 
 
 class Mailbox(socketserver.StreamRequestHandler):
@@ -58,8 +56,8 @@ class Hook(BaseHTTPRequestHandler):
 
 
 @pytest.fixture(scope="module")
-def alertmanager(render: Render) -> Iterator[None]:
-    """Alertmanager with a mail server and a webhook on this machine."""
+def alertmanager(render: Render) -> Iterator[int]:
+    """The port of an Alertmanager with a mail server and a webhook on this machine."""
     with (
         socketserver.ThreadingTCPServer(("127.0.0.1", 0), Mailbox) as mail,
         HTTPServer(("127.0.0.1", 0), Hook) as web,
@@ -72,9 +70,11 @@ def alertmanager(render: Render) -> Iterator[None]:
         )
         file = folder / "alertmanager.yml"
         file.write_text(file.read_text().replace("group_wait: 1m", "group_wait: 2s"))
-        options = [f"--config.file={file}", f"--storage.path={folder}/data", f"--web.listen-address=127.0.0.1:{PORT}"]
+        with socketserver.TCPServer(("127.0.0.1", 0), socketserver.BaseRequestHandler) as free:
+            port = free.server_address[1]
+        options = [f"--config.file={file}", f"--storage.path={folder}/data", f"--web.listen-address=127.0.0.1:{port}"]
         with subprocess.Popen(["prometheus-alertmanager", "--cluster.listen-address=", *options]) as process:
-            yield
+            yield port
             process.terminate()
         for server in (mail, web):
             server.shutdown()
@@ -89,9 +89,9 @@ def alert(name: str, **labels: str) -> dict[str, Any]:
     return {"labels": {"alertname": name, **rule["labels"], **labels}, "annotations": texts}
 
 
-def send(*alerts: dict[str, Any]) -> None:
+def send(port: int, *alerts: dict[str, Any]) -> None:
     """Do what Prometheus does, as soon as Alertmanager has started."""
-    url, data = f"http://127.0.0.1:{PORT}/api/v2/alerts", json.dumps(alerts).encode()
+    url, data = f"http://127.0.0.1:{port}/api/v2/alerts", json.dumps(alerts).encode()
     for _other in range(300):
         try:
             urllib.request.urlopen(urllib.request.Request(url, data, {"Content-Type": "application/json"}))
@@ -101,10 +101,9 @@ def send(*alerts: dict[str, Any]) -> None:
     raise AssertionError("Alertmanager does not start.")
 
 
-@pytest.mark.usefixtures("alertmanager")
-def test_a_lost_node_is_one_message() -> None:
+def test_a_lost_node_is_one_message(alertmanager: int) -> None:
     consequences = [alert("OsdDown", node="node1"), alert("LinkDown", node="node1"), alert("StorageWarning")]
-    send(alert("NodeDown", node="node1"), *consequences)
+    send(alertmanager, alert("NodeDown", node="node1"), *consequences)
     assert wait(lambda: bool(Mailbox.mails and Hook.posts), 300)
     (mail,), (post,) = Mailbox.mails, Hook.posts
     assert mail["Subject"] == "node1 does not answer."
