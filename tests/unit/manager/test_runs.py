@@ -10,10 +10,10 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, cast
+from typing import Any, TextIO, cast
 
 import pytest
 import yaml
@@ -49,7 +49,7 @@ PLAYBOOKS: dict[str, list[dict[str, Any]]] = {
         {"name": "Break", "ansible.builtin.command": "sh -c 'echo the disk is gone >&2; exit 1'"},
     ],
     "wait": [
-        {"name": "First", "ansible.builtin.command": "sleep 2"},
+        {"name": "First", "ansible.builtin.command": "flock {{ inventory_dir }}/gate true"},
         {"name": "Second", "ansible.builtin.command": "sleep 60"},
     ],
 }
@@ -89,6 +89,14 @@ def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[], Runs]:
     (tmp_path / "hosts").write_text(json.dumps({"nodes": {"hosts": {"node1": local}}}))
     settings = Settings(home=tmp_path, collections=tmp_path)
     return lambda: Runs(settings, cast(Any, Here(tmp_path)), Catalogue(settings))
+
+
+@pytest.fixture
+def gate(tmp_path: Path) -> Iterator[TextIO]:
+    """The first step of the playbook "wait" lasts until this file is closed."""
+    with (tmp_path / "gate").open("w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield file
 
 
 def await_run(runs: Runs, run: Run, *, until: Callable[[Run], bool] = lambda run: run.state in ENDED) -> Run:
@@ -155,7 +163,7 @@ def test_a_failure_is_at_its_step(runs: Callable[[], Runs]) -> None:
     assert "the disk is gone" in " ".join(problem.text for problem in done.problems)
 
 
-def test_one_run_changes_the_cluster_at_a_time(runs: Callable[[], Runs]) -> None:
+def test_one_run_changes_the_cluster_at_a_time(runs: Callable[[], Runs], gate: TextIO) -> None:
     manager = runs()
     first, second, check = (manager.start("wait", {}, OPS, check=check) for check in (False, False, True))
     assert [run.state for run in (first, second, check)] == [RunState.RUNNING, RunState.QUEUED, RunState.RUNNING]
@@ -167,6 +175,7 @@ def test_one_run_changes_the_cluster_at_a_time(runs: Callable[[], Runs]) -> None
     assert [(step.title, step.state) for step in step.steps] == [("First", "now")]
     # The current step ends, the next one doesn't begin.
     manager.cancel(first.id)
+    gate.close()
     done = await_run(manager, first)
     assert done.state == RunState.CANCELED
     assert [(step.title, step.state) for step in done.steps] == [("First", "done")]
@@ -238,7 +247,7 @@ def test_a_late_run_takes_the_latest_inventory(runs: Callable[[], Runs]) -> None
     assert await_run(manager, run).commit == "c0ffee"
 
 
-def test_a_run_survives_the_server(runs: Callable[[], Runs]) -> None:
+def test_a_run_survives_the_server(runs: Callable[[], Runs], gate: TextIO) -> None:
     before = runs()
     first, second = before.start("wait", {}, OPS), before.start("work", {}, OPS)
     after = runs()
@@ -247,9 +256,11 @@ def test_a_run_survives_the_server(runs: Callable[[], Runs]) -> None:
     assert after.get(second.id).state == RunState.INTERRUPTED
     assert after.start("work", {}, OPS).state == RunState.QUEUED
     after.cancel(first.id)
+    gate.close()
     assert await_run(after, first).state == RunState.CANCELED
 
 
+@pytest.mark.usefixtures("gate")
 def test_a_killed_run_is_interrupted(runs: Callable[[], Runs]) -> None:
     manager = runs()
     run = manager.start("wait", {}, OPS)

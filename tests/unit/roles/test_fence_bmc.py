@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import shlex
 import signal
-import time
 from pathlib import Path
 from types import ModuleType
 
@@ -27,8 +26,10 @@ def agent() -> ModuleType:
 class Bmc:
     """A BMC that switches at once but answers late. It logs requests to a file, because child processes send them."""
 
-    def __init__(self, log: Path, delay: float, deaf: int = 0, state: str = "on") -> None:
-        self.log, self.delay, self.deaf, self.state = log, delay, deaf, state
+    def __init__(self, log: Path, deaf: int = 0, state: str = "on") -> None:
+        self.log, self.deaf, self.state = log, deaf, state
+        # It answers as soon as this file exists.
+        self.ready = log.with_name("ready")
         log.touch()
 
     def asked(self) -> list[str]:
@@ -42,7 +43,7 @@ class Bmc:
             log.write(f"{action}\n")
         if action == "status":
             return before[-1] if before else self.state
-        time.sleep(self.delay)
+        wait(self.ready.exists, SECONDS, pause=0.01)
         return ""
 
 
@@ -55,7 +56,8 @@ def begin(agent: ModuleType, action: str) -> int:
 
 
 def test_a_quick_bmc_only_switches_off(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    bmc = Bmc(tmp_path / "log", 0)
+    bmc = Bmc(tmp_path / "log")
+    bmc.ready.touch()
     monkeypatch.setattr(agent, "ask", bmc)
     assert os.waitpid(begin(agent, "off"), 0)[1] == 0
     assert bmc.asked() == ["off", "status"]
@@ -64,21 +66,23 @@ def test_a_quick_bmc_only_switches_off(agent: ModuleType, tmp_path: Path, monkey
 def test_a_node_that_was_switched_off_late_is_switched_on_again(
     agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    bmc = Bmc(tmp_path / "log", 0.3)
+    bmc = Bmc(tmp_path / "log")
     monkeypatch.setattr(agent, "ask", bmc)
     begun = begin(agent, "off")
     assert wait(lambda: bmc.asked() == ["off"], SECONDS, pause=0.01)
     os.killpg(begun, signal.SIGKILL)
     os.waitpid(begun, 0)
+    bmc.ready.touch()
     assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
 
 
 def test_nobody_waits_for_a_node_to_be_on(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    bmc = Bmc(tmp_path / "log", 0.3, deaf=2, state="off")
+    bmc = Bmc(tmp_path / "log", deaf=2, state="off")
     monkeypatch.setattr(agent, "ask", bmc)
     monkeypatch.setitem(agent.PAUSE, "on", 0)
     assert os.waitpid(begin(agent, "on"), 0)[1] == 0
     assert len(bmc.asked()) <= 1
+    bmc.ready.touch()
     assert wait(lambda: bmc.asked().count("on") == 3, SECONDS, pause=0.01), "unanswered requests are repeated"
 
 

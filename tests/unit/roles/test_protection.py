@@ -389,7 +389,7 @@ def test_tunnels_of_the_storage_network(node: str) -> None:
             server.bind(("10.9.0.1", port))
             client.bind((source, 0))
             client.sendto(b"packet", ("10.9.0.1", port))
-            assert receives(server) == arrives
+            assert server.recv(99) if arrives else not receives(server)
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as taking
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -29,6 +30,7 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
             did.append("go on")
 
     def create(_name: str) -> None:
+        wait(lambda: "go on" in did, 10, pause=0.01)
         time.sleep(0.2)
         did.append("late")
 
