@@ -61,6 +61,9 @@ def properties(ha: Object) -> dict[str, object]:
         "shutdown-escalation": f"{ha['shutdown_minutes']}min",
         # From a load of 80 % on, Pacemaker would start the VMs of a lost node one by one, just when nodes are busiest.
         "load-threshold": "1000%",
+        # Without a delay, a new coordinator reads the whole CIB once for each VM on each node. With 200 VMs it times
+        # out and exits, and so does the next one (abort_transition_graph in Pacemaker's controld_te_utils.c).
+        "transition-delay": "10ms",
     }
     if ha.get("survive") == "domain":
         found[SURVIVE] = "domain"

@@ -48,7 +48,12 @@ def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
 
     def done() -> bool:
         nonlocal late, old, busy
-        cib, shown = cli.query(), cli.monitor()
+        try:
+            cib, shown = cli.query(), cli.monitor()
+        except ResourceError as error:
+            # Pacemaker restarts its daemons if hundreds of new VMs keep them from answering.
+            late = dict.fromkeys(late or powers, str(error))
+            return False
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
         if late and not cli.is_idle(shown):

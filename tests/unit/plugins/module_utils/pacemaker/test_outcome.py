@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import nullcontext
 from types import SimpleNamespace
+from unittest.mock import Mock
 from xml.etree.ElementTree import Element
 
 import pytest
@@ -27,3 +28,15 @@ def test_the_wait_lasts_while_vms_start(monkeypatch: pytest.MonkeyPatch, startin
         monkeypatch.setattr(cli, name, lambda: Element("empty"))
     with nullcontext() if starting == len(NAMES) else pytest.raises(ResourceError, match=r"^web199 is not running"):
         outcome.await_powers(dict.fromkeys(NAMES, "running"), 0, 300)
+
+
+def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Pacemaker restarts those that are too busy to answer."""
+    gone = ResourceError("Could not connect to the CIB")
+    monkeypatch.setattr(cli, "query", Mock(side_effect=[gone, gone, Element("empty")]))
+    monkeypatch.setattr(cli, "monitor", lambda: Element("empty"))
+    monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED})
+    outcome.await_powers({"web1": "running"}, 0, 300)
+    monkeypatch.setattr(cli, "query", Mock(side_effect=gone))
+    with pytest.raises(ResourceError, match="web1 is not running: Could not connect"):
+        outcome.await_powers({"web1": "running"}, 0, 0)
