@@ -165,6 +165,7 @@ YEARS: Lines = {
 SECOND = f"{YEARS_FOLDER}/second.py"
 SECOND_YEAR: Lines = {
     401: ("many small VMs in two rooms", (SECOND, "built")),
+    412: ("Pacemaker's coordinator lost", (SECOND, "coordinator_lost")),
     402: ("an update of libvirt", (SECOND, "libvirt_updated")),
     403: ("a node replaced", (SECOND, "replaced")),
     404: ("a room lost", (SECOND, "room_lost")),

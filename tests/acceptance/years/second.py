@@ -3,8 +3,7 @@
     python tests/acceptance/years/second.py tests/acceptance/years/labs/rooms TEST
 
 Each test continues with the cluster of the one before. The first one recreates the lab of rooms.py, with 200 VMs or the
-number in VMS. They wait in their firmware, for which a bare QEMU takes 21 MiB and 0.5 % of a core. Every tenth has a
-disk.
+number in VMS. They halt in their firmware. Every tenth has a disk.
 """
 
 from __future__ import annotations
@@ -29,9 +28,11 @@ HOSTS = ROOT / "build/years/second/hosts"
 # The node that writes records, and the one that stands for the handbook's node2.
 WRITER, NODE = "east1", "west2"
 SMALL = {"vm_memory": "32MiB", "vm_nics": [], "vm_vnc": False, "vm_shutdown_timeout": 1, "vm_wait": 0}
-# The VMs leave five nodes one core.
+# Five nodes share two cores.
 PATIENT = {"ha_token_ms": 20000, "ha_storage_timeout": 10, "ceph_timeout": 300, "verify_timeout": 900}
 PLAYBOOK = "ansible-playbook playbooks/"
+# At the reset vector: disable interrupts, let the timer run out, and halt.
+HALT = r"\372\260\060\346\103\346\100\346\100\364"
 
 
 def enter(cluster: Rooms, command: str, node: str = "") -> str:
@@ -50,6 +51,12 @@ def follow(cluster: Rooms, page: str, *commands: str, node: str = "") -> None:
             succeed(HOSTS, playbook.removesuffix(".yml"), *words)
         else:
             enter(cluster, command, node)
+
+
+def replace_firmware(cluster: Rooms) -> None:
+    """Make VMs halt at once. In SeaBIOS, the timers of 200 emulated VMs would take 1.4 of the two cores."""
+    for node in cluster.nodes.keys() - {rooms.ARBITER}:
+        enter(cluster, f"printf '%{256 * 1024 - 16}s{HALT}%6s' > /usr/share/seabios/bios-256k.bin", node)
 
 
 def expect_status(*symptoms: str) -> None:
@@ -88,6 +95,8 @@ def built(inventory: Path) -> None:
     succeed(HOSTS, "site")
     # Later, Debian's own updates might reboot the node that writes.
     succeed(HOSTS, "rolling_update")
+    with Rooms(HOSTS) as cluster:
+        replace_firmware(cluster)
     for number in range(1, count):
         tree["vms"]["hosts"][f"web{number}"] = SMALL | {"vm_disks": [{"size": "16MiB"}] if number % 10 == 1 else []}
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
@@ -95,6 +104,26 @@ def built(inventory: Path) -> None:
     started = time.monotonic()
     expect_no_change(HOSTS, "site")
     print(f"{count} VMs in {seconds:.0f} s; a second run changes nothing in {time.monotonic() - started:.0f} s")
+
+
+def coordinator_lost(_inventory: Path) -> None:
+    """Pacemaker's coordinator dies. The next one has to read what all nodes know about all VMs."""
+    with Rooms(HOSTS) as cluster:
+        lost = cluster.ask("crmadmin --dc_lookup --quiet").strip()
+        others, since = cluster.nodes.keys() - {lost}, int(time.time())
+        cluster.kill(lost)
+
+        def logged(text: str) -> list[str]:
+            search = f"journalctl -u pacemaker --since @{since} --grep '{text}'"
+            return [node for node in others if drift.succeeds(cluster, node, search)]
+
+        seconds = wait(lambda: [] if logged("Calculated transition") else ["no node has taken over"], 90)
+        vms = yaml.safe_load(HOSTS.read_text())["vms"]["hosts"]
+        more = wait(lambda: [vm for vm in vms if not cluster.sampler.nodes(vm) & others], LONG)
+        expect(not logged("Could not recover"), "the new coordinator has given up")
+        cluster.start(lost)
+        wait(lambda: cluster.ill() or rooms.unclean(cluster), LONG)
+    print(f"without {lost}, another node decides after {seconds:.0f} s, and all VMs run {more:.0f} s later")
 
 
 def update(library: str) -> None:
@@ -142,6 +171,7 @@ def replaced(_inventory: Path) -> None:
         cluster.lab.reinstall([cluster.nodes[NODE]], keep_disks=False)
         follow(cluster, "maintenance/remove-node", "ansible-playbook playbooks/replace_node.yml -e node=node2")
         expect(enter(cluster, "virsh list --name", NODE).split(), f"{NODE} has not got its VMs back")
+        replace_firmware(cluster)
 
 
 def room_lost(_inventory: Path) -> None:
@@ -221,7 +251,7 @@ if __name__ == "__main__":
     os.environ.setdefault("LAB_NAME", str(Path(sys.argv[1]).resolve()))
     os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
     os.environ.setdefault("ANSIBLE_TIMEOUT", "60")
-    # At its usual rate, it would take much of the remaining core.
+    # At its usual rate, it would take much of a core.
     sampler.PERIOD_SECONDS = 1.0
     main(
         built,
@@ -235,4 +265,5 @@ if __name__ == "__main__":
         root_full,
         by_hand,
         systemd_updated,
+        coordinator_lost,
     )
