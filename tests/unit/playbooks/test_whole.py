@@ -70,3 +70,10 @@ def test_neither_vm_nor_vms_is_ignored(play: Play, name: str, given: str) -> Non
 def test_one_vm_never_means_all(play: Play, given: str) -> None:
     done = play("playbooks/vm/snapshots.yml", HOSTS, {}, "-e", given)
     assert done.calls[-1][2] == {"name": ["web1"]}, done.text
+
+
+@pytest.mark.parametrize("given", ["node=node2 poweroff=true", "vm=web1", "vms=web1 emergency=true"])
+def test_whoever_names_a_node_or_a_vm_does_not_stop_the_cluster(play: Play, given: str) -> None:
+    done = play("playbooks/cluster_stop.yml", HOSTS, {}, "-e", given)
+    assert "stops all VMs and all nodes" in " ".join(done.text.split())
+    assert done.calls == []
