@@ -148,12 +148,6 @@ class Console:
         self.press("It is the same", ".drawer footer")
         self.see("#outcome .diff ins", "installer_disks|node")
 
-    def node_of(self, vm: str) -> str:
-        """Return where a VM runs."""
-        self.open(f"/vms/{vm}")
-        self.see(".lead p", "^Runs on")
-        return str(self.one(".lead p a").text)
-
     def watch(self, vm: str) -> None:
         """See something on a VM's screen."""
         self.open(f"/vms/{vm}/console/screen")
