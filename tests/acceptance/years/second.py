@@ -111,6 +111,8 @@ def coordinator_lost(_inventory: Path) -> None:
     with Rooms(HOSTS) as cluster:
         lost = cluster.ask("crmadmin --dc_lookup --quiet").strip()
         others, since = cluster.nodes.keys() - {lost}, int(time.time())
+        # Fencing would switch it on again.
+        cluster.kill_bmc(lost)
         cluster.kill(lost)
 
         def logged(text: str) -> list[str]:
