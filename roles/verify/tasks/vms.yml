@@ -5,11 +5,12 @@
     verify_started: "{{ _verify_changed_vms }}"
   run_once: true
 
+# A task that is skipped would still cost a process for each VM.
+- name: Leave out the other VMs
+  ansible.builtin.meta: end_role
+  when: ansible_check_mode or inventory_hostname not in verify_started or _verify_wait | int <= 0
+
 - name: Wait until this VM accepts logins
   ansible.builtin.wait_for_connection:
     timeout: "{{ _verify_wait | int }}"
     sleep: 2
-  when:
-    - not ansible_check_mode
-    - inventory_hostname in verify_started
-    - _verify_wait | int > 0

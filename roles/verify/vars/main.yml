@@ -43,11 +43,9 @@ _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}
 _verify_changed_vms: >-
-  {{ groups['nodes'] | map('extract', hostvars) | selectattr('_vm_domains', 'defined') | map(attribute='_vm_domains')
-     | map(attribute='domains', default=[]) | flatten
-     | union(groups['nodes'] | map('extract', hostvars) | selectattr('_vm_cluster', 'defined')
-             | map(attribute='_vm_cluster') | map(attribute='vms', default=[]) | flatten) | selectattr('changed') | selectattr('power', 'defined')
-     | selectattr('power', 'equalto', 'running') | map(attribute='name') }}
+  {{ (groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_domains', default={}) | map(attribute='domains', default=[])
+      + groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_cluster', default={}) | map(attribute='vms', default=[]))
+     | flatten | selectattr('changed') | selectattr('power', 'defined') | selectattr('power', 'equalto', 'running') | map(attribute='name') | unique }}
 _verify_summary: >-
   {{ cairn_plan.nodes | length }} nodes, {{ _verify_ceph.ceph.osds | length }} OSDs,
   {{ cairn_plan.vms | length }} VMs: the cluster matches the inventory.

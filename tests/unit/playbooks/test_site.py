@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import yaml
+
+from .conftest import Play
 
 PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
 SITE = PLAYBOOKS / "site.yml"
@@ -33,3 +36,13 @@ def test_the_tag_vm_gives_a_new_vm_its_backups_its_mirror_and_its_name() -> None
     roles = [role for play in yaml.safe_load(SITE.read_text()) for role in play.get("roles", [])]
     tagged = {role["role"].removeprefix("cairn.hci.") for role in roles if "vm" in role["tags"]}
     assert tagged >= {"backup", "mirror", "dns"}
+
+
+def test_only_started_vms_are_waited_for(play: Play) -> None:
+    """The others cost neither a process nor a line in the recap."""
+    started = {"changed": True, "power": "running"}
+    placed = [started | {"name": "new"}, started | {"name": "old", "changed": False}, {"name": "gone", "changed": True}]
+    nodes = {"a": {"_vm_cluster": {"vms": placed}}, "b": {"_vm_domains": {"domains": [started | {"name": "pinned"}]}}}
+    vms = {"hosts": dict.fromkeys(("new", "old", "gone", "pinned")), "vars": {"vm_wait": 600}}
+    done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": nodes}, "vms": vms}, {})
+    assert re.findall(r"^(\w+) +: ok=(\d)", done.text, re.MULTILINE) == [("new", "2"), ("pinned", "1")], done.text
