@@ -107,7 +107,8 @@ def describe_cluster(params: Object) -> Object:
         found.update(state())
         # Pacemaker needs up to a minute to notice that a BMC is back.
         bmcs = {f"fence-bmc-{name}" for name, node in found["nodes"].items() if node["online"]}
-        return bool(found["quorum"]) and not found["busy"] and bmcs.isdisjoint(found["failures"])
+        dead = {name for name, one in found["resources"].items() if one["role"] != "Started"} & found["failures"].keys()
+        return bool(found["quorum"]) and not found["busy"] and bmcs.isdisjoint(dead)
 
     wait(at_rest, params["wait"])
     locks = []

@@ -42,11 +42,19 @@ def test_its_latest_answer_counts(results: tuple[int, ...], works: bool) -> None
     assert (BMC not in cli.latest_failures(tree)) is works
 
 
-@pytest.mark.parametrize(("online", "role"), [("true", "Started"), ("false", "Stopped")])
-def test_a_run_waits_for_it_unless_its_node_is_down(monkeypatch: pytest.MonkeyPatch, online: str, role: str) -> None:
+@pytest.mark.parametrize(
+    ("seen", "role"),
+    [
+        ([shown(ERROR, PENDING), shown(ERROR, OK)], "Started"),
+        ([shown(ERROR, PENDING, online="false")], "Stopped"),
+        ([shown(ERROR, OK).replace('failure_ignored="true"', "")], "Started"),
+    ],
+    ids=("coming back", "node down", "restarted after a failed probe"),
+)
+def test_a_run_waits_only_while_it_may_come_back(monkeypatch: pytest.MonkeyPatch, seen: list[str], role: str) -> None:
     answers = {
         "cibadmin": ['<cib have-quorum="1" dc-uuid="1"/>'] * 2,
-        "crm_mon": [shown(ERROR, PENDING, online=online), shown(ERROR, OK)],
+        "crm_mon": seen.copy(),
         "crmadmin": ['<crmd state="S_IDLE"/>'] * 2,
     }
     monkeypatch.setattr(cli, "SETTINGS", __file__)
