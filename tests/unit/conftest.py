@@ -11,12 +11,12 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
-from hypothesis import HealthCheck, settings
+from hypothesis import settings
 
 from tests.unit.programs import ansible
 
 # A slow machine must not fail the tests.
-settings.register_profile("cairn", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+settings.register_profile("cairn", deadline=None)
 settings.load_profile("cairn")
 
 ModuleRunner = Callable[..., dict[str, Any]]

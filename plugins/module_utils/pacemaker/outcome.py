@@ -42,18 +42,19 @@ def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
     """
     if not powers:
         return
-    late: dict[str, str] = {}
+    late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
     busy = time.monotonic()
 
     def done() -> bool:
-        nonlocal late, old, busy
+        nonlocal late, old, busy, silent
         try:
             cib, shown = cli.query(), cli.monitor()
         except ResourceError as error:
             # Pacemaker restarts its daemons if hundreds of new VMs keep them from answering.
-            late = dict.fromkeys(late or powers, str(error))
+            silent, busy = str(error), time.monotonic()
             return False
+        silent = ""
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
         if late and not cli.is_idle(shown):
@@ -63,6 +64,8 @@ def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
     left = len(powers)
     while not wait(done, seconds) and len(late) < left:
         left = len(late)
+    if silent:
+        raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
     if late:
         raise ResourceError("\n".join(_reason(name, powers[name], late, old) for name in sorted(late)))
 

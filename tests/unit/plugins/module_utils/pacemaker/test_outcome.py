@@ -38,5 +38,5 @@ def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.M
     monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED})
     outcome.await_powers({"web1": "running"}, 0, 300)
     monkeypatch.setattr(cli, "query", Mock(side_effect=gone))
-    with pytest.raises(ResourceError, match="web1 is not running: Could not connect"):
+    with pytest.raises(ResourceError, match=r"^Pacemaker no longer answers.*Could not connect"):
         outcome.await_powers({"web1": "running"}, 0, 0)
