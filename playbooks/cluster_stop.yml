@@ -1,13 +1,9 @@
 ---
 # ansible-playbook playbooks/cluster_stop.yml [-e poweroff=true] [-e emergency=true]
 - name: Fail if only a part of the cluster is meant
-  hosts: "{{ (node | default('') or vm | default('') or vms | default('')) | ternary('all', 'all:!all') }}"
-  gather_facts: false
-  tasks:
-    - name: Fail if a node or a VM is named
-      ansible.builtin.fail:
-        msg: "Nothing was changed: cluster_stop.yml stops all VMs and all nodes; use drain.yml for one node, and vm/power.yml for one VM."
-      run_once: true
+  ansible.builtin.import_playbook: steps/everything.yml
+  vars:
+    instead: use drain.yml for one node, and vm/power.yml for one VM
 
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml

@@ -1,5 +1,10 @@
 ---
 # ansible-playbook playbooks/rolling_reboot.yml [-e leave_vms=true]
+- name: Fail if only a part of the cluster is meant
+  ansible.builtin.import_playbook: steps/everything.yml
+  vars:
+    instead: for one node, use drain.yml, reboot it, and use undrain.yml
+
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 

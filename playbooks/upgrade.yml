@@ -1,5 +1,10 @@
 ---
 # ansible-playbook playbooks/upgrade.yml [-e no_return=true] [-e leave_vms=true]
+- name: Fail if only a part of the cluster is meant
+  ansible.builtin.import_playbook: steps/everything.yml
+  vars:
+    instead: run it without
+
 - name: Finish the installation that an interrupted run has begun
   hosts: "{{ groups['nodes'] | default([]) + groups['storage_vms'] | default([]) }}"
   gather_facts: false

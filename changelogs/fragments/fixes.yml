@@ -1,6 +1,6 @@
 ---
 bugfixes:
-  - cluster_stop.yml - Refuses ``node``, ``vm`` and ``vms``. It used to ignore them, and stop everything.
+  - cluster_stop.yml, destroy.yml, rolling_reboot.yml, rolling_update.yml - Refuse ``node``, ``vm`` and ``vms``, which they used to ignore.
   - ha - With about 200 VMs, no node could take over from Pacemaker's coordinator, and no VM was started any more. Run ``site.yml``.
   - ha - A dead BMC no longer keeps Pacemaker busy with restarts of its fence device, for which failovers and playbooks had to wait.
   - ha_info - wait until Pacemaker is idle, not only until a pause in its work; ``site.yml`` could report new remote nodes as lost.

@@ -72,8 +72,14 @@ def test_one_vm_never_means_all(play: Play, given: str) -> None:
     assert done.calls[-1][2] == {"name": ["web1"]}, done.text
 
 
-@pytest.mark.parametrize("given", ["node=node2 poweroff=true", "vm=web1", "vms=web1 emergency=true"])
-def test_whoever_names_a_node_or_a_vm_does_not_stop_the_cluster(play: Play, given: str) -> None:
-    done = play("playbooks/cluster_stop.yml", HOSTS, {}, "-e", given)
-    assert "stops all VMs and all nodes" in " ".join(done.text.split())
+@pytest.mark.parametrize(
+    ("name", "given"),
+    [
+        *(("cluster_stop", given) for given in ("node=node2 poweroff=true", "vm=web1", "vms=web1 emergency=true")),
+        *((name, "node=node2") for name in ("rolling_reboot", "rolling_update", "upgrade", "destroy")),
+    ],
+)
+def test_a_node_or_a_vm_never_means_the_whole_cluster(play: Play, name: str, given: str) -> None:
+    done = play(f"playbooks/{name}.yml", HOSTS, {}, "-e", given)
+    assert "works on the whole cluster" in " ".join(done.text.split())
     assert done.calls == []
