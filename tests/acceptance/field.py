@@ -154,7 +154,7 @@ YEARS_TESTS = {
     "rooms": "pair each_lost grown room_lost pools",
     "reports": "built usage full healthy slowed blocked unfit",
     "hundred": "scheduled planned grown remote spread",
-    "release": "inherited",
+    "release": "inherited finished",
 }
 YEARS: Lines = {
     20 * place + number: (f"{name}, {test}", (f"{YEARS_FOLDER}/{name}.py", test))

@@ -1,6 +1,6 @@
 """Test that this release takes over a cluster of the last one. Its VMs have no system, to save time.
 
-    python tests/acceptance/years/release.py INVENTORY inherited
+    python tests/acceptance/years/release.py INVENTORY inherited|finished
 
 upgrade.py does the same on Debian 12, with guests that write.
 """
@@ -43,5 +43,17 @@ def inherited(inventory: Path) -> None:
     print(f"built by {last_release()}; no VM stopped, a second run changes nothing, and a VM migrates")
 
 
+def finished(inventory: Path) -> None:
+    """The remaining steps of the changelog work on that cluster."""
+    with Cluster(inventory, group="none") as cluster:
+        for playbook in ("rolling_reboot", "rotate_secrets", "verify"):
+            succeed(inventory, playbook)
+        expect_no_change(inventory, "site")
+        for vm in VMS:
+            seen = cluster.sampler.seen[vm]
+            expect(seen and all(one.nodes for one in seen), f"{vm} has stopped")
+    print("rebooted and all secrets rotated; no VM stopped, and site.yml changes nothing")
+
+
 if __name__ == "__main__":
-    main(inherited)
+    main(inherited, finished)
