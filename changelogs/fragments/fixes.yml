@@ -1,5 +1,6 @@
 ---
 bugfixes:
+  - libvirt - The first run failed if the daemon happened to start between its configuration and its certificates.
   - cluster_stop.yml, destroy.yml, rolling_reboot.yml, rolling_update.yml - Refuse ``node``, ``vm`` and ``vms``, which they used to ignore.
   - ha - With about 200 VMs, no node could take over from Pacemaker's coordinator, and no VM was started any more. Run ``site.yml``.
   - ha - A dead BMC no longer keeps Pacemaker busy with restarts of its fence device, for which failovers and playbooks had to wait.

@@ -9,6 +9,10 @@
   register: _libvirt_key
   when: not cairn_external
 
+# First, because with the next task's settings, the daemon can't start without them. It may start at any time, by its sockets.
+- name: Issue and install the certificates
+  ansible.builtin.import_tasks: certificates.yml
+
 - name: Configure libvirt
   cairn.hci.config_file:
     files: "{{ libvirt_files | map('combine', {'unit': 'libvirtd.service'}) }}"
@@ -16,9 +20,6 @@
   vars:
     ansible_pipelining: true
   notify: Restart libvirt
-
-- name: Issue and install the certificates
-  ansible.builtin.import_tasks: certificates.yml
 
 - name: Restart libvirt if its configuration has changed
   ansible.builtin.meta: flush_handlers
