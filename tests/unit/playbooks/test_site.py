@@ -46,3 +46,9 @@ def test_only_started_vms_are_waited_for(play: Play) -> None:
     vms = {"hosts": dict.fromkeys(("new", "old", "gone", "pinned")), "vars": {"vm_wait": 600}}
     done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": nodes}, "vms": vms}, {})
     assert re.findall(r"^(\w+) +: ok=(\d)", done.text, re.MULTILINE) == [("new", "2"), ("pinned", "1")], done.text
+
+
+def test_libvirt_can_start_at_any_moment_of_the_first_run(play: Play) -> None:
+    """Once it is configured for TLS, it exits without its certificates."""
+    text = play("playbooks/site.yml", {"nodes": {"hosts": {"a": None}}}, {}, "--list-tasks").text
+    assert text.index("libvirt : Install the certificates") < text.index("libvirt : Configure libvirt")
