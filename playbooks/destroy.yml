@@ -2,7 +2,7 @@
 - name: Fail if only a part of the cluster is meant
   ansible.builtin.import_playbook: steps/everything.yml
   vars:
-    instead: use remove_node.yml for one node, and vm_state for one VM
+    instead: use remove_node.yml for one node, and set vm_state to absent for one VM
 
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: steps/whole.yml

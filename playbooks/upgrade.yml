@@ -3,7 +3,7 @@
 - name: Fail if only a part of the cluster is meant
   ansible.builtin.import_playbook: steps/everything.yml
   vars:
-    instead: run it without
+    instead: leave out node, vm and vms to upgrade all nodes, one at a time
 
 - name: Finish the installation that an interrupted run has begun
   hosts: "{{ groups['nodes'] | default([]) + groups['storage_vms'] | default([]) }}"
