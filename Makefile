@@ -144,6 +144,7 @@ molecule: venv ## install a cluster on a separate lab, check idempotence, and ve
 last-release: export LAB_PACKAGES ?= roles
 last-release: venv ## let the last release build a cluster, and this one take it over
 	$(LINES_OF) --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
+	$(LAB) down -i tests/acceptance/years/labs/release
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 	$(LIMITED) molecule test --scenario-name passthrough_smoke
