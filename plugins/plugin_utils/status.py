@@ -213,7 +213,8 @@ def ceph_problems(ceph: Object, addresses: Mapping[str, str]) -> list[str]:
     problems += [f"The monitor of {name} is out of quorum." for name in ceph["monitors"] if name not in ceph["quorum"]]
     problems += [
         f"osd.{osd['id']} on {osd['host']} is down; see 'journalctl -u ceph-osd@{osd['id']}' on that node or, if its "
-        f"disk is dead, replace it with playbooks/replace_disk.yml -e osd={osd['id']}."
+        f"disk is dead, replace it with playbooks/replace_disk.yml -e osd={osd['id']}. If a new OSD has already taken "
+        f"its place, run playbooks/remove_osd.yml -e osd={osd['id']}."
         for osd in ceph["osds"]
         if not osd["up"]
     ]

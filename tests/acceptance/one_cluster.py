@@ -16,7 +16,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from _harness import ROOT, lab, play
+from _harness import ROOT, lab, play, succeed
 from host import read_inventory, run
 
 # After a node has joined, quorum, OSDs, health and guests must be as before.
@@ -31,8 +31,7 @@ STATE = f"for i in $(seq 90); do {HEALTH} | grep -q '\\[]' && break; sleep 2; do
     'print(sorted((o["up"], o["in"]) for o in json.load(sys.stdin)["osds"]))\''
 )
 GUESTS = "virsh list --name"
-# Ceph refuses to purge OSDs that are up.
-PURGE = "for i in $(ceph osd ls-tree {0}); do ceph osd purge $i --yes-i-really-mean-it; done"
+ADVICE = r"run playbooks/(\w+)\.yml (-e) (\w+=\w+)"
 # Leave the Pacemaker cluster, as in a proper shutdown. Otherwise the others fence the node during its installation.
 LEAVE = ("ssh", "{0}", "systemctl stop pacemaker corosync")
 FENCED = "for i in $(seq 120); do ceph osd blocklist ls 2>/dev/null | grep -q ':0/0 ' && break; sleep 1; done"
@@ -63,8 +62,7 @@ CASES = (
     Case(
         "the first node reinstalled, with empty disks",
         before=(LEAVE, ("reinstall", "{0}")),
-        after=(("ssh", "{1}", PURGE),),
-        says=r"osd\.\d+ on {0} is down; .*purge",
+        says=r"osd\.\d+ on {0} is down; .*" + ADVICE,
     ),
     Case(
         "the first node reinstalled, the other monitors stopped",
@@ -167,6 +165,8 @@ def main(inventory: Path, first: int = 0) -> int:
         if case.says:
             shown = [line.strip() for line in output.splitlines() if re.search(case.says.format(*cluster.nodes), line)]
             print("\n".join(f"       {line}" for line in dict.fromkeys(shown)))
+            for advice in set(re.findall(ADVICE, "\n".join(shown))):
+                succeed(inventory, *advice)
             output = cluster.site()
         if case.arguments:
             output = cluster.site()

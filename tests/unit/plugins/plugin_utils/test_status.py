@@ -138,7 +138,8 @@ def test_no_monitor_answers() -> None:
             {"osds": [{"id": 3, "host": "node2", "up": False}]},
             [
                 "osd.3 on node2 is down; see 'journalctl -u ceph-osd@3' on that node or, if its disk is dead, replace "
-                "it with playbooks/replace_disk.yml -e osd=3."
+                "it with playbooks/replace_disk.yml -e osd=3. If a new OSD has already taken its place, run "
+                "playbooks/remove_osd.yml -e osd=3."
             ],
         ),
         (
