@@ -71,3 +71,4 @@ bugfixes:
   - domain, vm - A domain with a macvtap interface no longer gets a second interface with the same MAC address.
   - >-
     vm - ``memory`` and ``vcpus`` can be left out. The module failed with ``size: None is not a size``.
+  - vm - A VM counts as stopped only when libvirt agrees. While Pacemaker had yet to probe a VM, its removal left it running.

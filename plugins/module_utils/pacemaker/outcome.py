@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import time
+from collections.abc import Callable, Iterable
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -16,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, pr
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-IDLE = {"stopped": "Pacemaker has not stopped it yet; see 'crm_mon -1'"}
+IDLE = {"stopped": "Pacemaker has not stopped it yet; if 'crm_mon -1r' says that it has, run 'crm_resource --refresh'"}
 NOWHERE = "no node can take it; see 'crm_mon -1'"
 # Seconds of idleness after which Pacemaker has finished: on a busy node it notices changes late.
 CALM = 30.0
@@ -34,11 +35,14 @@ def unsettled(powers: dict[str, str], shown: ET.Element, failed: dict[str, str])
     return late
 
 
-def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
+def await_powers(
+    powers: dict[str, str], since: float, seconds: float, running: Callable[[], Iterable[str]] = tuple
+) -> None:
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
     Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
-    wait goes on until `seconds` pass without progress.
+    wait goes on until `seconds` pass without progress. Pacemaker also shows a VM as stopped if it has yet to probe it,
+    so `running`, the names of libvirt's domains, has the last word.
     """
     if not powers:
         return
@@ -57,6 +61,7 @@ def await_powers(powers: dict[str, str], since: float, seconds: float) -> None:
         silent = ""
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
+        late = late or {name: "" for name in running() if powers.get(name) == "stopped"}
         if late and not cli.is_idle(shown):
             busy = time.monotonic()
         return not late or all(late.values()) or time.monotonic() - busy > CALM

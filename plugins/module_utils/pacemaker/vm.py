@@ -388,6 +388,7 @@ class Vms(Domains):
         self.tell(frozenset(), hints)
         registry.write_definitions(self.cluster, self.params["pool"], {}, [wanted["name"] for wanted in gone])
         self.wait_for({w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)})
+        self.places = self.find()
         for _current, wanted, _changes in kept:
             self.pause(wanted)
         if not alike(self.processors):
@@ -477,13 +478,12 @@ class Vms(Domains):
     def wait_for(self, powers: dict[str, str]) -> None:
         """Wait until VMs are running or off."""
         longest = max([SHUTDOWN_TIMEOUT, *(item.get("shutdown_timeout") or 0 for item in self.wanted)])
-        outcome.await_powers(powers, self.since, longest + PATIENCE)
+        outcome.await_powers(powers, self.since, longest + PATIENCE, lambda: self.find().running)
 
     def pause(self, wanted: Object) -> None:
         """Pause or resume a VM."""
         if wanted.get("power") not in {"paused", "running"}:
             return
-        self.places = self.find()
         for domain in self.places.running.get(wanted["name"], {}).values():
             with explained(f"domain {wanted['name']}"):
                 if (self.power_of(domain) == "paused") != (wanted["power"] == "paused"):

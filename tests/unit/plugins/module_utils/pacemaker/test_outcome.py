@@ -40,3 +40,12 @@ def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.M
     monkeypatch.setattr(cli, "query", Mock(side_effect=gone))
     with pytest.raises(ResourceError, match=r"^Pacemaker no longer answers.*Could not connect"):
         outcome.await_powers({"web1": "running"}, 0, 0)
+
+
+def test_a_vm_is_not_stopped_while_libvirt_runs_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Pacemaker also shows a VM as stopped if it has yet to probe it."""
+    for name in ("query", "monitor"):
+        monkeypatch.setattr(cli, name, lambda: Element("empty"))
+    with pytest.raises(ResourceError, match=r"^web1 is not stopped.*crm_resource --refresh"):
+        outcome.await_powers({"web1": "stopped"}, 0, 0, lambda: ["web1"])
+    outcome.await_powers({"web1": "stopped"}, 0, 300, Mock(side_effect=[["web1"], ["web2"]]))
