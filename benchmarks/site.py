@@ -6,6 +6,7 @@ converged.
 
 from __future__ import annotations
 
+import itertools
 import subprocess
 import time
 
@@ -32,14 +33,12 @@ def ping() -> float:
 
 
 def phases(results: list[Object]) -> dict[str, float]:
-    """Return the seconds of each role, from its first task to its last, in the order of site.yml."""
-    spans: dict[str, tuple[float, float]] = {}
-    for result in results:
-        name = result["role"].rpartition(".")[2]
-        if name:
-            start, end = spans.get(name, (result["start"], result["end"]))
-            spans[name] = min(start, result["start"]), max(end, result["end"])
-    return {name: end - start for name, (start, end) in sorted(spans.items(), key=lambda item: item[1])}
+    """Return the seconds of each role, in the order of site.yml. Some roles run in several places."""
+    found: dict[str, float] = {}
+    for before, result in itertools.pairwise([{"end": results[0]["start"]}, *results]):
+        if name := result["role"].rpartition(".")[2]:
+            found[name] = found.get(name, 0) + result["end"] - before["end"]
+    return found
 
 
 def changed(results: list[Object]) -> int:

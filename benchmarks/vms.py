@@ -17,7 +17,7 @@ MEMBERS = "{{ groups['nodes'] }}"
 # VirtualDomain needs a domain's XML in a file on each node. If it only monitors, the name is enough.
 PEERS = "/var/tmp/cairn-bench-peers"
 PEER_COUNT = 30
-SETTLE_SECONDS, WATCH_SECONDS, INTERVAL = 1800.0, 60.0, 10
+SETTLE_SECONDS, WATCH_SECONDS, INTERVAL = 600.0, 60.0, 10
 # The agents' processes are in the same control group as Pacemaker.
 USAGE: Object = {"ansible.builtin.command": "systemctl show --property=CPUUsageNSec --value pacemaker.service"}
 
@@ -83,6 +83,8 @@ def measure(bench: Bench, count: int) -> None:
     bench.add(f"{count} unchanged VMs", again, "s", target="10 s")
     run = process("vm", vms(), present=present)
     bench.add("peak memory of vm", [run.memory], "MiB", target="150 MiB")
+    # The timers of 200 emulated firmwares take 1.4 cores, which leaves too little for VirtualDomain.
+    bench.add(f"{count} VMs paused", [seconds(vms(), present=specs(count, power="paused"))], "s")
     own = bench.add(f"CPU cores per node, monitors of {count} VMs, ocf:cairn:vm", [watched()], "cores", against=idle)
     each = bench.add("CPU of one monitor, ocf:cairn:vm", [cost(own, idle, count)], "ms")
     names = [spec["name"] for spec in present[:PEER_COUNT]]
