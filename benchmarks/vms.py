@@ -39,8 +39,10 @@ def vms(state: str = "present") -> Object:
 
 def peer(name: str) -> str:
     """Return an unmanaged VirtualDomain resource for a running domain."""
-    attributes = f'<nvpair id="peer-{name}-config" name="config" value="{PEERS}/{name}.xml"/>'
-    attributes += f'<nvpair id="peer-{name}-uri" name="hypervisor" value="qemu:///system"/>'
+    values = {"config": f"{PEERS}/{name}.xml", "hypervisor": "qemu:///system"}
+    # By default, each monitor reads the whole CIB three times, which is too much for two cores.
+    values |= {f"autoset_utilization_{what}": "false" for what in ("cpu", "host_memory", "hv_memory")}
+    attributes = "".join(f'<nvpair id="peer-{name}-{key}" name="{key}" value="{values[key]}"/>' for key in values)
     meta = f'<nvpair id="peer-{name}-managed" name="is-managed" value="false"/>'
     return (
         f'<primitive id="peer-{name}" class="ocf" provider="heartbeat" type="VirtualDomain">'
