@@ -112,11 +112,13 @@ def measure(bench: Bench, count: int) -> None:
 
 def clean(count: int) -> None:
     """Remove the VMs and their monitors."""
+    absent = [{"name": f"bench-{number}", "state": "absent", "force_after": True} for number in range(count)]
+    play([vms("absent")], absent=absent)
+    # Pacemaker must know that the peers are off. It would stop removed ones without their parameters, fail, and fence.
+    play([{"ansible.builtin.shell": "crm_resource --refresh && crm_resource --wait"}])
     gone = [{"name": f"peer-bench-{number}", "state": "absent"} for number in range(count)]
     play([{"cairn.hci.cib": {"elements": "{{ gone }}"}}], gone=gone)
     play([{"ansible.builtin.file": {"path": PEERS, "state": "absent"}}], "nodes")
-    absent = [{"name": f"bench-{number}", "state": "absent", "force_after": True} for number in range(count)]
-    play([vms("absent")], absent=absent)
 
 
 def main() -> None:
