@@ -58,12 +58,17 @@ def usage() -> float:
     return sum(int(result["result"]["stdout"]) / 1e9 for result in play([USAGE], "nodes"))
 
 
-def watched() -> float:
-    """Return the share of a CPU core that an idle Pacemaker uses, averaged over all nodes."""
+def wait_idle() -> None:
+    """Wait until Pacemaker has nothing to do."""
     deadline = time.monotonic() + SETTLE_SECONDS
     while not play([{"cairn.hci.settle": {"timeout": 0}}])[-1]["result"]["settled"]["idle"]:
         if time.monotonic() > deadline:
             raise TimeoutError(f"Pacemaker is still busy after {SETTLE_SECONDS:.0f} s")
+
+
+def watched() -> float:
+    """Return the share of a CPU core that an idle Pacemaker uses, averaged over all nodes."""
+    wait_idle()
     start, before = time.monotonic(), usage()
     time.sleep(WATCH_SECONDS)
     taken, passed = usage() - before, time.monotonic() - start
@@ -115,7 +120,8 @@ def clean(count: int) -> None:
     absent = [{"name": f"bench-{number}", "state": "absent", "force_after": True} for number in range(count)]
     play([vms("absent")], absent=absent)
     # Pacemaker must know that the peers are off. It would stop removed ones without their parameters, fail, and fence.
-    play([{"ansible.builtin.shell": "crm_resource --refresh && crm_resource --wait"}])
+    play([{"ansible.builtin.command": "crm_resource --refresh"}])
+    wait_idle()
     gone = [{"name": f"peer-bench-{number}", "state": "absent"} for number in range(count)]
     play([{"cairn.hci.cib": {"elements": "{{ gone }}"}}], gone=gone)
     play([{"ansible.builtin.file": {"path": PEERS, "state": "absent"}}], "nodes")
