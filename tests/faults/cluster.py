@@ -58,6 +58,11 @@ CALM_SECONDS = 6.0
 RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
 RIG_LIBRARY = "/usr/local/lib/monitor.so"
 RIG_SOURCE = Path(__file__).with_name("monitor.c")
+# A resource agent that can't stop while its file exists, which is until the node is rebooted.
+STUCK = "/run/stuck"
+STUCK_AGENT = f"#!/bin/sh\ncase $1 in monitor) [ -e {STUCK} ] || exit 7 ;; stop) [ ! -e {STUCK} ] ;; esac\n"
+STUCK_RESOURCE = """<primitive id="stuck" class="ocf" provider="test" type="stuck"><meta_attributes id="stuck-meta">
+<nvpair id="stuck-role" name="target-role" value="Stopped"/></meta_attributes></primitive>"""
 RESTART_MONITOR = "systemctl daemon-reload && systemctl restart ceph-mon@$(hostname)"
 
 
@@ -260,6 +265,19 @@ class Cluster:
         """Make the nodes' BMCs answer SLOW_SECONDS after switching the node."""
         for name in names:
             self.lab.driver.delay_bmc(self.nodes[name], SLOW_SECONDS)
+
+    def fail_stop(self, *names: str) -> None:
+        """Let a resource fail to stop on these nodes at once, for which Pacemaker fences them."""
+        install = f"install -D /dev/stdin /usr/lib/ocf/resource.d/test/stuck && touch {STUCK}"
+        for name in names:
+            self.on(name, install, stdin=STUCK_AGENT.encode())
+        self.ask(f"cibadmin --create --scope resources --xml-text '{STUCK_RESOURCE}'")
+
+    def wait_unstuck(self, *names: str) -> None:
+        """Wait until the cluster has rebooted nodes after `fail_stop`, and remove the resource."""
+        check = f"test ! -e {STUCK} && crm_node --quorum | grep -q 1"
+        wait(lambda: [f"{name} is not back" for name in names if self.on(name, check).returncode], OFF_SECONDS)
+        self.ask(f"cibadmin --delete --xml-text '{STUCK_RESOURCE}'")
 
     def pause_monitors(self, *names: str) -> None:
         """Suspend the nodes' monitors for a while, one after another."""

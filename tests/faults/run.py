@@ -45,6 +45,8 @@ ACTIONS: dict[str, Callable[..., object]] = {
     "kill_bmc": Cluster.kill_bmc,
     "kill_qemu": Cluster.kill_qemu,
     "slow_bmc": Cluster.slow_bmc,
+    "fail_stop": Cluster.fail_stop,
+    "wait_unstuck": Cluster.wait_unstuck,
     "start": Cluster.start,
     "wait_on": Cluster.wait_on,
     "wait_off": Cluster.wait_off,

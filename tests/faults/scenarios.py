@@ -180,6 +180,13 @@ SCENARIOS = (
         heal=(("start", "second"),),
     ),
     Scenario(
+        "stop_fails",
+        "a resource fails to stop on all nodes, which fence each other",
+        (("fail_stop", "all"),),
+        Guests.ANY,
+        heal=(("wait_unstuck", "all"),),
+    ),
+    Scenario(
         "poweroff",
         "node shut down with systemctl poweroff",
         (("run", "busy", "systemctl poweroff"),),

@@ -4,8 +4,10 @@
 """Fence agent: power a node off and on through its BMC, even a slow one.
 
 If something else can fence the node, too, VMs should not wait for a slow BMC. Pacemaker's timeout for `off` is short
-then, and only ends this process. A child process carries on, and also powers the node on again. Nobody ever waits for
-`on`.
+then, and only ends this process. A child process carries on.
+
+Whoever has powered a node off also powers it on again, and nobody waits for that. The metadata hides `on` from
+Pacemaker, which asks only one node for it, even one that it has just fenced (its daemons/fenced/fenced_remote.c).
 
 The API: https://github.com/ClusterLabs/fence-agents/blob/main/doc/FenceAgentAPI.md
 """
@@ -29,8 +31,8 @@ REPEAT = ("-N", "2", "-R", "30")
 OFF, FAILED = 2, 1
 METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_bmc" shortdesc="Powers a node off and on through its BMC">
-<longdesc>Controls a BMC with IPMI or Redfish. The action continues after Pacemaker's timeout, so that a node that
-is powered off late is also powered on again.</longdesc>
+<longdesc>Controls a BMC with IPMI or Redfish. A node that is powered off is always powered on again, even after
+Pacemaker's timeout.</longdesc>
 <vendor-url>https://github.com/cairn-hci/cairn.hci</vendor-url>
 <parameters>
 <parameter name="action" unique="0" required="1"><content type="string" default="off"/>
@@ -57,7 +59,6 @@ is powered off late is also powered on again.</longdesc>
 <shortdesc lang="en">Seconds that the BMC may take</shortdesc></parameter>
 </parameters>
 <actions>
-<action name="on" automatic="0"/>
 <action name="off"/>
 <action name="status"/>
 <action name="monitor"/>
@@ -115,12 +116,13 @@ def switch(given: dict[str, str], wanted: str, seconds: float) -> bool:
 
 
 def off(given: dict[str, str], caller: int) -> int:
-    """Power the node off, and also on again if Pacemaker has stopped waiting, because then it won't do that."""
+    """Power the node off, and on again in the background, unless Pacemaker will hear of a failure and try again."""
     done = switch(given, "off", float(given.get("patience", "20")))
-    if os.getppid() == caller:
-        return 0 if done else FAILED
-    syslog.syslog(f"The BMC of {given.get('plug')} took too long to power it off; powering it on again.")
-    return on(given)
+    if os.getppid() != caller:
+        syslog.syslog(f"The BMC of {given.get('plug')} took too long to power it off; powering it on again.")
+    elif not done:
+        return FAILED
+    return act(given, "on")
 
 
 def on(given: dict[str, str]) -> int:

@@ -55,12 +55,12 @@ def begin(agent: ModuleType, action: str) -> int:
     os._exit(agent.act({"plug": "node1"}, action))
 
 
-def test_a_quick_bmc_only_switches_off(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_off_is_followed_by_on(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     bmc = Bmc(tmp_path / "log")
     bmc.ready.touch()
     monkeypatch.setattr(agent, "ask", bmc)
     assert os.waitpid(begin(agent, "off"), 0)[1] == 0
-    assert bmc.asked() == ["off", "status"]
+    assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
 
 
 def test_a_node_that_was_switched_off_late_is_switched_on_again(
@@ -92,21 +92,6 @@ def test_a_bmc_that_is_silent_has_not_switched_off(agent: ModuleType, monkeypatc
     assert agent.act({"ip": "192.0.2.1", "ipport": "623"}, "monitor") == agent.FAILED
 
 
-def test_a_password_is_on_no_command_line(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for name, text in (
-        ("password", "printf '%s\\n' 'S3 cret'"),
-        ("ipmitool", f'echo "$@" "$IPMI_PASSWORD" > {tmp_path}/seen'),
-    ):
-        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
-        (tmp_path / name).chmod(0o700)
-    monkeypatch.setattr(agent, "IPMITOOL", str(tmp_path / "ipmitool"))
-    given = {"ip": "192.0.2.1", "ipport": "623", "username": "fence", "password_script": str(tmp_path / "password")}
-    agent.ask(given, "status", SECONDS)
-    arguments, secret, rest = (tmp_path / "seen").read_text().partition("S3 cret")
-    assert (secret, rest) == ("S3 cret", "\n"), "the password is in the environment"
-    assert " -E " in arguments
-
-
 def test_the_password_is_not_an_argument(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     password, log = "it's \\5 $tars", tmp_path / "arguments"
     programs = {
@@ -120,6 +105,7 @@ def test_the_password_is_not_an_argument(agent: ModuleType, tmp_path: Path, monk
     given = {"ip": "192.0.2.1", "ipport": "623", "username": "cairn", "password_script": str(tmp_path / "password")}
     assert agent.ask(given, "status", SECONDS) == "on"
     assert "-U cairn" in log.read_text()
+    assert " -E " in log.read_text()
     assert password not in log.read_text()
     agent.ask(given | {"privlvl": "administrator"}, "status", SECONDS)
     assert [line.split()[2:4] for line in log.read_text().splitlines()] == [["-L", "OPERATOR"], ["-L", "ADMINISTRATOR"]]
