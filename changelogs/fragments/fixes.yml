@@ -73,3 +73,4 @@ bugfixes:
     vm - ``memory`` and ``vcpus`` can be left out. The module failed with ``size: None is not a size``.
   - vm - A VM counts as stopped only when libvirt agrees. While Pacemaker had yet to probe a VM, its removal left it running.
   - ha - Nodes that are fenced at the same time are powered on again. Each was asked to do that for the other, so both stayed off.
+  - ha - A running VM whose resource is deleted by hand is stopped. Its node could be fenced instead, with all its VMs.

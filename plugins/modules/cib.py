@@ -15,6 +15,8 @@ description:
   - Adds, changes and removes elements of Pacemaker's CIB, such as properties, resources, constraints, fencing levels
     and node attributes.
   - All changes are applied as one patch. Elements that are not listed are left alone, whoever created them.
+  - Stop a resource before you remove it. Otherwise Pacemaker may stop it without its parameters, and fences the node if
+    that fails.
   - The module waits until the cluster has a quorum. Run it on one node only.
 extends_documentation_fragment: cairn.hci._attributes
 options:

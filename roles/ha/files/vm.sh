@@ -16,6 +16,8 @@ POWER=/sys/fs/cgroup/system.slice/cairn-power.service
 SHUT=/run/cairn/power
 OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_UNIMPLEMENTED=3 OCF_ERR_CONFIGURED=6 OCF_NOT_RUNNING=7
 name=$OCF_RESKEY_name
+# Pacemaker may stop a removed resource without its parameters, and would fence the node if that failed.
+[ "$1" = stop ] && name=${name:-${OCF_RESOURCE_INSTANCE#vm-}}
 
 helper() { exec /usr/bin/python3 -I "$HELPER" "$@"; }
 

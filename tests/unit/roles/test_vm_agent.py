@@ -115,6 +115,14 @@ def test_a_vm_starts_with_the_tpm_that_the_cluster_has(agent: Agent, tmp_path: P
     assert called(tmp_path).split("\n") == ["tpm fetch web1 uuid", "start web1"]
 
 
+def test_a_removed_resource_stops_without_parameters(
+    agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path
+) -> None:
+    write_status(tmp_path, qemu.pid)
+    assert agent("stop", None) == SUCCESS
+    assert called(tmp_path) == f"stop web1 {qemu.pid}"
+
+
 def test_never_started(agent: Agent, tmp_path: Path) -> None:
     assert agent("monitor") == NOT_RUNNING
     assert agent("stop") == SUCCESS
