@@ -61,7 +61,8 @@ def await_powers(
         silent = ""
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
-        late = late or {name: "" for name in running() if powers.get(name) == "stopped"}
+        if not late and "stopped" in powers.values():
+            late = {name: "" for name in running() if powers.get(name) == "stopped"}
         if late and not cli.is_idle(shown):
             busy = time.monotonic()
         return not late or all(late.values()) or time.monotonic() - busy > CALM

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import nullcontext
 from types import SimpleNamespace
 from unittest.mock import Mock
-from xml.etree.ElementTree import Element
+from xml.etree.ElementTree import Element, SubElement
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import command
@@ -49,3 +49,11 @@ def test_a_vm_is_not_stopped_while_libvirt_runs_it(monkeypatch: pytest.MonkeyPat
     with pytest.raises(ResourceError, match=r"^web1 is not stopped.*crm_resource --refresh"):
         outcome.await_powers({"web1": "stopped"}, 0, 0, lambda: ["web1"])
     outcome.await_powers({"web1": "stopped"}, 0, 300, Mock(side_effect=[["web1"], ["web2"]]))
+
+
+def test_a_start_does_not_depend_on_the_libvirt_of_all_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    shown = Element("shown")
+    SubElement(SubElement(shown, "resources"), "resource", id="vm-web1", role="Started")
+    for name in ("query", "monitor"):
+        monkeypatch.setattr(cli, name, lambda: shown)
+    outcome.await_powers({"web1": "running"}, 0, 0, Mock(side_effect=ResourceError("node3 is lost")))
