@@ -1,6 +1,6 @@
 """Measure 200 highly available VMs: adding them in one run, a run without changes, and the cost of their monitors.
 
-Needs a converged lab. The VMs bench-* have 16 MiB and no disk, so their firmware finds nothing to boot and waits. For
+Needs a converged lab. The VMs bench-* have 16 MiB and no disk, and all VMs that start meanwhile halt at once. For
 comparison, ocf:heartbeat:VirtualDomain then monitors some of them, unmanaged; for all of them it would need more than
 two processors. All VMs are removed at the end.
 """
@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import argparse
 import time
-from typing import Any
 
-from _bench import Bench, Object, ansible, play, process, repeat, seconds
+from _bench import INVENTORY, Bench, Object, ansible, play, process, repeat, seconds
+from _harness import HALTING, SEABIOS, lab
 
 MEMBERS = "{{ groups['nodes'] }}"
 # VirtualDomain needs a domain's XML in a file on each node. If it only monitors, the name is enough.
@@ -22,13 +22,13 @@ SETTLE_SECONDS, WATCH_SECONDS, INTERVAL = 600.0, 60.0, 10
 USAGE: Object = {"ansible.builtin.command": "systemctl show --property=CPUUsageNSec --value pacemaker.service"}
 
 
-def specs(count: int, **more: Any) -> list[Object]:
+def specs(count: int) -> list[Object]:
     """Return the options of the VMs."""
     small = {"vcpus": 1, "vcpus_max": 1, "memory": "16MiB", "memory_max": "16MiB"}
     # The firmware ignores a shutdown request.
     small |= {"power": "running", "shutdown_timeout": 5}
     devices = {"guest_agent": False, "rng": False, "vnc": False, "console_log": False}
-    return [{"name": f"bench-{number}", **small, **devices, **more} for number in range(count)]
+    return [{"name": f"bench-{number}", **small, **devices} for number in range(count)]
 
 
 def vms(state: str = "present") -> Object:
@@ -51,6 +51,12 @@ def peer(name: str) -> str:
         f'<operations><op id="peer-{name}-monitor" name="monitor" interval="10s" timeout="60s"/></operations>'
         "</primitive>"
     )
+
+
+def on_nodes(command: str) -> None:
+    """Run a command on all nodes."""
+    for result in play([{"ansible.builtin.ping": {}}], "nodes"):
+        lab(INVENTORY, "ssh", result["host"], command)
 
 
 def usage() -> float:
@@ -90,8 +96,6 @@ def measure(bench: Bench, count: int) -> None:
     bench.add(f"{count} unchanged VMs", again, "s", target="10 s")
     run = process("vm", vms(), present=present)
     bench.add("peak memory of vm", [run.memory], "MiB", target="150 MiB")
-    # The timers of 200 emulated firmwares take 1.4 cores, which leaves too little for VirtualDomain.
-    bench.add(f"{count} VMs paused", [seconds(vms(), present=specs(count, power="paused"))], "s")
     own = bench.add(f"CPU cores per node, monitors of {count} VMs, ocf:cairn:vm", [watched()], "cores", against=idle)
     each = bench.add("CPU of one monitor, ocf:cairn:vm", [cost(own, idle, count)], "ms")
     names = [spec["name"] for spec in present[:PEER_COUNT]]
@@ -135,9 +139,11 @@ def main() -> None:
     bench = Bench("vms")
     # Otherwise Pacemaker refuses to start that many virtual CPUs.
     ansible("playbooks/site.yml", "-e", f"libvirt_cpu_overcommit={count}")
+    on_nodes(f"{HALTING} > /var/tmp/halting && mount --bind /var/tmp/halting {SEABIOS}")
     try:
         measure(bench, count)
     finally:
+        on_nodes(f"umount {SEABIOS}")
         clean(count)
         ansible("playbooks/site.yml")
     bench.finish()

@@ -21,6 +21,10 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "lab"), str(ROOT / "collections")]
 POLL_SECONDS = 0.25
+# In SeaBIOS, the timers of 200 emulated VMs take 1.4 of two cores. This command prints a firmware that disables
+# interrupts, lets the timer run out, and halts.
+SEABIOS = "/usr/share/seabios/bios-256k.bin"
+HALTING = rf"printf '%{256 * 1024 - 16}s\372\260\060\346\103\346\100\346\100\364%6s'"
 
 
 class Failure(Exception):

@@ -21,7 +21,7 @@ import drift
 import rooms
 import sampler
 import yaml
-from _harness import ROOT, expect, expect_no_change, lab, main, play, succeed, wait
+from _harness import HALTING, ROOT, SEABIOS, expect, expect_no_change, lab, main, play, succeed, wait
 from rooms import LONG, Rooms, ceph
 
 HOSTS = ROOT / "build/years/second/hosts"
@@ -31,8 +31,6 @@ SMALL = {"vm_memory": "32MiB", "vm_nics": [], "vm_vnc": False, "vm_shutdown_time
 # Five nodes share two cores.
 PATIENT = {"ha_token_ms": 20000, "ha_storage_timeout": 10, "ceph_timeout": 300, "verify_timeout": 900}
 PLAYBOOK = "ansible-playbook playbooks/"
-# At the reset vector: disable interrupts, let the timer run out, and halt.
-HALT = r"\372\260\060\346\103\346\100\346\100\364"
 
 
 def enter(cluster: Rooms, command: str, node: str = "") -> str:
@@ -54,9 +52,9 @@ def follow(cluster: Rooms, page: str, *commands: str, node: str = "") -> None:
 
 
 def replace_firmware(cluster: Rooms) -> None:
-    """Make VMs halt at once. In SeaBIOS, the timers of 200 emulated VMs would take 1.4 of the two cores."""
+    """Make VMs halt at once."""
     for node in cluster.nodes.keys() - {rooms.ARBITER}:
-        enter(cluster, f"printf '%{256 * 1024 - 16}s{HALT}%6s' > /usr/share/seabios/bios-256k.bin", node)
+        enter(cluster, f"{HALTING} > {SEABIOS}", node)
 
 
 def expect_status(*symptoms: str) -> None:
