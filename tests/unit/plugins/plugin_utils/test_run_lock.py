@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import signal
 import subprocess
 import time
@@ -16,6 +17,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
 def execute(command: str) -> int:
     """Run a command on the node, which is this machine."""
     return subprocess.run(["sh", "-c", command], capture_output=True, check=False).returncode
+
+
+def take_over(file: Path) -> None:
+    """Take the lock as another run does. Without flock, the holder may see an empty file, and take it back."""
+    with file.open() as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        file.write_text('{"id": "another"}')
 
 
 @pytest.fixture
@@ -46,7 +54,7 @@ def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pyt
         run = run_lock.describe_run({}) | {"process": main.pid}
         run_lock.keep_lock(execute, run)
         assert wait(lambda: file.exists() and run["id"] in file.read_text(), 10, pause=0.05)
-        file.write_text('{"id": "another"}')
+        take_over(file)
         assert main.wait(10) == -signal.SIGTERM
 
 
@@ -55,7 +63,7 @@ def test_a_run_goes_on_while_another_one_tries_to_start(file: Path) -> None:
         run = run_lock.describe_run({}) | {"process": main.pid}
         run_lock.keep_lock(execute, run)
         assert wait(lambda: file.exists() and run["id"] in file.read_text(), 10, pause=0.05)
-        file.write_text('{"id": "another"}')
+        take_over(file)
         time.sleep(1)
         assert main.poll() is None
         main.kill()
