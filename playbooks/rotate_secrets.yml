@@ -3,6 +3,10 @@
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: steps/whole.yml
 
+# The roles below apply the inventory, and an outdated one could let a removed user into the console again.
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: steps/inventory.yml
+
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 
@@ -157,4 +161,4 @@
 - name: Renew the key with which the manager logs in to the nodes
   ansible.builtin.import_playbook: steps/manager.yml
   vars:
-    manager_renew_key: true
+    manager_renew_age: "{{ older_than | default(3600) | int(3600) }}"

@@ -26,6 +26,7 @@ STEAL = (
 CEPH = "timeout 20 ceph --name {0} --keyring /root/stolen/keys fsid >/dev/null 2>&1; echo $?"
 TLS = "timeout 20 virsh -c 'qemu+tls://{0}/system?pkipath=/root/stolen' list >/dev/null 2>&1; echo $?"
 RING = "sha256sum < /etc/corosync/authkey; corosync-quorumtool -s | grep -c 'Quorate: *Yes'"
+MANAGER = "grep cairn-manager@ /root/.ssh/authorized_keys"
 Seen = dict[str, str]
 
 
@@ -68,6 +69,7 @@ def main(inventory: Path) -> int:
     cluster = Cluster(inventory)
     cluster.on(cluster.nodes[0], STEAL)
     before, boots, ring = cluster.opened(), cluster.boots(), cluster.on(cluster.nodes[0], RING)
+    manager = cluster.on(cluster.nodes[0], MANAGER)
     first, again = cluster.rotate(), cluster.rotate()
     after, rings = cluster.opened(), [cluster.on(node, RING) for node in cluster.nodes]
     results = {
@@ -76,6 +78,7 @@ def main(inventory: Path) -> int:
         f"before, the stolen secrets worked {before}": set(before.values()) == {"0"},
         f"now, none of them works {after}": "0" not in after.values(),
         f"no guest was restarted {boots}": "" not in boots.values() and boots == cluster.boots(),
+        "a manager's old key is gone": not manager or manager not in cluster.on(cluster.nodes[0], MANAGER),
         "the nodes share a new Corosync key, and have a quorum": len(set(rings)) == 1
         and rings[0] != ring
         and rings[0][-1] == "1",

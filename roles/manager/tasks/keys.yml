@@ -1,4 +1,13 @@
 ---
+# For rotate_secrets.yml. A run of the manager itself would lock itself out if it were interrupted.
+- name: Check the age of the manager's key
+  ansible.builtin.find:
+    paths: /var/lib/cairn/.ssh
+    patterns: manager
+    age: "{{ manager_renew_age }}s"
+  register: _manager_aged
+  when: manager_renew_age is defined and _manager_is_here is not defined
+
 - name: Create the service's user, and the key with which it logs in to the nodes
   ansible.builtin.user:
     name: cairn
