@@ -72,13 +72,14 @@ def main(inventory: Path) -> int:
     manager = cluster.on(cluster.nodes[0], MANAGER)
     first, again = cluster.rotate(), cluster.rotate()
     after, rings = cluster.opened(), [cluster.on(node, RING) for node in cluster.nodes]
+    renewed = cluster.on(cluster.nodes[0], MANAGER)
     results = {
         f"the playbook succeeds after {first.seconds:.0f} s": not first.status,
         "a second run changes nothing": not again.status and not again.changed,
         f"before, the stolen secrets worked {before}": set(before.values()) == {"0"},
         f"now, none of them works {after}": "0" not in after.values(),
         f"no guest was restarted {boots}": "" not in boots.values() and boots == cluster.boots(),
-        "a manager's old key is gone": not manager or manager not in cluster.on(cluster.nodes[0], MANAGER),
+        "a manager's key was replaced": not manager or (bool(renewed) and manager not in renewed),
         "the nodes share a new Corosync key, and have a quorum": len(set(rings)) == 1
         and rings[0] != ring
         and rings[0][-1] == "1",
