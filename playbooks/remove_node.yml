@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/remove_node.yml -e node=node4 [-e powered_off=true]
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: steps/inventory.yml
+
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 

@@ -2,6 +2,9 @@
 # ansible-playbook playbooks/replace_node.yml -e node=node2
 # The node is a new server with the name of the old one, or a member whose storage address changes.
 # Servers that were lost together are replaced together: -e node=node3,node4
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: steps/inventory.yml
+
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: steps/wake.yml
 

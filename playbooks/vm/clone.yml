@@ -2,6 +2,9 @@
 # ansible-playbook playbooks/vm/clone.yml -e vm=web1 [-e snapshot=before-upgrade] [-e new_name=web5]
 #
 # If the inventory has the new VM, its variables count. Otherwise, it gets those of the other VM, and addresses by DHCP.
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: ../steps/inventory.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:

@@ -1,6 +1,9 @@
 ---
 # ansible-playbook playbooks/vm/import.yml -e vm=web9 -e source=/srv/web9.ova
 # The source can also be node1:/srv/web9.ova, a URL, libvirt://root@old1/web9 or proxmox://root@pve1/100.
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: ../steps/inventory.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:

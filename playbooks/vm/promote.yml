@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/vm/promote.yml -e vms=web1,web2 [-e lost=east]
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: ../steps/inventory.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
 

@@ -3,6 +3,9 @@
 # ansible-playbook playbooks/vm/restore.yml -e vm=web1 -e over=web1 [-e point=2026-12-24]
 #
 # The first form makes a new VM, web1-restored by default, and touches no other. The second one replaces the disks of web1.
+- name: Compare the inventory with the manager's
+  ansible.builtin.import_playbook: ../steps/inventory.yml
+
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:

@@ -2,18 +2,36 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 import yaml
 
-from .conftest import ROOT, Play
+from .conftest import PLAYBOOKS, ROOT, Play
+from .test_lock import first_steps
 
 HOSTS = {
     "nodes": {"hosts": {"node1": None, "node2": None}},
     "vms": {"hosts": {"console": None}},
     "manager": {"hosts": {"console": None}},
 }
+BEFORE_THE_MANAGER = {"nodes": {"hosts": {"node1": None}}, "vms": HOSTS["vms"]}
+MANAGER_KEY, OTHER_KEY = "ssh-ed25519 AAAA cairn-manager@console\n", "ssh-ed25519 BBBB alice@laptop\n"
+# The roles vm and ha apply the settings of all VMs and nodes, whichever one the playbook is about.
+APPLYING = [
+    name for name in PLAYBOOKS if re.search(r"cairn\.hci\.(vm|ha)[,\n]", first_steps(ROOT / "playbooks" / name))
+]
+
+
+@pytest.fixture
+def keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The authorized keys of a node in a cluster that has a manager."""
+    path = tmp_path / "root/.ssh/authorized_keys"
+    path.parent.mkdir(parents=True)
+    path.write_text(MANAGER_KEY + OTHER_KEY)
+    monkeypatch.setenv("HOME", str(tmp_path / "root"))
+    return path
 
 
 def test_a_manager_in_a_vm_does_not_stop_the_cluster_halfway(play: Play) -> None:
@@ -47,23 +65,20 @@ def test_two_managers_are_refused(play: Play) -> None:
     assert "console and other are managers" in " ".join(done.text.split())
 
 
-def test_an_inventory_from_before_the_manager_undoes_nothing(
-    play: Play, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@pytest.mark.parametrize("name", APPLYING)
+def test_an_inventory_from_before_the_manager_undoes_nothing(play: Play, keys: Path, name: str) -> None:
     """It lacks the group `manager`, but the nodes still have that manager's key."""
-    keys = tmp_path / "root/.ssh/authorized_keys"
-    keys.parent.mkdir(parents=True)
-    ours, other = "ssh-ed25519 AAAA cairn-manager@console\n", "ssh-ed25519 BBBB alice@laptop\n"
-    keys.write_text(ours + other)
-    monkeypatch.setenv("HOME", str(tmp_path / "root"))
-    old = {"nodes": {"hosts": {"node1": None}}, "vms": HOSTS["vms"]}
-    done = play("playbooks/steps/inventory.yml", old, {})
+    done = play(f"playbooks/{name}", BEFORE_THE_MANAGER, {})
     assert done.status != 0
     assert "This cluster has the manager console, which isn't in this inventory" in " ".join(done.text.split())
-    assert keys.read_text() == ours + other
-    assert play("playbooks/steps/inventory.yml", old, {}, "-e", "manager_ignored=true").status == 0
-    assert keys.read_text() == other
-    assert play("playbooks/steps/inventory.yml", old, {}).status == 0
+    assert done.calls == []
+    assert keys.read_text() == MANAGER_KEY + OTHER_KEY
+
+
+def test_a_manager_that_is_gone_is_locked_out(play: Play, keys: Path) -> None:
+    assert play("playbooks/steps/inventory.yml", BEFORE_THE_MANAGER, {}, "-e", "manager_ignored=true").status == 0
+    assert keys.read_text() == OTHER_KEY
+    assert play("playbooks/steps/inventory.yml", BEFORE_THE_MANAGER, {}).status == 0
 
 
 def test_a_removed_node_locks_the_manager_out_at_the_end() -> None:
