@@ -80,14 +80,15 @@
       vars:
         _ceph_new_keys: true
 
+    # Before Pacemaker's keys: without this one, no VM starts and no fenced node returns, which the role ha would wait for.
+    - name: Install the key of the disks in libvirt
+      ansible.builtin.include_role:
+        name: cairn.hci.libvirt
+
     - name: Install the keys for fencing and for the nodes' communication
       ansible.builtin.include_role:
         name: cairn.hci.ha
       when: cairn_plan.ha is not none
-
-    - name: Install the key of the disks in libvirt
-      ansible.builtin.include_role:
-        name: cairn.hci.libvirt
 
     - name: Load the new keys
       ansible.builtin.meta: flush_handlers
