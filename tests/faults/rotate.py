@@ -27,6 +27,14 @@ CEPH = "timeout 20 ceph --name {0} --keyring /root/stolen/keys fsid >/dev/null 2
 TLS = "timeout 20 virsh -c 'qemu+tls://{0}/system?pkipath=/root/stolen' list >/dev/null 2>&1; echo $?"
 RING = "sha256sum < /etc/corosync/authkey; corosync-quorumtool -s | grep -c 'Quorate: *Yes'"
 MANAGER = "grep cairn-manager@ /root/.ssh/authorized_keys"
+# Swapping two digits twice restores the key. Through a pipe, Corosync gets it as late as from a slow disk.
+OTHER_KEY = "sed -i y/01/10/ /etc/corosync/authkey"
+SLOW_RELOAD = (
+    "cd /etc/corosync && mv authkey late && mkfifo authkey || exit;"
+    " { mv late authkey; sleep 0.1; cat authkey; } > authkey & corosync-cfgtool -R"
+)
+# A reload returns when the token circulates again.
+MEMBERSHIP = "corosync-cfgtool -R >/dev/null && corosync-quorumtool -s | grep 'Ring ID'"
 Seen = dict[str, str]
 
 
@@ -57,6 +65,17 @@ class Cluster:
         tries = {client: CEPH.format(client) for client in CLIENTS} | {"certificate": TLS.format(second)}
         return {what: self.on(first, command) for what, command in tries.items()}
 
+    def keeps_slow_nodes(self) -> bool:
+        """Change Corosync's key twice, with one node late each time; return whether no member was lost."""
+        memberships = {self.on(self.nodes[0], MEMBERSHIP)}
+        for slow in self.nodes[:2]:
+            for node in self.nodes:
+                self.on(node, OTHER_KEY)
+            if "Done" not in self.on(slow, SLOW_RELOAD):
+                return False
+            memberships |= {self.on(node, MEMBERSHIP) for node in self.nodes}
+        return len(memberships) == 1 and all(memberships)
+
     def rotate(self) -> Played:
         """Run the playbook for the secrets that existed at the first call."""
         start = time.monotonic()
@@ -83,6 +102,7 @@ def main(inventory: Path) -> int:
         "the nodes share a new Corosync key, and have a quorum": len(set(rings)) == 1
         and rings[0] != ring
         and rings[0][-1] == "1",
+        "a node that loads a new Corosync key late stays a member": cluster.keeps_slow_nodes(),
     }
     for line, fine in results.items():
         print(f"{'ok' if fine else 'FAIL':5} {line}", flush=True)
