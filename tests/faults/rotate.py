@@ -33,8 +33,8 @@ SLOW_RELOAD = (
     "cd /etc/corosync && mv authkey late && mkfifo authkey || exit;"
     " { mv late authkey; sleep 0.1; cat authkey; } > authkey & corosync-cfgtool -R"
 )
-# A reload returns when the token circulates again.
-MEMBERSHIP = "corosync-cfgtool -R >/dev/null && corosync-quorumtool -s | grep 'Ring ID'"
+# A reload returns when the token circulates again. Not the ring's ID, which also changes if all members stay.
+LOSSES = "corosync-cfgtool -R >/dev/null && journalctl --sync && journalctl -b -u corosync | grep -c 'Members.* left:'"
 Seen = dict[str, str]
 
 
@@ -67,14 +67,13 @@ class Cluster:
 
     def keeps_slow_nodes(self) -> bool:
         """Change Corosync's key twice, with one node late each time; return whether no member was lost."""
-        memberships = {self.on(self.nodes[0], MEMBERSHIP)}
+        before = [self.on(node, LOSSES) for node in self.nodes]
         for slow in self.nodes[:2]:
             for node in self.nodes:
                 self.on(node, OTHER_KEY)
-            if "Done" not in self.on(slow, SLOW_RELOAD):
+            if "Done" not in self.on(slow, SLOW_RELOAD) or [self.on(node, LOSSES) for node in self.nodes] != before:
                 return False
-            memberships |= {self.on(node, MEMBERSHIP) for node in self.nodes}
-        return len(memberships) == 1 and all(memberships)
+        return all(before)
 
     def rotate(self) -> Played:
         """Run the playbook for the secrets that existed at the first call."""
