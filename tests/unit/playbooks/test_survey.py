@@ -74,4 +74,5 @@ def test_no_variable_is_a_switch_in_one_playbook_and_a_value_in_another() -> Non
 def test_returning_a_vm_to_a_backup_takes_its_name_once() -> None:
     """The verb restore_over asks for `over` only."""
     plays = yaml.safe_load((PLAYBOOKS / "vm/restore.yml").read_text(encoding="utf-8"))
-    assert JINJA.from_string(plays[1]["vars"]["restore_vm"]).render(over="web1") == "web1"
+    first = next(play for play in plays if "hosts" in play)
+    assert JINJA.from_string(first["vars"]["restore_vm"]).render(over="web1") == "web1"
