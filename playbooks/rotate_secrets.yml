@@ -162,4 +162,4 @@
 - name: Renew the key with which the manager logs in to the nodes
   ansible.builtin.import_playbook: steps/manager.yml
   vars:
-    manager_renew_age: "{{ now().timestamp() | int - hostvars[groups['nodes'][0]].rotate_before | int }}"
+    manager_renew_age: "{{ older_than | default(3600) | int(3600) }}"

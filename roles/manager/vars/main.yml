@@ -39,7 +39,7 @@ manager_login: cairn-manager@{{ inventory_hostname }}
 manager_old_key: "{{ cairn_node.ssh.manager_keys | select('search', manager_login | regex_escape ~ '$') | first | default('') }}"
 manager_has_key: "{{ manager_digests['/var/lib/cairn/.ssh/manager.pub'] | default('') == (manager_digest_key ~ manager_old_key ~ '\n') | hash('sha256') }}"
 # An age of 0 also renews a key from the future, as after a clock was set back.
-manager_renews: "{{ _manager_aged.matched | default(0) > 0 }}"
+manager_renews: "{{ _manager_aged.matched is defined and (_manager_aged.matched > 0 or manager_renew_age | int == 0) }}"
 manager_key_line: "{{ _manager_user.ssh_public_key | default(manager_old_key) }}"
 manager_reached: >-
   {{ ([inventory_hostname] + cairn_plan.nodes | list + groups['storage_vms'] | default([])) | map('extract', hostvars)
