@@ -33,7 +33,7 @@ SLOW_RELOAD = (
     "cd /etc/corosync && mv authkey late && mkfifo authkey || exit;"
     " { mv late authkey; sleep 0.1; cat authkey; } > authkey & corosync-cfgtool -R"
 )
-# A reload returns when the token circulates again. Not the ring's ID, which also changes if all members stay.
+# The reload waits until the token circulates again. The ring's ID would not do: it can change although nobody left.
 LOSSES = "corosync-cfgtool -R >/dev/null && journalctl --sync && journalctl -b -u corosync | grep -c 'Members.* left:'"
 Seen = dict[str, str]
 
