@@ -147,14 +147,17 @@ last-release: venv ## let the last release build a cluster, and this one take it
 	$(LAB) down -i tests/acceptance/years/labs/release
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
-	$(LIMITED) molecule test --scenario-name passthrough_smoke
-
 test-passthrough: venv ## test storage VMs on three emulated nodes
 test-kernel: venv ## test LVM and watchdogs on emulated nodes
 test-vlans: venv ## test bonds, VLANs and the names of network cards on emulated nodes
 test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
-test-passthrough test-kernel test-vlans test-ovn:
-	$(LIMITED) molecule test --scenario-name $(@:test-%=%)
+
+# The lab stays if its test fails: it has the logs, and took long to build.
+SCENARIO = --scenario-name $(subst -,_,$(@:test-%=%))
+passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
+	molecule destroy $(SCENARIO)
+	$(LIMITED) molecule test --destroy=never $(SCENARIO)
+	molecule destroy $(SCENARIO)
 
 # The following tests have the inventory HOSTS, or a copy if they edit it. ONLY selects lines. A lab stays if its test fails.
 copy = rm -f $(HOSTS)-now; install -D -m 644 $(1) $(HOSTS)

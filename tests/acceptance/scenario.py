@@ -11,7 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from _harness import lab
+from _harness import ROOT, lab
 
 SUMMARY = re.compile(r"\d+ (passed|failed|error).* in [\d.]+s")
 
@@ -19,17 +19,13 @@ SUMMARY = re.compile(r"\d+ (passed|failed|error).* in [\d.]+s")
 def main(inventory: str, scenario: str) -> int:
     """Run all steps of the scenario and return their exit code."""
     lab(Path(inventory), "kill", "all")
-    destroy = ("molecule", "destroy", "--scenario-name", scenario)
-    subprocess.run(destroy, check=True)
     summary = "the tests were not reached"
-    command = ("molecule", "test", "--scenario-name", scenario, "--destroy=never")
+    command = ("make", "-C", str(ROOT), f"test-{scenario}")
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
         for line in run.stdout or ():
             print(line, end="", flush=True)
             if found := SUMMARY.search(line):
                 summary = found.group()
-    if not run.returncode:
-        subprocess.run(destroy, check=True)
     print(summary)
     return run.returncode
 
