@@ -40,8 +40,9 @@ SERIAL_LENGTH = 20
 # Ports of the AHCI controller that every q35 machine has.
 SATA_PORTS = 6
 # CPU mitigations protect nobody here and are expensive under emulation. no_timer_check: on a busy machine, emulation is
-# so slow that the kernel considers its timer broken and panics.
-KERNEL_OPTIONS = "console=ttyS0 intel_iommu=on iommu=pt mitigations=off no_timer_check"
+# so slow that the kernel considers its timer broken and panics. norandmaps: QEMU translates a library again for each
+# new address.
+KERNEL_OPTIONS = "console=ttyS0 intel_iommu=on iommu=pt mitigations=off no_timer_check norandmaps"
 GRUB_DEFAULTS = f"""\
 GRUB_DEFAULT=0
 GRUB_TIMEOUT=0
