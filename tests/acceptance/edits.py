@@ -85,7 +85,7 @@ EDITS = (
     Edit(
         "another disk",
         {f"{VM}.vm_disks": [ROOT, DATA]},
-        IMAGES | DOMAINS,
+        ROOM | IMAGES | DOMAINS,  # Each disk costs QEMU memory.
         (rf"{GUEST}\.disk1", r"disks\.disk1"),
         {"lsblk -bdno SIZE": "^ *1073741824$"},
     ),
@@ -122,7 +122,7 @@ EDITS = (
     Edit(
         "an interface and a disk removed",
         {f"{VM}.vm_nics": [LAN, BLUE], f"{VM}.vm_disks": [ROOT]},
-        SEEDS | DOMAINS,
+        ROOM | SEEDS | DOMAINS,
         (r"\+ nics\.aux: null", r"\+ disks\.disk1: null"),
         {"ls /sys/class/net | grep -cv lo": "^2$", "lsblk -dno NAME | wc -l": "^2$"},
         {"rbd ls vms": rf"{GUEST}\.disk1"},
