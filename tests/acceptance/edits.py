@@ -34,8 +34,7 @@ BOOT, UUID = "cat /proc/sys/kernel/random/boot_id", 36
 class Edit:
     """An edit. Keys of ``sets`` are dotted paths; ``None`` removes them. All patterns of ``diff`` must match the diffs.
 
-    Exactly the tasks in ``tasks`` must change something. With ``room``, the VM's share of its node changes, so the
-    task that updates the node's capacity in Pacemaker may change something, too.
+    Exactly the tasks in ``tasks`` must change something.
     """
 
     title: str
@@ -47,7 +46,6 @@ class Edit:
     says: str = ""
     boots: bool = False
     answers: bool = True
-    room: bool = False
 
 
 NETWORK = frozenset({"cairn.hci.network : Change the network of this node"})
@@ -69,18 +67,16 @@ EDITS = (
     Edit(
         "more memory",
         {f"{VM}.vm_memory": "512MiB"},
-        DOMAINS,
+        ROOM | DOMAINS,
         (r"\+ memory: 512MiB",),
         {"grep MemTotal /proc/meminfo": r" 4\d{5} kB"},
-        room=True,
     ),
     Edit(
         "another vcpu",
         {f"{VM}.vm_vcpus": 2},
-        DOMAINS,
+        ROOM | DOMAINS,
         (r"\+ vcpus: 2",),
         node={f"virsh vcpucount {GUEST} --live --current": "^2$"},
-        room=True,
     ),
     Edit(
         "another disk",
@@ -106,7 +102,7 @@ EDITS = (
     Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
-        NETWORK | RULES | SEEDS | DOMAINS | RULES,
+        NETWORK | RULES | SEEDS | DOMAINS,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
         {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
@@ -169,25 +165,22 @@ EDITS = (
     Edit(
         "moved to another node",
         {f"{VM}.vm_power": None, f"{VM}.vm_node": AWAY},
-        DOMAINS,
+        ROOM | DOMAINS,
         node={XML: GUEST, "virsh list --name": f"^{GUEST}$"},
         boots=True,
-        room=True,
     ),
     Edit(
         "a new VM",
         {TINY: {"vm_vcpus": 1, "vm_node": HOME, "vm_disks": [ROOT, DATA]}},
-        IMAGES | SEEDS | DOMAINS,
+        ROOM | IMAGES | SEEDS | DOMAINS,
         (r"tiny\.disk0", r"tiny\.disk1"),
         node={"rbd ls vms": r"tiny\.disk0"},
-        room=True,
     ),
     Edit(
         "a VM removed, its disks kept",
         {f"{TINY}.vm_state": "absent"},
-        DOMAINS | NO_SEEDS,
+        ROOM | DOMAINS | NO_SEEDS,
         node={"rbd ls vms": r"tiny\.disk0"},
-        room=True,
     ),
     Edit(
         "its disks moved to the trash",
@@ -279,8 +272,7 @@ def wrong(edit: Edit, output: str, cluster: Cluster, before: str) -> list[str]:
     if "PLAY RECAP" not in output or re.search(r"(failed|unreachable)=[1-9]", output):
         found.append(f"the run failed:\n{output[-3000:]}")
     names = {task.rpartition(" (")[0] for task in tasks}
-    allowed = edit.tasks | ROOM if edit.room else edit.tasks
-    found += [f"changed unexpectedly: {name}" for name in sorted(names - allowed)]
+    found += [f"changed unexpectedly: {name}" for name in sorted(names - edit.tasks)]
     found += [f"did not change: {name}" for name in sorted(edit.tasks - names)]
     if edit.says not in output:
         found.append(f"the output lacks {edit.says!r}")
