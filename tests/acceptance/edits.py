@@ -50,6 +50,7 @@ class Edit:
 
 NETWORK = frozenset({"cairn.hci.network : Change the network of this node"})
 RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
+# Updates a node's capacity in Pacemaker when a VM's share of the node changes.
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Import images, clone and grow disks"})
 SEEDS = frozenset({"cairn.hci.vm : Write the cloud-init seeds"})
