@@ -10,7 +10,9 @@
 
 - name: Create the databases on the first node
   ansible.builtin.command:
-    argv: [ovsdb-tool, create-cluster, "{{ ovn_file }}", "/usr/share/ovn/ovn-{{ item.name }}.ovsschema", "ssl:{{ ovn_address }}:{{ item.member_port }}"]
+    cmd: >-
+      ovsdb-tool --election-timer={{ item.election_ms }} create-cluster {{ ovn_file }} /usr/share/ovn/ovn-{{ item.name }}.ovsschema
+      ssl:{{ ovn_address }}:{{ item.member_port }}
     creates: "{{ ovn_file }}"
   vars:
     ovn_file: /var/lib/ovn/ovn{{ item.name }}_db.db

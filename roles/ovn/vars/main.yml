@@ -10,8 +10,10 @@ ovn_uplinks: "{{ cairn_plan.ovn.routers.values() | map(attribute='uplink') | uni
 
 # Clients use the first port, the other members the second one.
 ovn_databases:
-  - {name: nb, schema: OVN_Northbound, port: 6641, member_port: 6643}
-  - {name: sb, schema: OVN_Southbound, port: 6642, member_port: 6644}
+  - {name: nb, schema: OVN_Northbound, port: 6641, member_port: 6643, election_ms: 1000}
+  # Its leader sends no heartbeats during a transaction, which takes seconds for 1,000 new ports. With OVN's default of 1 s, it would be voted
+  # out, and so would each successor that tries the same transaction. Routers fail over without waiting for an election.
+  - {name: sb, schema: OVN_Southbound, port: 6642, member_port: 6644, election_ms: 5000}
 # The nodes that should run the databases, but lack them.
 ovn_lacking: "{{ cairn_plan.ovn.central | reject('in', ovn_having) }}"
 ovn_creates: "{{ ovn_having | length == 0 and inventory_hostname == ovn_lacking | select('in', ansible_play_hosts) | first | default }}"

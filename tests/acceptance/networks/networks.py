@@ -32,6 +32,7 @@ PROGRAM = "/usr/local/lib/stand_in.py"
 STAND_IN = Path(__file__).with_name("stand_in.py")
 PLACES = {"web1": "node1", "web2": "node2", "db1": "node3", "alone1": "node1", "lan1": "node2", "open1": "node3"}
 NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl"
+ELECTIONS = "sed -n '/timeout expired, starting election/p' /var/log/ovn/ovsdb-server-?b.log"
 FLOATING, BALANCER, ON_LAN = "10.97.0.60", "10.97.0.70", "10.97.0.101"
 # The node of a namespace that is the site's router and name server, and its addresses.
 SITE_NODE, SITE, SITE6 = "node1", "10.97.0.53", "fd97::53"
@@ -328,8 +329,15 @@ def repeated(lab: Networks) -> str:
 
 
 def many(lab: Networks) -> str:
-    """50 networks and 1,000 ports."""
+    """50 networks and 1,000 ports, without a database losing its leader over them."""
+
+    def elections() -> int:
+        return sum(len(lab.on(node, ELECTIONS).splitlines()) for node in lab.nodes)
+
+    before = elections()
     seconds = {name.rpartition(", ")[2]: value for name, value in benchmark("networks", lab.inventory).items()}
+    forced = elections() - before
+    expect(not forced, f"members of the databases gave up on a busy leader {forced} times")
     return ", ".join(
         f"{name} {seconds[name]:.1f} s" for name in ("first run", "until all nodes know it", "unchanged run")
     )

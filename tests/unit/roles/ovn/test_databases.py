@@ -22,7 +22,8 @@ TOOL = '#!/bin/sh\necho "$(basename "$0") $*" >> "$CALLS"\n'
         (
             [],
             [
-                "ovsdb-tool create-cluster /var/lib/ovn/ovnsb_db.db /usr/share/ovn/ovn-sb.ovsschema ssl:[fd00::1]:6644",
+                "ovsdb-tool --election-timer=5000 create-cluster /var/lib/ovn/ovnsb_db.db "
+                "/usr/share/ovn/ovn-sb.ovsschema ssl:[fd00::1]:6644",
                 *(
                     f"ovsdb-tool join-cluster /var/lib/ovn/ovnsb_db.db OVN_Southbound {members}"
                     for members in (
