@@ -258,7 +258,8 @@ def no_databases(lab: Networks) -> str:
         return lab.unnoticed(lambda: stop("stop"))
     finally:
         stop("start")
-        wait(lambda: [] if lab.on("node1", f"{NB} ls-list", check=False) else ["the databases have no leader"], 60)
+        both = f"{NB} --timeout=10 --wait=hv sync && echo done"
+        wait(lambda: [] if lab.on("node1", both, check=False) else ["the databases have no leader"], 60)
 
 
 def controllers_restarted(lab: Networks) -> str:
