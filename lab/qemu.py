@@ -41,8 +41,11 @@ SERIAL_LENGTH = 20
 SATA_PORTS = 6
 # CPU mitigations protect nobody here and are expensive under emulation. no_timer_check: on a busy machine, emulation is
 # so slow that the kernel considers its timer broken and panics. norandmaps: QEMU translates a library again for each
-# new address.
-KERNEL_OPTIONS = "console=ttyS0 intel_iommu=on iommu=pt mitigations=off no_timer_check norandmaps"
+# new address. The timeouts: emulated machines can need many minutes for their devices.
+KERNEL_OPTIONS = (
+    "console=ttyS0 intel_iommu=on iommu=pt mitigations=off no_timer_check norandmaps "
+    "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
+)
 GRUB_DEFAULTS = f"""\
 GRUB_DEFAULT=0
 GRUB_TIMEOUT=0
@@ -60,6 +63,10 @@ boot
 # Files that help a slow node. No idle timeout: an emulated libvirtd needs so long to start that it seems to hang.
 EMULATED = {
     "etc/systemd/system/libvirtd.service.d/lab.conf": "[Service]\nEnvironment=LIBVIRTD_ARGS=\n",
+    # Debian waits two minutes for udev to name the network cards, and then boots without a network.
+    "etc/systemd/system/ifupdown-pre.service.d/lab.conf": (
+        "[Service]\nTimeoutSec=900\nExecStart=\nExecStart=udevadm settle --timeout=900\n"
+    ),
     "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
 }
 
