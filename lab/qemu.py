@@ -44,7 +44,7 @@ SATA_PORTS = 6
 # new address. The timeouts: emulated machines can need many minutes for their devices.
 KERNEL_OPTIONS = (
     "console=ttyS0 intel_iommu=on iommu=pt mitigations=off no_timer_check norandmaps "
-    "systemd.default_device_timeout_sec=900 systemd.default_timeout_start_sec=900 udev.event_timeout=900"
+    "systemd.default_device_timeout_sec=900 udev.event_timeout=900"
 )
 GRUB_DEFAULTS = f"""\
 GRUB_DEFAULT=0

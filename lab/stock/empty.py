@@ -18,6 +18,8 @@ UEFI = {"uefi": ("OVMF_CODE_4M.fd", "OVMF_VARS_4M.fd"), "secure_boot": ("OVMF_CO
 OVMF = Path("/usr/share/OVMF")
 # The medium comes after the disks in the boot order.
 LAST = "bootindex=9"
+# For the installer only: on a node, it would hide a service of ours that hangs.
+PATIENT = "systemd.default_timeout_start_sec=900"
 # Of LAB_PACKAGES, these conflict with the installer's own, or would start a cluster in memory.
 LEFT_OUT = {"busybox", "chrony", "corosync", "pacemaker", "pacemaker-cli-utils"}
 NETWORK = ("pxe", "manager")
@@ -29,7 +31,7 @@ def build_image(options: str) -> None:
     host.say("building the installer")
     program = [sys.executable, str(host.REPOSITORY / "installer/build.py")]
     program += [f"--packages={','.join(set(rootfs.further('LAB_PACKAGES', 'trixie')) - LEFT_OUT)}"]
-    host.run(*program, f"--output={IMAGE}", f"--options={options}", host.ssh_key().with_suffix(".pub"))
+    host.run(*program, f"--output={IMAGE}", f"--options={options} {PATIENT}", host.ssh_key().with_suffix(".pub"))
 
 
 def create(empty: Empty, directory: Path, size: int) -> None:

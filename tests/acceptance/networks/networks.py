@@ -259,7 +259,7 @@ def no_databases(lab: Networks) -> str:
     finally:
         stop("start")
         both = f"{NB} --timeout=10 --wait=hv sync && echo done"
-        wait(lambda: [] if lab.on("node1", both, check=False) else ["the databases have no leader"], 60)
+        wait(lambda: [] if lab.on("node1", both, check=False) else ["changes in OVN don't reach all nodes"], 60)
 
 
 def controllers_restarted(lab: Networks) -> str:
@@ -338,7 +338,7 @@ def many(lab: Networks) -> str:
     before = elections()
     seconds = {name.rpartition(", ")[2]: value for name, value in benchmark("networks", lab.inventory).items()}
     forced = elections() - before
-    expect(not forced, f"members of the databases gave up on a busy leader {forced} times")
+    expect(not forced, f"OVN's databases started {forced} elections because their leader didn't answer in time")
     return ", ".join(
         f"{name} {seconds[name]:.1f} s" for name in ("first run", "until all nodes know it", "unchanged run")
     )
