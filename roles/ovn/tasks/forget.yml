@@ -9,8 +9,12 @@
   delegate_to: "{{ ovn_having | difference(ovn_lost | list) | first }}"
   run_once: true
   register: _ovn_kicked
-  changed_when: _ovn_kicked.rc == 0
-  failed_when: _ovn_kicked.rc != 0 and 'unknown server' not in _ovn_kicked.stderr
+  # A follower only passes the request on. It is lost if the leader has just gone, as the node itself may have.
+  until: _ovn_kicked is succeeded
+  retries: 30
+  delay: 1
+  changed_when: _ovn_kicked.attempts > 1
+  failed_when: "'unknown server' not in _ovn_kicked.stderr"
 
 - name: Remove nodes that have left the cluster from the networks
   ansible.builtin.command: ovn-sbctl --no-leader-only --timeout=30 --if-exists chassis-del {{ item }}

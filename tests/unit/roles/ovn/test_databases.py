@@ -14,6 +14,7 @@ from tests.unit.programs import LOCAL, run_playbook
 ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
 TOOL = '#!/bin/sh\necho "$(basename "$0") $*" >> "$CALLS"\n'
+GONE = "case $* in *cluster/kick*) echo 'unknown server' >&2; exit 2; esac\n"
 
 
 @pytest.mark.parametrize(
@@ -66,6 +67,14 @@ def test_an_interrupted_departure_is_finished(tmp_path: Path, answer: str) -> No
     assert run(tmp_path, ["node1"], [leave], f"{TOOL}echo '{answer}' >&2; exit 2\n")
 
 
+@pytest.mark.parametrize("answer", ["echo sent removal request; exit", "echo failed to send >&2; exit 2"])
+def test_a_removal_is_repeated_during_an_election(tmp_path: Path, answer: str) -> None:
+    kick, _chassis = yaml.safe_load((ROLE / "tasks/forget.yml").read_text())
+    tool = f'{TOOL}if [ $(wc -l < "$CALLS") = 2 ]; then {answer}; fi\n'
+    calls = run(tmp_path, ["node2"], [kick | {"vars": {"ovn_lost": {"node1": "fd00::1"}}}], tool, "node2")
+    assert [call.split()[-2] for call in calls] == ["OVN_Northbound", "OVN_Southbound", "OVN_Southbound"]
+
+
 def test_others_remove_members_that_do_not_run(tmp_path: Path) -> None:
     """A server that has left doesn't start after a reboot, so nobody can ask it."""
     *tasks, _remove, _stop = yaml.safe_load((ROLE / "tasks/leave.yml").read_text())
@@ -110,7 +119,7 @@ def test_verify_waits_for_nodes_that_have_the_databases(tmp_path: Path) -> None:
 def run(tmp_path: Path, having: list[str], tasks: list[Any], tool: str, hosts: str = "all") -> list[str]:
     """Run tasks of the role on nodes; return the commands."""
     for name in ("ovsdb-tool", "ovsdb-client", "ovn-appctl", "ovn-sbctl"):
-        (tmp_path / name).write_text(tool)
+        (tmp_path / name).write_text(tool + GONE)
         (tmp_path / name).chmod(0o755)
     log = tmp_path / "calls"
     log.touch()
