@@ -42,7 +42,7 @@ class Planner:
     def __init__(self, nodes: Sequence[NodeSize], groups: Sequence[VmGroup], tolerance: float, most: float) -> None:
         """Start without migrations."""
         self.nodes, self.groups = {node.name: node for node in nodes}, groups
-        self.tolerance, self.allowance = tolerance, most
+        self.tolerance, self.most, self.migrations = tolerance, most, 0
         count = max(len(groups), 1)
         self.least_gain = max(tolerance / count, NOTICEABLE)
         self.imbalance = Imbalance(nodes, groups)
@@ -89,7 +89,9 @@ class Planner:
 
     def allows(self, group: VmGroup, target: str) -> bool:
         """Whether VMs may move to a node."""
-        if group.memory > self.memory[target] or group.vcpus > self.vcpus[target] or len(group.names) > self.allowance:
+        if group.memory > self.memory[target] or group.vcpus > self.vcpus[target]:
+            return False
+        if self.migrations + len(group.names) > self.most:
             return False
         if group.memory >= self.too_large[target] or target in group.avoid or not group.runs_on(target):
             return False
@@ -103,7 +105,7 @@ class Planner:
         self.movable[group.node].remove(number)
         self.reserve(group, target, 1)
         self.imbalance.move(group, group.node, target)
-        self.allowance -= len(group.names)
+        self.migrations += len(group.names)
 
     def take_back(self, number: int) -> str:
         """Remove a migration, and return its target."""
@@ -111,7 +113,7 @@ class Planner:
         self.movable[group.node].append(number)
         self.reserve(group, target, -1)
         self.imbalance.move(group, target, group.node)
-        self.allowance += len(group.names)
+        self.migrations -= len(group.names)
         return target
 
     def routes(self) -> Iterator[tuple[str, str]]:
@@ -137,7 +139,7 @@ class Planner:
     def steps(self) -> Iterator[int]:
         """Add one migration after the other, and yield its VMs."""
         futile: set[tuple[str, str]] = set()
-        while self.imbalance.value > self.tolerance and self.allowance > 0:
+        while self.imbalance.value > self.tolerance and self.migrations < self.most:
             routes = list(islice((route for route in self.routes() if route not in futile), self.width))
             if not routes:
                 return
@@ -161,8 +163,7 @@ class Planner:
 
     def cost(self) -> tuple[float, float]:
         """Return what makes one plan worse than another. Within the tolerance, fewer migrations come first."""
-        count = sum(self.sizes[number][-1] for number in self.moves)
-        return max(self.imbalance.value, self.tolerance) + count * self.least_gain, self.imbalance.value
+        return max(self.imbalance.value, self.tolerance) + self.migrations * self.least_gain, self.imbalance.value
 
     def restore(self, moves: dict[int, str]) -> None:
         """Return to an earlier plan."""
@@ -186,7 +187,7 @@ class Planner:
 
     def descend(self) -> None:
         """Add migrations as long as they help, without a look at failovers."""
-        while self.imbalance.value > self.tolerance and self.allowance > 0:
+        while self.imbalance.value > self.tolerance and self.migrations < self.most:
             found = self.best(islice(self.routes(), self.width), self.least_gain)
             if not found:
                 break
