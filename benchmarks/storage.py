@@ -16,12 +16,12 @@ from _bench import INVENTORY, Bench, Object, ansible, play
 
 RUNS = 3
 IMAGE = "vms/bench"
-# Type, pattern, size of a request and total size; 16 requests at a time, which is the default of rbd bench.
+# Type, pattern, size of a request and total MiB; 16 requests at a time, which is the default of rbd bench.
 LOADS = [
-    ("write", "rand", "4K", "4M"),
-    ("read", "rand", "4K", "8M"),
-    ("write", "seq", "1M", "128M"),
-    ("read", "seq", "1M", "128M"),
+    ("write", "rand", "4K", 4),
+    ("read", "rand", "4K", 8),
+    ("write", "seq", "1M", 128),
+    ("read", "seq", "1M", 128),
 ]
 ON_THE_NODE = {"nodes": {"vars": {"ceph_osd_placement": "host"}}, "storage_vms": {"vars": {"vm_state": "absent"}}}
 
@@ -31,23 +31,23 @@ def commands(*lines: str) -> list[str]:
     return [str(task["result"]["stdout"]) for task in play([{"ansible.builtin.command": line} for line in lines])]
 
 
-def rates() -> list[float]:
-    """Return the requests per second of each load."""
+def rates(scale: int) -> list[float]:
+    """Return the requests per second of each load, with `scale` times its data."""
     # Without librbd's cache, to measure the OSD.
     past = f"rbd bench {IMAGE} --rbd-cache=false --io-type"
     printed = commands(
-        *(f"{past} {kind} --io-pattern {how} --io-size {size} --io-total {total}" for kind, how, size, total in LOADS)
+        *(f"{past} {kind} --io-pattern {how} --io-size {io} --io-total {mib * scale}M" for kind, how, io, mib in LOADS)
     )
     return [float(re.findall(r"ops/sec: ([\d.]+)", text)[-1]) for text in printed]
 
 
-def measured() -> list[list[float]]:
-    """Return the rates of several runs for each load."""
+def measured(scale: int = 1) -> list[list[float]]:
+    """Return the rates of several runs."""
     # Fill the image first, so that reads come from the disk.
     commands(f"rbd create --size 256M {IMAGE}", f"rbd bench {IMAGE} --io-type write --io-size 4M --io-total 256M")
-    turns = [rates() for _ in range(RUNS)]
+    turns = [rates(scale) for _ in range(RUNS)]
     commands(f"rbd rm --no-progress {IMAGE}")
-    return [list(values) for values in zip(*turns, strict=True)]
+    return turns
 
 
 def site(change: Object) -> None:
@@ -90,22 +90,24 @@ def encrypt(wanted: bool) -> None:
 def compare(bench: Bench, ways: dict[str, list[list[float]]]) -> None:
     """Add the rates of two ways, the second compared with the first."""
     (plain, first), (other, second) = ways.items()
-    for (kind, how, size, _), before, after in zip(LOADS, first, second, strict=True):
+    for number, (kind, how, size, _) in enumerate(LOADS):
         what = f"{how} {kind} of {size}"
-        floor = bench.add(f"{what}, {plain}", before, "/s")
-        bench.add(f"{what}, {other}", after, "/s", against=floor)
+        floor = bench.add(f"{what}, {plain}", [run[number] for run in first], "/s")
+        bench.add(f"{what}, {other}", [run[number] for run in second], "/s", against=floor)
 
 
 def encryption(bench: Bench) -> None:
-    """Measure plain and encrypted connections."""
+    """Measure plain connections before and after encrypted ones, because the speed of a machine drifts."""
+    # Containers are so much faster than emulated nodes that a run would last less than a second.
+    scale = 4
     encrypt(False)
-    plain = measured()
+    before = measured(scale)
     try:
         encrypt(True)
-        encrypted = measured()
+        encrypted = measured(scale) + measured(scale)
     finally:
         encrypt(False)
-    compare(bench, {"plain": plain, "encrypted": encrypted})
+    compare(bench, {"plain": before + measured(scale), "encrypted": encrypted})
 
 
 def placement(bench: Bench) -> None:
