@@ -74,3 +74,4 @@ bugfixes:
   - vm - A VM counts as stopped only when libvirt agrees. While Pacemaker had yet to probe a VM, its removal left it running.
   - ha - Nodes that are fenced at the same time are powered on again. Each was asked to do that for the other, so both stayed off.
   - ha - A running VM whose resource is deleted by hand is stopped. Its node could be fenced instead, with all its VMs.
+  - bridge - If the rollback timer expires while a change is checked, the error says so. It listed the restored links as the reason.

@@ -147,17 +147,19 @@ class Bridge(Resource):
 
     def settle(self) -> None:
         """Wait until the change has taken effect, and roll it back if it does not."""
-        token = self.params["token"]
+        token, timeout = self.params["token"], self.params["rollback_timeout"]
         if token == guard.token_of(guard.CONFIRMED):
             return
         if token != guard.token_of(guard.PENDING):
             raise ResourceError(guard.TOO_LATE)
         # A DHCP lease can take long, such as behind spanning tree. The other half is left for the confirmation.
-        deadline = time.monotonic() + self.params["rollback_timeout"] / 2
+        deadline = time.monotonic() + timeout / 2
         missing = self.missing()
         while missing and time.monotonic() < deadline:
             time.sleep(0.1)
             missing = self.missing()
+        if missing and token != guard.token_of(guard.PENDING):
+            raise ResourceError(f"the change took longer than the rollback timeout of {timeout} s")
         if missing:
             guard.roll_back()
             raise ResourceError(f"the change did not take effect ({missing})")

@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import guard
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.network import guard, links
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 
 def test_networkd_can_read_what_a_strict_umask_would_hide(tmp_path: Path) -> None:
@@ -16,3 +18,16 @@ def test_networkd_can_read_what_a_strict_umask_would_hide(tmp_path: Path) -> Non
     finally:
         os.umask(before)
     assert [one.stat().st_mode & 0o777 for one in (path.parent, path)] == [0o755, 0o644]
+
+
+def test_a_timeout_is_not_blamed_on_the_restored_links(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def rolled_back(_self: links.Bridge) -> str:
+        (tmp_path / "token").unlink(missing_ok=True)
+        return "lan: persisted is False instead of True"
+
+    (tmp_path / "token").write_text("ours")
+    monkeypatch.setattr(guard, "PENDING", tmp_path)
+    monkeypatch.setattr(guard, "roll_back", lambda: pytest.fail("it may be another run's change by now"))
+    monkeypatch.setattr(links.Bridge, "missing", rolled_back)
+    with pytest.raises(ResourceError, match="longer than the rollback timeout of 1 s"):
+        links.Bridge({"token": "ours", "rollback_timeout": 1}).settle()
