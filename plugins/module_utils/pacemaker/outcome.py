@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterable
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, progress
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -21,6 +21,8 @@ IDLE = {"stopped": "Pacemaker has not stopped it yet; if 'crm_mon -1r' says that
 NOWHERE = "no node can take it; see 'crm_mon -1'"
 # Seconds of idleness after which Pacemaker has finished: on a busy node it notices changes late.
 CALM = 30.0
+# Seconds between two polls, for each VM. Each poll has Pacemaker send the whole CIB twice, just when it is busiest.
+PAUSE = 0.025
 
 
 def unsettled(powers: dict[str, str], shown: ET.Element, failed: dict[str, str]) -> dict[str, str]:
@@ -68,7 +70,7 @@ def await_powers(
         return not late or all(late.values()) or time.monotonic() - busy > CALM
 
     left = len(powers)
-    while not wait(done, seconds) and len(late) < left:
+    while not wait(done, seconds, pause=max(LOOK, PAUSE * len(powers))) and len(late) < left:
         left = len(late)
     if silent:
         raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
