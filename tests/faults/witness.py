@@ -20,6 +20,9 @@ from typing import NamedTuple
 
 SIZE = 32
 PERIOD_SECONDS = 0.125
+# Three witnesses keep most of a core busy, and a slow machine would have none left to boot a guest. So a slow write is
+# followed by a rest of several times its duration. A stall can seem longer by that rest, but never shorter.
+REST_FACTOR, LONGEST_REST_SECONDS = 6, 0.5
 
 
 class Record(NamedTuple):
@@ -72,8 +75,13 @@ class Voice:
             time.sleep(period)
 
 
+def rest(period: float, took: float) -> float:
+    """Return the seconds between the end of a write and the next one."""
+    return max(period - took, min(REST_FACTOR * took, LONGEST_REST_SECONDS))
+
+
 def main(path: str, name: str, address: str, port: str, seconds: str) -> None:
-    """Write and acknowledge a record every `seconds`, forever."""
+    """Write and acknowledge a record every `seconds`, or less often if the disk is slow, forever."""
     voice, period = Voice(name, address, port), float(seconds)
     threading.Thread(target=voice.live, args=(period,), daemon=True).start()
     file = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)
@@ -84,7 +92,7 @@ def main(path: str, name: str, address: str, port: str, seconds: str) -> None:
         os.pwrite(file, Record(number, voice.run).pack(), (number - 1) * SIZE)
         os.fsync(file)
         voice.say(number)
-        time.sleep(max(0.0, start + period - time.monotonic()))
+        time.sleep(rest(period, time.monotonic() - start))
 
 
 if __name__ == "__main__":

@@ -63,6 +63,13 @@ def test_the_witness_goes_on_after_the_last_whole_record(tmp_path: Path, tail: b
     assert (tmp_path / "file").read_bytes() == FILE
 
 
+@pytest.mark.parametrize(
+    ("period", "took", "rest"), [(0.125, 0.015, 0.11), (0.125, 0.05, 0.3), (0.125, 30, 0.5), (1, 0.2, 0.8)]
+)
+def test_the_witness_leaves_a_slow_machine_time_for_other_work(period: float, took: float, rest: float) -> None:
+    assert witness.rest(period, took) == pytest.approx(rest)
+
+
 def test_a_stall_is_the_longest_silence() -> None:
     acks = Acks("127.0.0.1", 0)
     acks.of["web"] = [Ack(time, RECORDS[0]) for time in (1.0, 2.0, 5.0)]
