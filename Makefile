@@ -25,7 +25,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: nodes guest-image artifact $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -66,11 +66,13 @@ test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks fir
 	$(MAKE) last-release
 	$(MAKE) molecule
 
+# antsibull-docs would spend minutes on the collections of the package "ansible", which our plugins don't refer to.
 lint: venv ## run ruff and ansible-lint, and check the documentation
 	ruff check
 	ruff format --check
 	python docs/generate.py --check
-	antsibull-docs lint-collection-docs --plugin-docs --skip-rstcheck --validate-collection-refs all --disallow-unknown-collection-refs .
+	ANSIBLE_COLLECTIONS_SCAN_SYS_PATH=false \
+	  antsibull-docs lint-collection-docs --plugin-docs --skip-rstcheck --validate-collection-refs all --disallow-unknown-collection-refs .
 	ansible-lint
 
 types: venv ## run mypy
@@ -80,8 +82,13 @@ types: venv ## run mypy
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
-units: venv $(TOOLS) ## run the unit tests
-	$(PYTEST)
+units: collection-units manager-units ## run the unit tests; with --jobs=2 on two cores
+
+collection-units: venv $(TOOLS)
+	$(PYTEST) --ignore=tests/unit/manager
+
+manager-units: venv $(TOOLS)
+	$(PYTEST) tests/unit/manager
 
 # One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus and OVN.
 $(TOOLS) &:
