@@ -64,10 +64,12 @@ breaking_changes:
   - >-
     ``site.yml`` installs the manager on a host in the group ``manager``, and gives it root's access to all nodes. If your inventory has
     such a group for something else, rename it first. Also rename groups called ``departing``, ``staying``, ``replaced``, ``osd_hosts``,
-    ``network_waiting``, ``upgrade_now`` or ``upgrade_old``, which the playbooks fill themselves.
+    ``staying_speaker``, ``replaced_speakers``, ``first_servers``, ``network_waiting``, ``upgrade_now`` or ``upgrade_old``,
+    which the playbooks fill themselves.
   - >-
     New variables begin with ``backup_``, ``installer_``, ``manager_``, ``mirror_``, ``monitoring_`` and ``services_``. Rename those of your
     own that ``docs/variables.md`` lists, too: ``backup_repository`` and ``backup_password``, for example, now turn on backups of all VMs.
+    Also rename a ``network_groups`` of your own, because it is read as ``network_security_groups``.
   - The playbooks refuse the extra variables ``vm`` and ``vms`` together if they differ. Rename one if it is your own.
   - >-
     The modules ``ceph_config_info``, ``ceph_flag_info``, ``ceph_mgr_info``, ``ceph_mon_info``, ``ceph_osd_info``, ``ceph_pool_info``,
@@ -76,5 +78,5 @@ breaking_changes:
     check mode.
 deprecated_features:
   - >-
-    Rename ``ha_domain`` to ``ha_failure_domain``, ``ha_token`` to ``ha_token_ms``, ``network_groups`` to ``network_security_groups``, and
-    ``-e leave_domains`` to ``-e leave_vms``. The old names work until 2.0.0, with a warning. Different values for both names are refused.
+    Rename ``ha_domain`` to ``ha_failure_domain``, ``ha_token`` to ``ha_token_ms``, and ``-e leave_domains`` to ``-e leave_vms``.
+    The old names work until 2.0.0, with a warning. Different values for both names are refused.

@@ -21,7 +21,7 @@ from typing import NamedTuple
 SIZE = 32
 PERIOD_SECONDS = 0.125
 # Three witnesses keep most of a core busy, and a slow machine would have none left to boot a guest. So a slow write is
-# followed by a rest of several times its duration. A stall can seem longer by that rest, but never shorter.
+# followed by a rest of several times its duration. The reported stalls include that rest.
 REST_FACTOR, LONGEST_REST_SECONDS = 6, 0.5
 
 

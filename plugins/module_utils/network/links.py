@@ -158,9 +158,10 @@ class Bridge(Resource):
         while missing and time.monotonic() < deadline:
             time.sleep(0.1)
             missing = self.missing()
-        if missing and token != guard.token_of(guard.PENDING):
-            raise ResourceError(f"the change took longer than the rollback timeout of {timeout} s")
         if missing:
+            with guard.lock():  # The timer's rollback may be under way.
+                if token != guard.token_of(guard.PENDING):
+                    raise ResourceError(f"the change took longer than the rollback timeout of {timeout} s")
             guard.roll_back()
             raise ResourceError(f"the change did not take effect ({missing})")
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -21,13 +23,15 @@ def test_networkd_can_read_what_a_strict_umask_would_hide(tmp_path: Path) -> Non
 
 
 def test_a_timeout_is_not_blamed_on_the_restored_links(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def rolled_back(_self: links.Bridge) -> str:
-        (tmp_path / "token").unlink(missing_ok=True)
-        return "lan: persisted is False instead of True"
+    @contextmanager
+    def after_the_rollback() -> Iterator[None]:
+        (tmp_path / "token").unlink()
+        yield
 
     (tmp_path / "token").write_text("ours")
     monkeypatch.setattr(guard, "PENDING", tmp_path)
     monkeypatch.setattr(guard, "roll_back", lambda: pytest.fail("it may be another run's change by now"))
-    monkeypatch.setattr(links.Bridge, "missing", rolled_back)
+    monkeypatch.setattr(links.Bridge, "missing", lambda _self: "lan: persisted is False instead of True")
+    monkeypatch.setattr(guard, "lock", after_the_rollback)
     with pytest.raises(ResourceError, match="longer than the rollback timeout of 1 s"):
         links.Bridge({"token": "ours", "rollback_timeout": 1}).settle()
