@@ -69,10 +69,22 @@ def test_an_interrupted_departure_is_finished(tmp_path: Path, answer: str) -> No
 
 @pytest.mark.parametrize("answer", ["echo sent removal request; exit", "echo failed to send >&2; exit 2"])
 def test_a_removal_is_repeated_during_an_election(tmp_path: Path, answer: str) -> None:
-    kick, _chassis = yaml.safe_load((ROLE / "tasks/forget.yml").read_text())
+    _start, kick, _chassis = yaml.safe_load((ROLE / "tasks/forget.yml").read_text())
     tool = f'{TOOL}if [ $(wc -l < "$CALLS") = 2 ]; then {answer}; fi\n'
     calls = run(tmp_path, ["node2"], [kick | {"vars": {"ovn_lost": {"node1": "fd00::1"}}}], tool, "node2")
     assert [call.split()[-2] for call in calls] == ["OVN_Northbound", "OVN_Southbound", "OVN_Southbound"]
+
+
+def test_members_that_stay_are_started_first(tmp_path: Path) -> None:
+    """A run may have been interrupted after it had created the databases."""
+    start, *_others = yaml.safe_load((ROLE / "tasks/forget.yml").read_text())
+    unit = start.pop("ansible.builtin.systemd_service")["name"]
+    start["ansible.builtin.command"] = "ovsdb-tool {{ inventory_hostname }} " + unit
+    start["vars"]["ovn_lost"] = {"node1": "fd00::1"}
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all").write_text("stopped: true")
+    calls = run(tmp_path, ["node1", "node2"], [start], TOOL)
+    assert calls == [f"ovsdb-tool node2 ovn-ovsdb-server-{name}.service" for name in ("nb", "sb")]
 
 
 def test_others_remove_members_that_do_not_run(tmp_path: Path) -> None:
@@ -123,7 +135,9 @@ def run(tmp_path: Path, having: list[str], tasks: list[Any], tool: str, hosts: s
         (tmp_path / name).chmod(0o755)
     log = tmp_path / "calls"
     log.touch()
-    facts = {"cairn_node": {"ovn_databases": f"{{{{ inventory_hostname in {having} }}}}"}, "cacheable": True}
+    services = {f"ovn-ovsdb-server-{name}.service": {"running": "{{ stopped is undefined }}"} for name in ("nb", "sb")}
+    node = {"ovn_databases": f"{{{{ inventory_hostname in {having} }}}}", "services": services}
+    facts = {"cairn_node": node, "cacheable": True}
     gather = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.set_fact": facts}]}
     play = {
         "hosts": hosts,
