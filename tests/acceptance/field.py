@@ -114,7 +114,7 @@ NETWORKS: Lines = {
     86: ("routes by BGP, and IPv6 to the outside", (ISOLATED, "announced")),
     77: ("a second run", (ISOLATED, "repeated")),
     84: ("50 networks and 1,000 ports", (ISOLATED, "many")),
-    78: ("ovn-controller restarted everywhere", (ISOLATED, "controllers_restarted")),
+    78: ("OVN's daemons restarted everywhere", (ISOLATED, "controllers_restarted")),
     79: ("all of OVN's databases stopped", (ISOLATED, "no_databases")),
     80: ("the node of a router killed", (ISOLATED, "router_lost")),
     83: ("what real guests see, also with IPv6", (ISOLATED, "real")),

@@ -263,11 +263,12 @@ def no_databases(lab: Networks) -> str:
 
 
 def controllers_restarted(lab: Networks) -> str:
-    """Restart ovn-controller on all nodes."""
+    """Restart ovn-controller and ovn-northd on all nodes, as a change of the databases' members does."""
 
     def restart() -> None:
         for node in lab.nodes:
-            lab.on(node, "systemctl restart ovn-controller")
+            lab.on(node, "systemctl restart ovn-northd ovn-controller")
+            lab.on(node, "ovn-appctl -t /run/ovn/ovnnb_db.ctl version && ovn-appctl -t /run/ovn/ovnsb_db.ctl version")
 
     return lab.unnoticed(restart)
 
