@@ -13,3 +13,6 @@ release_summary: |
   Steps 3 and 4 migrate the VMs. Shut down those that can't move, such as VMs with ``vm_node``.
 known_issues:
   - Everything was tested on containers and emulated machines, and nothing on real hardware. The README lists what to try before you rely on it.
+  - >-
+    The tests of OSDs on LVM, of watchdogs, and of storage VMs on three nodes last passed before this release. Those that lead from empty
+    servers to a cluster have never run to their end. ``docs/tests.md`` has the details.
