@@ -185,3 +185,560 @@ releases:
         name: status_table
         namespace: null
     release_date: '2026-11-26'
+  1.0.0:
+    changes:
+      breaking_changes:
+      - 'New variables begin with ``backup_``, ``installer_``, ``manager_``, ``mirror_``,
+        ``monitoring_`` and ``services_``. Rename those of your own that ``docs/variables.md``
+        lists, too: ``backup_repository`` and ``backup_password``, for example, now
+        turn on backups of all VMs. Also rename a ``network_groups`` of your own,
+        because it is read as ``network_security_groups``.'
+      - Only one run at a time changes the cluster; a second one fails and says who
+        is at work. Schedule your jobs one after the other, and don't slice them in
+        AWX.
+      - The execution environment is based on Debian 13 instead of Fedora 42. Rebuild
+        it, and install packages of your own with apt.
+      - The modules ``ceph_config_info``, ``ceph_flag_info``, ``ceph_mgr_info``, ``ceph_mon_info``,
+        ``ceph_osd_info``, ``ceph_pool_info``, ``cib_info``, ``cloud_init_seed_info``,
+        ``config_file_info``, ``image_file_info``, ``libvirt_secret_info``, ``migration_info``
+        and ``vm_info`` are gone. Use ``ceph_info``, ``ceph_osd_map_info``, ``domain_info``
+        and ``ha_info``, or run the module without ``_info`` in check mode.
+      - The playbooks refuse the extra variables ``vm`` and ``vms`` together if they
+        differ. Rename one if it is your own.
+      - The repository's ``ansible.cfg`` shows only what changes, fails or needs attention.
+        If a script reads the output, set ``ANSIBLE_STDOUT_CALLBACK=default``.
+      - '``site.yml`` installs the manager on a host in the group ``manager``, and
+        gives it root''s access to all nodes. If your inventory has such a group for
+        something else, rename it first. Also rename groups called ``departing``,
+        ``staying``, ``replaced``, ``osd_hosts``, ``staying_speaker``, ``replaced_speakers``,
+        ``first_servers``, ``network_waiting``, ``upgrade_now`` or ``upgrade_old``,
+        which the playbooks fill themselves.'
+      - base - Unattended upgrades leave out Corosync, Pacemaker, Ceph, libvirt and
+        QEMU, and never reboot a node. Run ``rolling_update.yml`` regularly; ``site.yml``
+        warns when it is due.
+      - ceph - Clusters of five or more nodes get five monitors. To keep three, list
+        them in ``ceph_monitors``.
+      - ceph - With more nodes than copies, the data of a lost node is copied to the
+        others after ten minutes. Run ``drain.yml`` before longer work on a node,
+        or raise ``ceph_out_after``.
+      - ceph - ``ceph_osd_wipe`` refuses paths and patterns; remove them. It now names
+        the present content of a disk, such as ``nvme-S4X2@3f2a91c07d5e``, so it never
+        erases newer data. The error for a disk that isn't empty says what to write.
+      - ceph_osd - ``state=absent`` leaves the data on the disk, also with ``wipe``.
+        Erase it with ``ceph_osd_daemon``.
+      - destroy.yml - It asks for the first digits of the cluster's ID instead of
+        the inventory's name. A run without ``destroy_cluster`` prints what to pass.
+      - 'ha - A node beyond ``ha_members_max`` without a BMC needs a watchdog by name;
+        set ``ha_watchdog: /dev/watchdog0`` for it.'
+      - 'ha - The nodes log in to IPMI as operators instead of administrators. If
+        your BMCs only let administrators switch the power, add ``privilege: administrator``
+        to ``ha_bmc``.'
+      - 'ha - ``ha_storage_fencing`` is now ``alone`` by default, with which ``ha_watchdog:
+        auto`` uses no watchdog, because watchdogs reset all nodes when a switch restarts.
+        Nodes lose theirs with the next ``rolling_reboot.yml``. To keep the old behavior,
+        and if VMs use macvtap, set ``ha_storage_fencing: with``.'
+      - ha - ``softdog`` no longer counts as a watchdog, because it hangs with the
+        kernel. Name a hardware watchdog in ``ha_watchdog``, or remove the variable.
+      - migrate.yml - It is now ``playbooks/vm/migrate.yml``, or ``cairn.hci.vm.migrate``,
+        and ``ask.yml`` is in ``playbooks/steps``. Update your scripts and job templates.
+      - 'network - The role no longer changes links that a running cluster uses. If
+        your own playbook calls it, add ``import_playbook: cairn.hci.steps.network``
+        after that play, which changes them one node at a time.'
+      - preflight - A VM called ``localhost``, or like a group of the playbooks (``answering``,
+        ``staying``, ``monitors`` ...), is refused. Rename it in the inventory, and
+        run ``vm/rename.yml``.
+      - preflight - A ``device_class`` that too few nodes have is refused. Add such
+        disks, or remove it from the pool.
+      - preflight - A ``vm_cpu_model`` that a node lacks is refused. Choose another,
+        or leave that node out with ``vm_nodes``.
+      - preflight - A new storage address for a member of the cluster is refused.
+        Apply it with ``replace_node.yml``.
+      - preflight - A node with no more than 5 % of its system disk left is refused.
+        Free some space.
+      - preflight - A running node that is missing from the inventory is refused.
+        Put it back, and use ``remove_node.yml`` to get rid of it.
+      - 'preflight - Clocks may be 0.5 s apart instead of 1 s. Fix the time servers,
+        or set ``preflight_max_clock_skew: 1``.'
+      - preflight - Dots in the names of disks are refused, because they could be
+        those of another VM's disks. Before you upgrade, stop such a VM, rename the
+        image with ``rbd rename``, and change ``name`` in ``vm_disks`` to match.
+      - 'preflight - QEMU''s own memory counts, too: 96 MiB for each VM and 32 MiB
+        for each disk. If the VMs of an almost full cluster no longer fit, lower ``libvirt_reserved_memory``,
+        which used to cover this.'
+      - preflight - The plan is no longer a fact. In your own plays, replace ``ansible_facts.cairn_plan``
+        with ``cairn_plan``, which the role sets.
+      - 'vm - New VMs and domains have a VNC screen on their node''s loopback address.
+        To do without, set ``vm_vnc: false``, or ``vnc: false`` in the modules.'
+      - 'vm - Without ``power``, the module leaves a VM stopped, also a new one. Add
+        ``power: running`` to your own tasks.'
+      bugfixes:
+      - A job that AWX has sliced is refused, because each slice has only some of
+        the nodes. Two of them could have changed the cluster at once, or created
+        two clusters.
+      - A live migration could fail, and so restart its VM, if an outgoing connection
+        had taken its port on the target. These ports are reserved now, and a migration
+        that fails early is tried once more.
+      - A new VM could not start on Debian 12 if a node with Debian 13 had defined
+        it, because its machine type was unknown there.
+      - A node stayed off if its BMC powered it off but answered too late. It is powered
+        on again.
+      - A playbook with a ``--limit`` that leaves out all nodes fails. It used to
+        do nothing and report success.
+      - An unanswered question of an AWX survey counts as not set. With an empty ``rolling_timeout``,
+        or one such as ``1h``, nodes were rebooted without waiting for their VMs to
+        leave.
+      - Ansible no longer prints cryptography's warning about DSA with each command.
+        ``requirements.txt`` keeps cryptography below version 51.
+      - Ceph's monitors elected for ever if their disks or processors were slow. They
+        get longer timeouts for a while now.
+      - Ceph's monitors held elections when a disk took 2 s to write. Their leases
+        now also tolerate clocks that are 0.8 s apart instead of 0.4 s.
+      - Draining a node, or moving a VM, restarted a VM if the processor of the other
+        node lacked features that the VM used. Such a node is now avoided, and ``drain.yml``
+        and ``migrate.yml`` refuse if there is no other.
+      - If all monitors were lost and ``ceph_osd_wipe`` still had an old pattern,
+        ``site.yml`` created a new cluster and erased every OSD. It now stops, also
+        if the disks belong to storage VMs.
+      - Pacemaker rejected messages above 128 KiB, a size that the configuration of
+        some 1,000 VMs can reach.
+      - 'Restarting libvirtd no longer starts VMs that were shut down, and a VM with
+        ``vm_power: stopped`` doesn''t start with its node.'
+      - Rolling playbooks say after 30 seconds which of Ceph's warnings they wait
+        for. They used to wait for an hour in silence.
+      - The addresses of a node in corosync.conf no longer follow ``ansible_host``,
+        which may be in another network or behind NAT.
+      - Two nodes with swapped ``ansible_host``, and a node of the cluster under another
+        name, are refused. They used to get each other's hostname and storage address.
+      - Without high availability, a new node could get the storage address of a running
+        one that was missing from the inventory.
+      - '``playbooks/status.yml`` fails if no node answers.'
+      - '``site.yml`` no longer waits and fails because of an outage that is over.
+        A failure counts only while the resource doesn''t work. What only Ceph remembers
+        (``RECENT_CRASH``, slow heartbeats) is shown as a warning.'
+      - '``site.yml`` reports a libvirtd that hangs before the first change. ``drain.yml``
+        and ``status.yml`` no longer hang with it.'
+      - ansible-core 2.22 no longer warns of each fact that a playbook reads as a
+        variable. ``ansible.cfg`` now allows it.
+      - bridge - If the rollback timer expires while a change is checked, the error
+        says so. It listed the restored links as the reason.
+      - 'bridge - ``type: interface`` for one of our bonds or bridges, for example
+        after it was removed from ``network_bonds``, deleted the file that creates
+        it, so it was missing after the next boot. This is refused now.'
+      - ceph_flag - Does nothing for a node without OSDs. It used to fail, and the
+        rolling playbooks with it.
+      - ceph_pool - Changing only ``size`` no longer changes ``min_size``, which could
+        block all writes until the data had been copied.
+      - cluster_stop.yml, destroy.yml, rolling_reboot.yml, rolling_update.yml - Refuse
+        ``node``, ``vm`` and ``vms``, which they used to ignore.
+      - destroy.yml - The other nodes are removed from ``/etc/hosts``, too.
+      - domain, vm - A disk that moves to an RBD image is raw, whatever it was before.
+      - domain, vm - A domain with a macvtap interface no longer gets a second interface
+        with the same MAC address.
+      - domain, vm - Added vCPUs are switched on through the guest agent, and a warning
+        names VMs whose system does not use them.
+      - domain, vm - Impossible changes are refused before the first domain of the
+        task is changed, in check mode, too.
+      - domain, vm - In a domain that another tool created, only the requested options
+        change. Changing one option used to lose encryption, snapshots, monitors,
+        tap names, boot order or memory settings from other parts of the XML.
+      - ha - A dead BMC no longer keeps Pacemaker busy with restarts of its fence
+        device, for which failovers and playbooks had to wait.
+      - ha - A node that loses only its storage network is fenced after 15 seconds,
+        and its VMs start elsewhere. They used to hang forever.
+      - ha - A running VM whose resource is deleted by hand is stopped. Its node could
+        be fenced instead, with all its VMs.
+      - ha - Nodes that are fenced at the same time are powered on again. Each was
+        asked to do that for the other, so both stayed off.
+      - ha - The connections to remote nodes are spread over the members. ``ha_remote_timeout``
+        sets how long a remote node may be silent.
+      - ha - With about 200 VMs, no node could take over from Pacemaker's coordinator,
+        and no VM was started any more. Run ``site.yml``.
+      - ha_info - wait until Pacemaker is idle, not only until a pause in its work;
+        ``site.yml`` could report new remote nodes as lost.
+      - libvirt - The first run failed if the daemon happened to start between its
+        configuration and its certificates.
+      - network - On a running cluster, the nodes change their bridges, bonds and
+        MTU one at a time. Each is drained and taken out of the cluster meanwhile.
+        All nodes but the first used to change at once, which could cost the quorum.
+      - preflight - A node keeps its storage address, its number and its monitor,
+        whatever the order of hosts in the inventory. The address used to be the place
+        in the list, so sorting the hosts swapped the addresses of running nodes.
+      - preflight - A node with a full file system is no longer reported as having
+        no Python, or as not answering.
+      - systemd cut the shutdown of a node short after 30 minutes, even if VMs were
+        still migrating.
+      - verify - Fails while Pacemaker or a node is in maintenance mode, in which
+        no VM is restarted.
+      - vm - A VM counts as stopped only when libvirt agrees. While Pacemaker had
+        yet to probe a VM, its removal left it running.
+      - 'vm - ``memory`` and ``vcpus`` can be left out. The module failed with ``size:
+        None is not a size``.'
+      - vm, vm_power - Wait as long as Pacemaker makes progress with starting or stopping
+        many VMs.
+      - vm/migrate.yml - A VM that was still migrating when ``migrate_timeout`` ran
+        out was stopped and started again.
+      deprecated_features:
+      - Rename ``ha_domain`` to ``ha_failure_domain``, ``ha_token`` to ``ha_token_ms``,
+        and ``-e leave_domains`` to ``-e leave_vms``. The old names work until 2.0.0,
+        with a warning. Different values for both names are refused.
+      known_issues:
+      - Everything was tested on containers and emulated machines, and nothing on
+        real hardware. The README lists what to try before you rely on it.
+      - The tests of OSDs on LVM, of watchdogs, and of storage VMs on three nodes
+        last passed before this release. Those that lead from empty servers to a cluster
+        have never run to their end. ``docs/tests.md`` has the details.
+      major_changes:
+      - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
+        and a cluster can grow from one server while its VMs run.
+      - '``playbooks/upgrade.yml`` upgrades a running cluster from Debian 12 to 13,
+        with Ceph, Pacemaker, libvirt and QEMU, one node at a time and without stopping
+        a VM.'
+      - backup - With ``backup_repository``, all VMs and the cluster's configuration
+        are backed up each night with restic, and the backups are booted to test them.
+        ``vm/restore.yml`` starts a VM from its backup at once. Single files and a
+        whole cluster can be restored, too.
+      - bootstrap.yml - Makes a cluster with a console from the addresses of its servers,
+        and writes its inventory. It also restores a lost manager.
+      - ha - A cluster can survive the loss of a rack or a room (``ha_survive``),
+        and run on two servers with a witness (``ha_witness``).
+      - ha - VMs survive an outage of the whole network, such as a switch restart.
+        Every VM used to be killed after 4 seconds. A new service on the nodes, ``cairn-guard``,
+        takes care of this.
+      - installer - Servers without a system boot a Debian from ``make installer``,
+        from a medium or by PXE, and ``site.yml`` copies it to ``installer_disks``.
+      - manager - A host in the group ``manager`` gets a console, an API, a command
+        line, and Prometheus with alerts. Every change there is a commit in the inventory's
+        repository. The cluster doesn't depend on it.
+      - mirror - New role that copies VMs with ``vm_mirror`` to a second cluster,
+        which can take them over with ``playbooks/vm/promote.yml``. A VM can only
+        run in one of the two clusters.
+      - network - Isolated networks (``network_isolated``) span all nodes, with DHCP,
+        routers, NAT, floating addresses, load balancers and BGP. They use OVN, and
+        need Debian 13.
+      - network - Security groups (``network_security_groups``) say what can reach
+        a VM, also on bridges. ``trace.yml`` says what stops a packet.
+      - services - The cluster serves block devices to Kubernetes and OpenStack, S3,
+        and shares over CephFS and NFS (``services_clients``, ``services_shares``).
+        ``playbooks/client.yml`` writes the keys and the configuration of a client.
+      - vm - Snapshots of whole VMs, by hand or by schedule (``vm_snapshots``), rollbacks,
+        clones (``vm_from``) and renaming; see ``playbooks/vm``.
+      - vm - Windows and other systems can be installed from ISO images (``vm_cdroms``,
+        ``vm_answer_files``, ``vm_os``), with Secure Boot and a TPM.
+      - vm - ``vm/import.yml`` imports VMs from VMware, Proxmox VE, libvirt and disk
+        images, and ``vm/export.yml`` writes OVA, qcow2 or raw files.
+      minor_changes:
+      - A run that changes nothing takes less than half the time.
+      - An image that was imported needs no file on the controller any more, so that
+        any controller can run the playbooks.
+      - New VMs also accept the public half of ``ansible_ssh_private_key_file``, unless
+        ``vm_ssh_keys`` is set.
+      - 'Servers of different processor generations: if the nodes differ, VMs start
+        with the best CPU that all nodes of the same vendor have in common, and can
+        move between them in both directions. Running VMs keep their CPU until their
+        next start.'
+      - The certificate authority is renewed in its last year, together with the nodes'
+        certificates. Live migration keeps working meanwhile. ``site.yml`` warns of
+        certificates that expire within 60 days.
+      - The inventory plugin ``cairn.hci.cluster`` gives other playbooks the VMs and
+        nodes of the living cluster, in groups by state, node and the cluster's own
+        inventory.
+      - The nodes can serve a DNS zone with the names of all VMs and nodes (``network_dns``).
+      - Your own variables may start like those of this collection, such as ``vm_name``
+        or ``base_url``. Only what looks like a misspelling of ours is refused.
+      - '``playbooks/awx.yml`` sets up AWX for a cluster: project, inventory, a job
+        template with a survey for each of the operator''s playbooks, a workflow that
+        asks before it applies the inventory, and a check every night.'
+      - '``playbooks/rotate_secrets.yml`` replaces the keys of Ceph, Corosync, libvirt
+        and live migration in a running cluster, without stopping a VM.'
+      - balance.yml - Evens out the nodes with few live migrations; ``ha_balance``
+        does it by schedule. A new VM starts where it keeps the cluster most even.
+      - base - ``base_ssh_keys`` may log in as root.
+      - benchmark.yml - New playbook that measures disks and links while VMs run,
+        and names those that are slower than earlier or than their peers.
+      - brief - A task that waits for something prints ``not yet`` instead of ``FAILED
+        - RETRYING``.
+      - ceph - With ``ceph_external``, the nodes use an existing Ceph cluster in place
+        of their own, with rights only for their pools and addresses.
+      - ceph - ``ceph_traffic_encrypted`` encrypts the traffic of the OSDs, with each
+        other and with the VMs.
+      - ceph_pool - ``erasure`` keeps the data of a pool's images erasure-coded, and
+        ``failure_domain`` spreads it over racks or rooms.
+      - cluster_stop.yml - ``-e emergency=true`` stops everything within five minutes,
+        and the cluster starts by itself when the power is on again.
+      - domain, vm - To change an existing disk or NIC, its name and the changed options
+        are enough.
+      - drain.yml - Sets ``noout`` for the node, and ``undrain.yml`` clears it, so
+        that the node can be off for as long as the work takes.
+      - ha - Timeouts and Pacemaker's limits grow with the cluster; ``ha_token_ms``
+        applies to three members, and each further one adds 200 ms. ``ha_storage_timeout``
+        and ``ha_remote_timeout`` allow for slow nodes.
+      - ha - With ``ha_sleep``, nodes without OSDs are switched off while the others
+        can do without them.
+      - ha - With ``ha_ups``, the nodes watch their UPSs. Before these are empty,
+        VMs shut down by priority, then the cluster and the nodes. If only one node
+        loses its power, the others take over its VMs.
+      - 'network, bridge - A network card keeps its name, by its permanent MAC address,
+        when another kernel or PCI address would change it at the next boot. Upgrading
+        only writes files: no node is drained for it, and no link is touched.'
+      - network, bridge - The new variable ``network_vlans`` declares VLANs of an
+        interface, bond or bridge. So servers with one or two network ports can carry
+        storage, management and VMs on the same cable.
+      - report.yml - New playbook that shows usage and growth by group of the inventory,
+        and what will be full when; also as JSON.
+      - role vm - New Linux VMs use a grown disk without a restart.
+      - role vm - New variables ``vm_secure_boot``, ``vm_tpm``, ``vm_hyperv``, ``vm_clock``,
+        ``vm_usb_devices``, ``vm_pinned_cpus``, ``vm_numa_nodes`` and ``vm_hugepages``.
+      - role vm - The variables of UEFI and the state of a TPM follow a VM to any
+        node. Existing VMs keep their variables on their node.
+      - site.yml - A change of ``ceph_monitors`` moves the monitors. Without it, a
+        monitor that makes their number even is removed.
+      - status.yml - Says when each node was last fenced, so that a failure is still
+        visible after the node has returned.
+      - status.yml - Says why a node doesn't answer, and reports full disks, certificates
+        that expire, paused VMs, maintenance modes, and VMs that were moved or banned
+        by hand. The handbook has an index by symptom.
+      - verify.yml - This new playbook compares the cluster with the inventory, and
+        changes nothing. Run it every night.
+      - vm - A disk whose ``pool`` changes in the inventory moves there while the
+        VM runs. So do the disks of a node's own VM when it joins the cluster.
+      - vm/power.yml - Starts, stops, pauses and restarts VMs within seconds, and
+        changes nothing else.
+      - vm_images - Images can also have the formats VMDK, VDI, VHD and VHDX.
+      release_summary: "The cluster gets a console, backups, snapshots, isolated networks
+        and upgrades, and its VMs survive an outage of the whole network.\n\nTo upgrade
+        from 0.1.0, while the VMs keep running:\n\n1. Run ``pip install -r requirements.txt``,
+        and go through the porting guide below. If your nodes have watchdogs, decide
+        on\n   ``ha_storage_fencing`` first.\n2. Run ``site.yml --check --diff``,
+        which names what it no longer accepts, then ``site.yml``.\n3. Run ``rolling_reboot.yml``,
+        so that the new settings of watchdogs and Pacemaker take effect.\n4. Run ``rotate_secrets.yml``,
+        and change the passwords of your BMCs: 0.1.0 wrote keys and passwords to the
+        nodes' journals.\n\nSteps 3 and 4 migrate the VMs. Shut down those that can't
+        move, such as VMs with ``vm_node``.\n"
+      security_fixes:
+      - Private keys for live migration, keys of Ceph's clients and passwords of BMCs
+        were written to the journal of every node, and user data of VMs to the fact
+        cache and the output of ``-vvv``. This is fixed. If you used an earlier version,
+        run ``playbooks/rotate_secrets.yml`` once, and change the passwords of your
+        BMCs. The handbook explains how (``docs/handbook/maintenance/secrets.md``).
+      - The password of a BMC was on the command line of ``ipmitool`` once a minute,
+        where every user of a node could read it. Change the passwords of your BMCs.
+      - Whoever reached any address of a node could send frames into ``network_overlays``.
+        With ``network_storage``, the nodes now accept them only from that network.
+      - ceph_config - With ansible-core 2.22, it returned passwords that are options
+        of Ceph.
+      - config_file, cloud_init_seed - No longer return digests of secrets, from which
+        a short password could be guessed.
+    fragments:
+    - features.yml
+    - fixes.yml
+    - porting.yml
+    - security.yml
+    - summary.yml
+    modules:
+    - description: Read a virtual machine that another system has exported
+      name: appliance_info
+      namespace: ''
+    - description: Wake nodes that are switched off to save power
+      name: awake_node
+      namespace: ''
+    - description: Return the migrations that would even out the nodes
+      name: balance_info
+      namespace: ''
+    - description: Find slow disks and links in a cluster that is in use
+      name: benchmark
+      namespace: ''
+    - description: Let a node take part in a benchmark of the network
+      name: benchmark_probe
+      namespace: ''
+    - description: Manage users of a server's own BMC
+      name: bmc_user
+      namespace: ''
+    - description: Check and claim pools of an external Ceph cluster
+      name: ceph_external_pool
+      namespace: ''
+    - description: Create, start and stop CephFS file systems
+      name: ceph_fs
+      namespace: ''
+    - description: Remove servers from the maps of a Ceph cluster
+      name: ceph_host
+      namespace: ''
+    - description: Put hosts into failure domains in Ceph's CRUSH map
+      name: ceph_location
+      namespace: ''
+    - description: Link a Ceph pool to another cluster for RBD mirroring
+      name: ceph_mirror
+      namespace: ''
+    - description: Finish an upgrade of Ceph
+      name: ceph_release
+      namespace: ''
+    - description: Manage shares of a CephFS file system
+      name: ceph_share
+      namespace: ''
+    - description: Check and download the upgrade to Debian's next release
+      name: debian_release
+      namespace: ''
+    - description: Find out how to become root on new servers
+      name: first_login
+      namespace: ''
+    - description: Copy the installer from a server's memory to its disks
+      name: installation
+      namespace: ''
+    - description: Move virtual machines between two clusters that mirror their disks
+      name: mirrored_vm
+      namespace: ''
+    - description: Return information about isolated networks
+      name: ovn_info
+      namespace: ''
+    - description: Manage isolated networks in OVN
+      name: ovn_network
+      namespace: ''
+    - description: Propose an inventory for new servers, and write it if people agree
+      name: proposal
+      namespace: ''
+    - description: Import the disks of a machine from another system into RBD
+      name: rbd_import
+      namespace: ''
+    - description: Get the inventory of a lost manager back from the nodes
+      name: recovery
+      namespace: ''
+    - description: Create the disks of virtual machines from backups
+      name: restored_vm
+      namespace: ''
+    - description: Manage the users of Ceph's S3 gateway
+      name: s3_user
+      namespace: ''
+    - description: Return how a new server is cabled, and which of its disks are empty
+      name: server_info
+      namespace: ''
+    - description: Run site.yml with an inventory that was just written
+      name: site_run
+      namespace: ''
+    - description: Say whether a packet would reach a VM
+      name: trace
+      namespace: ''
+    - description: Report who uses how much, and what will be full when
+      name: usage_report
+      namespace: ''
+    - description: Back up virtual machines now
+      name: vm_backup
+      namespace: ''
+    - description: Create the disks of new virtual machines as clones of other machines
+      name: vm_clone
+      namespace: ''
+    - description: Move the disks of VMs to other pools, or from a node into the cluster
+      name: vm_disk
+      namespace: ''
+    - description: Write a VM of the cluster to files
+      name: vm_export
+      namespace: ''
+    - description: Start, stop, pause and restart virtual machines
+      name: vm_power
+      namespace: ''
+    - description: Rename virtual machines
+      name: vm_rename
+      namespace: ''
+    - description: Take and remove snapshots of virtual machines, and roll back to
+        them
+      name: vm_snapshot
+      namespace: ''
+    - description: Return the snapshots of virtual machines, and the space that they
+        hold
+      name: vm_snapshot_info
+      namespace: ''
+    plugins:
+      callback:
+      - description: Show only what changes, fails or needs attention
+        name: brief
+        namespace: null
+      filter:
+      - description: Format a plan for balancing as text tables
+        name: balance_table
+        namespace: null
+      - description: Format a benchmark as text tables
+        name: benchmark_table
+        namespace: null
+      - description: Say which clones keep VMs from being removed
+        name: clone_problem
+        namespace: null
+      - description: Split a comma\-separated value into names
+        name: comma_separated
+        namespace: null
+      - description: Collect the sizes of VMs and nodes for a report
+        name: declared_usage
+        namespace: null
+      - description: Plan the replacement of a disk with OSDs
+        name: disk_replacement
+        namespace: null
+      - description: Find certificates that expire soon
+        name: ending
+        namespace: null
+      - description: Read the description of a VM on another system
+        name: foreign_machine
+        namespace: null
+      - description: Assign the disks of a machine to RBD images
+        name: import_disks
+        namespace: null
+      - description: Find out where a VM to import is
+        name: import_source
+        namespace: null
+      - description: Convert a machine of another system to the variables of a VM
+        name: imported_vm
+        namespace: null
+      - description: Write hosts and their variables as lines for an inventory
+        name: inventory_lines
+        namespace: null
+      - description: Convert the operator's actions to job templates of AWX
+        name: job_templates
+        namespace: null
+      - description: Read the keys in a keyring of Ceph
+        name: keyring_secrets
+        namespace: null
+      - description: Reach hosts behind the nodes with SSH
+        name: proxy_command
+        namespace: null
+      - description: Choose the variables of a VM that is restored from a backup
+        name: restored_variables
+        namespace: null
+      - description: Create Pacemaker's resources for S3 and NFS
+        name: service_elements
+        namespace: null
+      - description: Format snapshots of VMs as a text table
+        name: snapshot_table
+        namespace: null
+      - description: List the virtual machines that have an old key of their disks
+        name: started_before_key
+        namespace: null
+      - description: Explain why nodes did not answer
+        name: unanswered
+        namespace: null
+      - description: Choose the nodes that an upgrade of Debian works on
+        name: upgrade_order
+        namespace: null
+      - description: Format a report of usage as text tables
+        name: usage_table
+        namespace: null
+      - description: Find updates that wait for an administrator
+        name: waiting_updates
+        namespace: null
+      - description: Add the user data of the inventory to parts of the plan
+        name: with_user_data
+        namespace: null
+      inventory:
+      - description: VMs and nodes of the living cluster
+        name: cluster
+        namespace: null
+      lookup:
+      - description: Pack a folder of the controller into an archive
+        name: archive
+        namespace: null
+      - description: Return a new password that the BMCs of all makers accept
+        name: bmc_password
+        namespace: null
+      - description: Read a variable under its new or its old name
+        name: renamed
+        namespace: null
+      vars:
+      - description: Reach virtual machines in isolated networks
+        name: isolated_vms
+        namespace: null
+    release_date: '2026-12-30'
