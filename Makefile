@@ -82,7 +82,7 @@ types: venv ## run mypy
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
-units: collection-units manager-units ## run the unit tests; with --jobs=2 on two cores
+units: collection-units manager-units ## run the unit tests; add --jobs=2 to use two cores
 
 collection-units: venv $(TOOLS)
 	$(PYTEST) --ignore=tests/unit/manager

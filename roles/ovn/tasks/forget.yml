@@ -30,7 +30,8 @@
     - name: Explain why the nodes are still members
       ansible.builtin.fail:
         msg: >-
-          OVN's databases did not remove {{ ovn_lost | join(', ') }}, which needs a majority of their members. Bring those back, or see
+          {{ ovn_lost | join(', ') }} could not be removed from OVN's databases, probably because too few of their servers respond. Check the
+          storage network and 'systemctl status ovn-ovsdb-server-*' on {{ ovn_having | reject('in', ovn_lost) | join(', ') }}, or see
           "When most of OVN's databases are lost for good" in docs/handbook/recovery/availability.md; then run this playbook again.
       run_once: true
 
