@@ -26,9 +26,9 @@ KEEPALIVE = "-o ServerAliveInterval=5"
 # Uses the persistent connection if there is one, but doesn't open one for tasks to share, because that might predate a
 # reboot or a network change.
 ALONE = "-o ControlMaster=no "
-# Seconds for the whole task: a minute with Ansible's default connection timeout of 10 s. Keepalives are not enough,
+# The whole task may take this many connection timeouts, which is a minute by default. Keepalives are not enough,
 # because an earlier task may have opened the connection, or the node may hang although ssh responds.
-PATIENCE = 6 * int(config.get_config_value("DEFAULT_TIMEOUT"))
+TIMEOUTS = 6
 
 
 class NoAnswer(BaseException):
@@ -36,14 +36,14 @@ class NoAnswer(BaseException):
 
 
 @contextmanager
-def patience() -> Iterator[None]:
-    """Raise NoAnswer after PATIENCE seconds. A signal works because each task has its own process."""
+def patience(seconds: int) -> Iterator[None]:
+    """Raise NoAnswer after some seconds. A signal works because each task has its own process."""
 
     def ring(*_signal: object) -> None:
         raise NoAnswer
 
     signal.signal(signal.SIGALRM, ring)
-    signal.alarm(PATIENCE)
+    signal.alarm(seconds)
     try:
         yield
     finally:
@@ -57,15 +57,17 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, then read the clock over the connection that is now open."""
         result: dict[str, Any] = super().run(tmp, task_vars)
+        timeout = int(config.get_config_value("DEFAULT_TIMEOUT"))
         if self._connection.transport == "ssh":
             self.keep_alive()
+            timeout = max(timeout, self._connection.get_option("timeout"))
         locks = boolean(self._task.args.get("lock", False), strict=False) and not self._task.check_mode
         args = self._task.args | ({"run": run_lock.describe_run(task_vars or {})} if locks else {})
         try:
-            with patience():
+            with patience(TIMEOUTS * timeout):
                 result |= self._execute_module(module_args=args, task_vars=task_vars)
         except NoAnswer:
-            return result | {"failed": True, "msg": f"no answer within {PATIENCE} s"}
+            return result | {"failed": True, "msg": f"no answer within {TIMEOUTS * timeout} s"}
         except AnsibleConnectionFailure as error:
             # Not unreachable: an unreachable host in a delegated loop ends the play silently with status 0.
             return result | {"failed": True, "msg": str(error)}

@@ -17,6 +17,7 @@ description:
   - If Ceph's monitors are holding an election, the module waits up to 10 seconds for the result.
   - The action plugin of the same name runs the module, and measures the clock difference to the controller over the
     open connection.
+  - A server has a minute to answer. For a slow one, raise C(ansible_ssh_timeout); it gets six times that long.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
   packages:
