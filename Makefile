@@ -215,9 +215,9 @@ test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interrup
 
 test-installer: HOSTS = tests/acceptance/bootstrap/empty/hosts
 test-installer: export LAB_DRIVER = qemu
-test-installer: export LAB_MEMORY = 6500M
-test-installer: export LAB_PACKAGES ?= roles
-test-installer: export LAB_SSH_TIMEOUT = 120
+test-installer test-fourth: export LAB_MEMORY = 6500M
+test-installer test-fourth: export LAB_PACKAGES ?= roles
+test-installer test-fourth: export LAB_SSH_TIMEOUT = 120
 test-installer: export ANSIBLE_TIMEOUT = 120
 test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE

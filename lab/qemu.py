@@ -9,6 +9,7 @@ from __future__ import annotations
 import ipaddress
 import os
 import re
+import shlex
 import shutil
 from collections.abc import Sequence
 from pathlib import Path
@@ -69,6 +70,12 @@ EMULATED = {
     ),
     "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
 }
+
+
+def adapt_to_emulation(address: str) -> None:
+    """Put the files that help a slow node on a running system that the lab has not installed."""
+    steps = [f"printf %s {shlex.quote(text)} | install -Dm 644 /dev/stdin /{path}" for path, text in EMULATED.items()]
+    host.run(*host.ssh_command(address), " && ".join([*steps, "systemctl daemon-reload"]))
 
 
 def hardware(features: str = "") -> list[str]:

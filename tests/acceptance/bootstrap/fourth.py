@@ -10,13 +10,14 @@ from __future__ import annotations
 import os
 import sys
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
 from _harness import ROOT, expect, main, succeed, wait
 from host import run, ssh_command
 from login import find_manager
-from qemu import KERNEL_OPTIONS
+from qemu import KERNEL_OPTIONS, adapt_to_emulation
 from qmp import execute
 from stock import empty
 
@@ -33,6 +34,11 @@ def on(address: str, command: str) -> str:
     return run(*ssh_command(address), command).strip()
 
 
+def member() -> bool:
+    """Whether Pacemaker counts node4 as a member."""
+    return "node4 member" in on("10.87.0.11", "crm_node --list")
+
+
 def served(room: Path) -> str:
     """Create a cluster whose manager serves the installer, and switch on an empty machine."""
     Lab(room).down()
@@ -44,25 +50,43 @@ def served(room: Path) -> str:
     return f"it answers over SSH after {(time.monotonic() - start) / 60:.1f} min"
 
 
+def follow(console: Console, reached: Callable[[], bool], what: str) -> None:
+    """Wait for a point in the run that the drawer shows. Fail as soon as the run does."""
+
+    def there() -> bool:
+        time.sleep(3)  # A busy browser would take the emulated server's core.
+        verdict = console.one(".drawer :is(.progress, p.bad)")
+        expect(verdict.get_attribute("class") != "bad", console.one(".drawer").text)
+        return reached()
+
+    console.wait(there, what, PATIENCE)
+
+
 def confirm(room: Path, link: str, button: str) -> float:
     """Confirm the waiting server in a browser, as node4. Return the minutes until it is done."""
-    manager, server = find_manager(room / CLUSTER), Lab(room).select("spare")[0].address.partition("/")[0]
+    lab, manager = Lab(room), find_manager(room / CLUSTER)
+    (spare,) = lab.select("spare")
+    server, screen = spare.address.partition("/")[0], lab.qemu.directory(spare) / "console.log"
+    adapt_to_emulation(server)
     host_key = on(server, "cat /etc/issue").partition("Host key: ")[2].strip()
     chrome, start = start_browser("--ignore-certificate-errors"), time.monotonic()
     try:
         console = Console(chrome, manager.url, 900)
         console.log_in("admin", manager.password)
         console.confirm(link, host_key)
-        console.see("#outcome .effects", "node4 gets Debian on ata-SYSTEM_")
+        console.see("#outcome :is(.effects, p.bad)", patience=PATIENCE)
+        console.see("#outcome .effects", "node4 gets Debian on ata-SYSTEM_", 1)
         console.press(button, "#buttons")
-        console.see(".drawer .progress", "Done|Failed|Refused", PATIENCE)
-        console.see(".drawer .progress", "Done", 1)
+        follow(console, lambda: b"node4 login:" in screen.read_bytes(), "the installed system")
+        lab.start([spare])
+        adapt_to_emulation(server)
+        follow(console, lambda: "Done" in console.one(".drawer .progress").text, "the end of the run")
     finally:
         chrome.save_screenshot(str(PICTURE))
         chrome.quit()
     expect(on(server, "hostname; findmnt -no FSTYPE /").split() == ["node4", "ext4"], "node4 doesn't run from its disk")
     expect("4 osds: 4 up" in on("10.87.0.11", "ceph osd stat"), "there are not four OSDs, all up")
-    expect("node4 member" in on("10.87.0.11", "crm_node --list"), "Pacemaker lacks node4")
+    expect(member(), "Pacemaker lacks node4")
     with manager.log_in() as cairn:
         expect(not cairn.newcomers(), "the console still lists the server")
     return (time.monotonic() - start) / 60
@@ -77,6 +101,7 @@ def added(room: Path) -> str:
 
 def replaced(room: Path) -> str:
     """Lose that server's disks, put in others, and ask for the installer at its keyboard."""
+    expect(member(), "there is no node4 to replace")
     lab = Lab(room)
     old = next(node for node in lab.plan.nodes if node.empty)
     assert old.empty
@@ -89,6 +114,8 @@ def replaced(room: Path) -> str:
     wait(lambda: [] if b"Press i" in screen.read_bytes() else ["the manager doesn't know the node"], 600)
     execute(screen.with_name("monitor"), "send-key", keys=[{"type": "qcode", "data": "i"}])
     lab.start([new])
+    wait(lambda: ["Pacemaker has not lost node4"] if member() else [], 600)
+    wait(lambda: [] if "3 up" in on("10.87.0.11", "ceph osd stat") else ["Ceph has not lost node4"], 600)
     return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
 
 

@@ -8,7 +8,6 @@ the machines were switched off halfway.
 
 from __future__ import annotations
 
-import shlex
 import shutil
 import time
 from contextlib import nullcontext
@@ -17,7 +16,7 @@ from _harness import expect, main, wait
 from guest_image import ensure
 from host import ssh_key
 from person import Laptop
-from qemu import EMULATED
+from qemu import adapt_to_emulation
 from turnkey import PLACE, Room
 
 HOME = PLACE / "metal"
@@ -57,9 +56,8 @@ def installed(room: Room) -> str:
     shutil.copytree(room.lab.inventory.with_name("emulated"), laptop.inventory, dirs_exist_ok=True)
     session = laptop.bootstrap(room.servers, room.image, "console_wait=3600")
     if session.until("Prepare the nodes"):
-        for name in room.addresses:
-            for path, text in EMULATED.items():
-                room.on(name, f"printf %s {shlex.quote(text)} | install -D -m 644 /dev/stdin /{path}")
+        for address in room.addresses.values():
+            adapt_to_emulation(address)
     session.succeed()
     minutes = (time.monotonic() - start) / 60
     with room.console(laptop) as cairn:
