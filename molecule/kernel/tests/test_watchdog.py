@@ -21,6 +21,11 @@ SECONDS = 1800.0
 RESET_SECONDS = 300.0
 # The identity of the watchdog that sbd uses.
 IDENTITY = '. /etc/default/sbd && cat "/sys/class/watchdog/${SBD_WATCHDOG_DEV##*/}/identity"'
+# From the next boot on, the network takes longer than the 90 s that systemd gives a service to start.
+LATE_NETWORK = (
+    r"printf '[Service]\nExecStartPre=sleep 100\n' |"
+    " install -Dm 644 /dev/stdin /etc/systemd/system/systemd-networkd-wait-online.service.d/late.conf && sync"
+)
 
 
 def resets_itself(
@@ -67,7 +72,10 @@ def test_a_node_cut_off_with_its_bmc_dead_resets_itself(cluster: Cluster, capsys
 def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(
     cluster: Cluster, capsys: pytest.CaptureFixture[str]
 ) -> None:
+    """It joins again, although sbd has to wait long for Corosync."""
+
     def fault(node: str) -> None:
+        cluster.on(node, LATE_NETWORK)
         cluster.kill_bmc(node)
         cluster.on(node, "pkill -STOP -x sbd")
 

@@ -39,6 +39,13 @@ ha_files:
     content: "{{ ha_shutdown_unit }}"
   - path: /etc/systemd/system/reboot.target.d/cairn.conf
     content: "{{ ha_shutdown_unit }}"
+  # sbd has only started once the cluster software runs, which waits for the network, and on a remote node for the storage.
+  # If systemd gave up on it, the node would stay out of the cluster.
+  - path: /etc/systemd/system/{{ ha_sbd }}.d/cairn.conf
+    content: |
+      # Written by cairn.hci.
+      [Service]
+      TimeoutStartSec=infinity
   - path: /etc/systemd/system/ceph-mon@.service.d/cairn.conf
     content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
   - path: /etc/systemd/system/ceph-osd@.service.d/cairn.conf
