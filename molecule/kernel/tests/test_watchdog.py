@@ -23,7 +23,7 @@ RESET_SECONDS = 300.0
 IDENTITY = '. /etc/default/sbd && cat "/sys/class/watchdog/${SBD_WATCHDOG_DEV##*/}/identity"'
 # From the next boot on, the network takes longer than the 90 s that systemd gives a service to start.
 LATE_NETWORK = (
-    r"printf '[Service]\nExecStartPre=sleep 100\n' |"
+    r"printf '[Service]\nTimeoutStartSec=200\nExecStartPre=sleep 100\n' |"
     " install -Dm 644 /dev/stdin /etc/systemd/system/systemd-networkd-wait-online.service.d/late.conf && sync"
 )
 
@@ -75,7 +75,7 @@ def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(
     """It joins again, although sbd has to wait long for Corosync."""
 
     def fault(node: str) -> None:
-        cluster.on(node, LATE_NETWORK)
+        cluster.on(node, LATE_NETWORK).check_returncode()
         cluster.kill_bmc(node)
         cluster.on(node, "pkill -STOP -x sbd")
 
