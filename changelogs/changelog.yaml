@@ -282,8 +282,12 @@ releases:
         it, because its machine type was unknown there.
       - A node stayed off if its BMC powered it off but answered too late. It is powered
         on again.
+      - A node with a watchdog stayed out of the cluster if its network took more
+        than 90 seconds to come up after a boot.
       - A playbook with a ``--limit`` that leaves out all nodes fails. It used to
         do nothing and report success.
+      - A slow node had only a minute to report its state, whatever ``ansible_ssh_timeout``
+        said.
       - An unanswered question of an AWX survey counts as not set. With an empty ``rolling_timeout``,
         or one such as ``1h``, nodes were rebooted without waiting for their VMs to
         leave.
@@ -384,9 +388,9 @@ releases:
       known_issues:
       - Everything was tested on containers and emulated machines, and nothing on
         real hardware. The README lists what to try before you rely on it.
-      - The tests of OSDs on LVM, of watchdogs, and of storage VMs on three nodes
-        last passed before this release. Those that lead from empty servers to a cluster
-        have never run to their end. ``docs/tests.md`` has the details.
+      - The tests of storage VMs on three nodes, and one of watchdogs, last passed
+        before this release. Those that lead from empty servers to a cluster have
+        never run to their end. ``docs/tests.md`` has the details.
       major_changes:
       - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
         and a cluster can grow from one server while its VMs run.
@@ -531,6 +535,7 @@ releases:
     fragments:
     - features.yml
     - fixes.yml
+    - late-network.yml
     - porting.yml
     - security.yml
     - summary.yml
