@@ -388,7 +388,7 @@ releases:
       known_issues:
       - Everything was tested on containers and emulated machines, and nothing on
         real hardware. The README lists what to try before you rely on it.
-      - The tests of storage VMs on three nodes, and one of watchdogs, last passed
+      - The tests of storage VMs on three nodes last passed
         before this release. Those that lead from empty servers to a cluster have
         never run to their end. ``docs/tests.md`` has the details.
       major_changes:
