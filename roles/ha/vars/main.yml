@@ -39,7 +39,7 @@ ha_files:
     content: "{{ ha_shutdown_unit }}"
   - path: /etc/systemd/system/reboot.target.d/cairn.conf
     content: "{{ ha_shutdown_unit }}"
-  # sbd has only started once the cluster software runs, which waits for the network, and on a remote node for the storage.
+  # sbd counts as started only once the cluster software runs. That waits for the network, and on a remote node for the storage.
   # If systemd gave up on it, the node would stay out of the cluster.
   - path: /etc/systemd/system/{{ ha_sbd }}.d/cairn.conf
     content: |

@@ -54,7 +54,7 @@ def follow(console: Console, reached: Callable[[], bool], what: str) -> None:
     """Wait for a point in the run that the drawer shows. Fail as soon as the run does."""
 
     def there() -> bool:
-        time.sleep(3)  # A busy browser would take the emulated server's core.
+        time.sleep(3)  # Poll slowly: a busy browser would take the emulated server's core.
         verdict = console.one(".drawer :is(.progress, p.bad)")
         expect(verdict.get_attribute("class") != "bad", console.one(".drawer").text)
         return reached()
