@@ -29,6 +29,7 @@ class Lab:
     """The lab of one inventory."""
 
     def __init__(self, inventory: Path) -> None:
+        host.require()
         self.inventory = inventory.resolve()
         disks = int(os.environ.get("LAB_OSDS", "1"))
         name = os.environ.get("LAB_NAME") or str(self.inventory)
@@ -203,7 +204,6 @@ def act_on(lab: Lab, nodes: list[Machine], options: argparse.Namespace) -> None:
 
 def act(options: argparse.Namespace) -> int:
     """Run a command of the command line and return the exit status."""
-    host.require()
     if options.verb == "guest-image":
         print(*guest_image.ensure(), sep="\n")
         return 0
