@@ -19,6 +19,9 @@ def flags(dump: Object) -> dict[str, Object]:
     """Return the flags in the output of `osd dump`; those of a node are named like `noout@node1`."""
     # The list also contains internal flags such as sortbitwise; they do no harm.
     found = {name: {"name": name, "node": None} for name in dump["flags_set"]}
+    # `osd set pause` sets two flags: pauserd and pausewr.
+    if "pausewr" in found:
+        found["pause"] = {"name": "pause", "node": None}
     for node, names in dump["crush_node_flags"].items():
         found |= {f"{name}@{node}": {"name": name, "node": node} for name in names}
     return found

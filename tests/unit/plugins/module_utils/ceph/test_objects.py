@@ -36,6 +36,7 @@ class Cluster:
         self.rules = {0: "replicated_rule"}
         self.options: dict[tuple[str, str], str] = {}
         self.objects: list[str] = []
+        self.flags_set = ["sortbitwise"]
         self.flags: dict[str, list[str]] = {}
         self.sent: list[str] = []
         # The copies that all data has, and each value that min_size had.
@@ -91,7 +92,7 @@ class Cluster:
         del self.options[command["who"], command["name"]]
 
     def osd_dump(self, _command: dict[str, Any]) -> Any:
-        return {"flags_set": ["sortbitwise"], "crush_node_flags": self.flags}
+        return {"flags_set": self.flags_set, "crush_node_flags": self.flags}
 
     def osd_tree(self, _command: dict[str, Any]) -> Any:
         hosts = [{"id": -1 - n, "name": f"node{n}", "type": "host", "children": [n]} for n in (1, 2, 3)]
@@ -313,6 +314,13 @@ def test_a_flag_of_a_node_is_predicted_set_kept_and_cleared(cluster: Cluster) ->
     assert not run(CephFlags, cluster, flag("node1"), flag("node4"))["changed"]
     assert run(CephFlags, cluster, flag("node1", "absent"), flag("node4", "absent"))["changed"]
     assert not cluster.flags
+
+
+def test_a_pause_is_known_by_the_flags_that_ceph_sets_for_it(cluster: Cluster) -> None:
+    pause = {"name": "pause", "node": None, "state": "present"}
+    cluster.flags_set += ["pauserd", "pausewr"]
+    assert not run(CephFlags, cluster, pause, check=True)["changed"]
+    assert run(CephFlags, cluster, pause | {"state": "absent"}, check=True)["changed"]
 
 
 POOL = {"name": "vms", "size": 3, "min_size": 2, "application": "rbd", "state": "present", "force": False, "pg_num": 32}
