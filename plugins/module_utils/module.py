@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
-from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
@@ -67,15 +66,15 @@ def hide(module: AnsibleModule, values: set[str]) -> None:
         secrets.register_secrets(values)
 
 
-def run_module(resource: type[Resource], options: Object, common: Object | None = None, **module_options: Any) -> None:
+def run_module(resource: type[Resource], options: Object, common: Object | None = None) -> None:
     """The `main()` of a resource module. `options` describe one object, `common` applies to all (connection)."""
     plural, key = resource.plural, resource.key
     module = SilentModule(
         argument_spec=argument_spec(plural, options, common),
         required_one_of=[(key, plural)],
         mutually_exclusive=[(key, plural)],
+        required_by={key: [field for field, spec in options.items() if spec.get("required") and field != key]},
         supports_check_mode=True,
-        **module_options,
     )
     thing = resource(module.params)
     # Return only the common options: those of the objects may be secret, and take long to return for a thousand.

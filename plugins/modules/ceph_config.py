@@ -71,7 +71,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 
 def main() -> None:
     """Entry point."""
-    run_module(CephConfig, OPTIONS, CONNECTION, required_by={"name": ["options"]})
+    run_module(CephConfig, OPTIONS, CONNECTION)
 
 
 if __name__ == "__main__":

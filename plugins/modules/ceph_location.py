@@ -21,7 +21,7 @@ options:
     description: Name of the host.
     type: str
   domain: &domain
-    description: Name of its failure domain, such as a rack or a room.
+    description: Name of its failure domain, such as a rack or a room. Required.
     type: str
   locations:
     description: List of hosts to manage in one call, each with the options above. Mutually exclusive with O(name).

@@ -24,7 +24,7 @@ options:
     description: The name of the VM.
     type: str
   disks: &disks
-    description: All disks of the VM, in their order.
+    description: All disks of the VM, in their order. Required.
     type: list
     elements: dict
     suboptions:
@@ -51,7 +51,9 @@ options:
       name:
         <<: *name
         required: true
-      disks: *disks
+      disks:
+        <<: *disks
+        required: true
   pool:
     description: The pool with the registry of the cluster's VMs.
     type: str
@@ -112,7 +114,7 @@ DISK = {
 }
 OPTIONS = {
     "name": {"type": "str", "required": True},
-    "disks": {"type": "list", "elements": "dict", "options": DISK},
+    "disks": {"type": "list", "elements": "dict", "required": True, "options": DISK},
 }
 COMMON = {
     "pool": {"type": "str", "default": "vms"},
