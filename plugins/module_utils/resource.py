@@ -79,12 +79,12 @@ def remove() -> list[Change]:
     return [Change("state", "present", "absent", "remove")]
 
 
-def differences(current: Object, wanted: Object, *, ignore: tuple[str, ...] = ("state",)) -> list[Change]:
+def differences(current: Object, wanted: Object) -> list[Change]:
     """The options that are set (not None) and differ from the current values."""
     return [
         Change(field, current.get(field), value)
         for field, value in wanted.items()
-        if value is not None and field not in ignore and current.get(field) != value
+        if value is not None and field != "state" and current.get(field) != value
     ]
 
 

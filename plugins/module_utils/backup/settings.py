@@ -38,10 +38,10 @@ class Settings:
     replaces: str | None = None
 
 
-def read_settings(file: Path = FILE) -> Settings:
+def read_settings() -> Settings:
     """Read the settings of this node."""
     try:
-        found = json.loads(file.read_text(encoding="utf-8"))
+        found = json.loads(FILE.read_text(encoding="utf-8"))
     except FileNotFoundError as error:
         raise NotInstalled("This node has no settings for backups; set backup_repository and run site.yml.") from error
     return Settings(**found | {"rate": parse_size(found["rate"], "backup_rate") if found["rate"] != "0" else 0})

@@ -46,12 +46,10 @@ class CephFlags(CephResource):
         if self.cluster.external:
             return {}
         found = flags(self.cluster.command({"prefix": "osd dump"}))
-        if wanted is None:
-            return found
-        if any(item["node"] for item in wanted):
+        if any(item["node"] for item in wanted or []):
             tree = self.cluster.command({"prefix": "osd tree"})["nodes"]
             self.hosts = {node["name"] for node in tree if node["type"] == "host"}
-        names = {item["name"] for item in wanted}
+        names = {item["name"] for item in wanted or []}
         return {identity: flag for identity, flag in found.items() if flag["name"] in names}
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:

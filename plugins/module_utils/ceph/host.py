@@ -44,7 +44,7 @@ class CephHost(CephResource):
         self.quorum: list[str] = status["quorum_names"]
         keys = {entry["entity"] for entry in self.cluster.command({"prefix": "auth export"})}
         dump, tree = self.cluster.command({"prefix": "osd dump"}), self.cluster.command({"prefix": "osd tree"})
-        names = {*self.monitors, *buckets(tree)} if wanted is None else {item["name"] for item in wanted}
+        names = {item["name"] for item in wanted or []}
         found = {name: to_dict(name, self.monitors, keys, dump, tree) for name in names}
         return {name: host for name, host in found.items() if host is not None}
 

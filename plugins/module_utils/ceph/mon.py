@@ -87,9 +87,8 @@ class CephMon(Resource):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the monitors with a store on this node; the cluster of a stopped one comes from ceph.conf."""
-        names = [item["name"] for item in wanted] if wanted is not None else [ceph_report.mon_store()]
         found = {}
-        for name in filter(None, names):
+        for name in (item["name"] for item in wanted or []):
             store = (STORES / f"ceph-{name}" / "store.db").exists()
             mon = to_dict(
                 name, store, ceph_report.mon_status(name) if store else None, command.unit_state(f"ceph-mon@{name}")

@@ -48,14 +48,14 @@ def parse_conf(text: str) -> Object:
     return {"fsid": options.get("fsid") or None, "monitors": hosts, "ours": text.startswith(HEADER)}
 
 
-def ask_daemon(path: Path, command: Object, seconds: float = 5) -> Any:
-    """Query a daemon through its admin socket; return None if nothing answers within `seconds`.
+def ask_daemon(path: Path, command: Object) -> Any:
+    """Query a daemon through its admin socket; return None if nothing answers within five seconds.
 
     The protocol is a JSON command and a zero byte, then four bytes of length and the answer.
     """
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
-            connection.settimeout(seconds)
+            connection.settimeout(5)
             connection.connect(str(path))
             connection.sendall(json.dumps({"format": "json", **command}).encode() + b"\0")
             with connection.makefile("rb") as answer:

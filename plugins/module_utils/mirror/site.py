@@ -35,10 +35,10 @@ def link_key(secret: str) -> str:
     return base64.b64encode(struct.pack("<hiih", 1, 1, 0, 16) + digest).decode()
 
 
-def load_settings(path: Path = SETTINGS) -> Object:
+def load_settings() -> Object:
     """Return the settings of this node. Raise NotInstalled if the role mirror has not run."""
     try:
-        found: Object = json.loads(path.read_text(encoding="utf-8"))
+        found: Object = json.loads(SETTINGS.read_text(encoding="utf-8"))
     except FileNotFoundError as error:
         raise NotInstalled(
             "This cluster has no second cluster: set mirror_sites and mirror_secret, and run site.yml."

@@ -115,7 +115,7 @@ class MirroredVms(RbdResource):
         """Return the mirrored VMs that have disks here."""
         here = read_side(self.pools[self.pool])
         self.there = there = self.read_other()
-        names = [vm for vm in here if wanted is None] + [item["name"] for item in wanted or []]
+        names = [item["name"] for item in wanted or []]
         return {
             vm: self.describe(vm, here[vm], None if there is None else there.get(vm, []))
             for vm in names

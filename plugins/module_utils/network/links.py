@@ -110,7 +110,7 @@ class Bridge(Resource):
         """Return the links by name, from a single read of the node."""
         vlan = any(item.get("vlan_aware") or item.get("type") == "vlan" for item in wanted or [])
         self.node = guard.read_node(vlan=vlan)
-        return bridge.read(self.node, None if wanted is None else [item["name"] for item in wanted])
+        return bridge.read(self.node, [item["name"] for item in wanted or []])
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Check the options, and complete them from the present configuration."""

@@ -132,14 +132,9 @@ class CephOsd(CephResource):
         """Return the devices with OSDs that the cluster knows."""
         dump = self.cluster.command({"prefix": "osd dump"})
         self.osds = osdmap(dump, self.cluster.command({"prefix": "osd tree"})["nodes"])
-        if wanted is None:
-            paths = block_device.disks_and_partitions()
-            self.found = {path: block_device.describe(path) for path in paths}
-        else:
-            paths = [item["device"] for item in wanted]
-            selection.mark(self.found.values(), self.osds)
-            self.check([item for item in wanted if item.get("state") == "present"])
-        found = {path: self.to_dict(path) for path in paths}
+        selection.mark(self.found.values(), self.osds)
+        self.check([item for item in wanted or [] if item.get("state") == "present"])
+        found = {item["device"]: self.to_dict(item["device"]) for item in wanted or []}
         return {path: osd for path, osd in found.items() if osd}
 
     def to_dict(self, path: str) -> Object | None:

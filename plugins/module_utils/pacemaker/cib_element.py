@@ -62,7 +62,7 @@ class CibElements(Resource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the elements, with one query."""
         found = by_id(cli.query())
-        names = found if wanted is None else [item["name"] for item in wanted if item["name"] in found]
+        names = [item["name"] for item in wanted or [] if item["name"] in found]
         return {name: {"name": name, "section": found[name][0], "xml": element_text(found[name][1])} for name in names}
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:

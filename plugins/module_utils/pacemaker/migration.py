@@ -54,9 +54,7 @@ class Migrations(Resource):
             self.after = self.simulated(found)
             self.silent = silent_nodes({self.aim(item) for item in self.wanted} & self.nodes.keys())
             self.failing = {} if self.silent else failing_moves(self.moving(found))
-        return (
-            found if wanted is None else {item["name"]: found[item["name"]] for item in wanted if item["name"] in found}
-        )
+        return {item["name"]: found[item["name"]] for item in wanted or [] if item["name"] in found}
 
     def home(self, name: str) -> str | None:
         """Return the node that runs a VM."""

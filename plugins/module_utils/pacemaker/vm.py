@@ -214,9 +214,7 @@ class Vms(Domains):
         # What is known about nodes that are offline stays.
         self.closed = {name: nodes & self.away for name, nodes in moves.closed_nodes(self.cib).items()}
         # If a VM should be absent, leave a domain of the same name on one node alone: the cluster does not manage it.
-        names = dict.fromkeys(self.texts, False)
-        if wanted is not None:
-            names = {item["name"]: item.get("state") != "absent" for item in wanted}
+        names = {item["name"]: item.get("state") != "absent" for item in wanted or []}
         found = {}
         for name, adopted in names.items():
             self.closed_now.pop(name, None)

@@ -68,14 +68,13 @@ class Seeds(Resource):
     # -- reading
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
-        """Return the seeds with the digests of their content; without names, all in the pool."""
+        """Return the seeds with the digests of their content."""
         found = {}
         pools = {item["pool"] for item in self.items() if item.get("pool")}
         numbers = {} if self.pools is None else {pool: self.pools.images(pool) for pool in pools & self.pools.names}
-        every = [{"name": name, "pool": pool, "file": None} for pool in numbers for name in numbers[pool]]
-        for item in every if wanted is None else wanted:
+        for item in wanted or []:
             entry = self.read_file(item) if item.get("file") else self.read_image(item, numbers.get(item["pool"], {}))
-            if entry is not None and (entry["sha256"] or wanted is not None):
+            if entry is not None:
                 found[self.identity(item)] = entry
         self.hide(found.values())
         return found

@@ -87,12 +87,11 @@ class VmSnapshots(FinderResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the snapshots that exist. Find the VMs of new ones, so that the plan can refuse."""
         finder = self.connected()
-        names = None if wanted is None else {item["vm"] for item in wanted}
-        there = list_snapshots(finder.pools, names)
+        there = list_snapshots(finder.pools, {item["vm"] for item in wanted or []})
         found = {self.identity(one): one for snapshots in there.values() for one in snapshots}
         new = [item["vm"] for item in wanted or [] if self.identity(item) not in found and item["state"] == "present"]
         self.vms = finder.find(new) if new else {}
-        return found if wanted is None else {key: found[key] for key in map(self.identity, wanted) if key in found}
+        return {key: found[key] for key in map(self.identity, wanted or []) if key in found}
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Return the changes of one snapshot."""
