@@ -15,7 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import CephKey
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_file
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object
 
 OPTIONS: Object = {
     "name": {"type": "str", "required": True},
@@ -49,16 +50,8 @@ raise SystemExit(f is not None)
 
 def bcrypt_fails() -> bool:
     """Whether the manager's modules need bcrypt but can't import it in a subinterpreter (PyO3/pyo3 issue 3451)."""
-    try:
-        if "import bcrypt" not in USER.read_text(encoding="utf-8"):
-            return False
-    except OSError:
-        return False
-    try:
-        command.run(sys.executable or "/usr/bin/python3", "-c", PROBE)
-    except ResourceError:
-        return True
-    return False
+    needed = "import bcrypt" in read_text(USER)
+    return needed and not command.succeeds(sys.executable or "/usr/bin/python3", "-c", PROBE)
 
 
 def substitutes() -> dict[str, str]:
@@ -73,6 +66,12 @@ class CephMgr(CephResource):
 
     plural = "mgrs"
 
+    def keys(self) -> CephKey:
+        """Return the resource for the managers' keys, on this connection."""
+        keys = CephKey({**self.params, "with_secret": False})
+        keys.cluster = self.cluster
+        return keys
+
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the managers that have a directory on this node."""
         names = (
@@ -80,10 +79,8 @@ class CephMgr(CephResource):
             if wanted is None
             else [item["name"] for item in wanted]
         )
-        keys = CephKey({**self.params, "with_secret": False})
-        keys.cluster = self.cluster
         items = [key_item(name) for name in names]
-        known = keys.read(items)
+        known = self.keys().read(items)
         modules = sorted(self.cluster.command({"prefix": "mgr dump"})["modules"]) if names else []
         found = {}
         for name, item in zip(names, items, strict=True):
@@ -122,9 +119,7 @@ class CephMgr(CephResource):
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Carry out the plan, then wait until the manager reports to the monitors."""
         name = wanted["name"]
-        item = key_item(name)
-        keys = CephKey({**self.params, "with_secret": False})
-        keys.cluster = self.cluster
+        item, keys = key_item(name), self.keys()
         if wanted["state"] == "absent":
             command.stop_unit(f"ceph-mgr@{name}")
             # Otherwise, a standby would only take over after half a minute.

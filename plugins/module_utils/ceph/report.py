@@ -21,6 +21,8 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
+from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import links_by_device
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ROOT = Path("/")
@@ -95,9 +97,7 @@ def osd_labels(root: Path = ROOT) -> list[Object]:
 
     OSDs on logical volumes are listed under their disk, even if the volume is inactive, or encrypted and closed.
     """
-    names: dict[str, list[str]] = {}
-    for link in (root / "dev/disk").glob("by-*/*"):
-        names.setdefault(os.path.realpath(link), []).append(str(link))
+    names = links_by_device(root / "dev/disk")
     found = []
     for entry in sorted((root / "sys/class/block").glob("*")):
         device = root / "dev" / entry.name
@@ -153,10 +153,7 @@ def owned_by_ceph(path: Path) -> bool:
 
 def report(root: Path = ROOT) -> Object:
     """Describe what the node has of a cluster; `plugin_utils.ceph.decide` decides what to do about it."""
-    try:
-        conf = parse_conf((root / "etc/ceph/ceph.conf").read_text(encoding="utf-8", errors="replace"))
-    except OSError:
-        conf = parse_conf("")
+    conf = parse_conf(read_text(root / "etc/ceph/ceph.conf"))
     name = mon_store(root)
     status = mon_status_voted(name, root) if name else None
     monmap, quorum = (status["monmap"], status.get("quorum", [])) if status else ({}, [])

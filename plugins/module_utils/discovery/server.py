@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
+from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -56,7 +57,7 @@ def doubted(disk: Object) -> str | None:
     """Why a disk without a signature should only be used if somebody asks for it."""
     entry = Path("/sys/class/block", Path(disk["path"]).name)
     way = " ".join([str(entry.resolve()), *(link for link in disk["links"] if "/by-path/" in link)])
-    if block_device.sysfs_attribute(entry, "removable") == "1" or re.search(r"/usb\d|/mmc", way):
+    if sysfs_attribute(entry, "removable") == "1" or re.search(r"/usb\d|/mmc", way):
         return "is removable"
     if re.search(r"-iscsi-|-fc-|/nvme-fabrics/", way):
         return "is in a storage network"

@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
 from ansible_collections.cairn.hci.plugins.module_utils.disk import lvm as disk_lvm
-from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import disk_type
+from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import disk_type, sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -96,14 +96,6 @@ def mounts(numbers: set[str]) -> list[str]:
     """Return where the devices with these numbers (major:minor) are mounted."""
     text = Path("/proc/self/mountinfo").read_text(encoding="utf-8")
     return [fields[4] for fields in map(str.split, text.splitlines()) if fields[2] in numbers]
-
-
-def sysfs_attribute(entry: Path, name: str) -> str:
-    """Return an attribute of a device in sysfs; empty if it has none."""
-    try:
-        return (entry / name).read_text(encoding="utf-8").strip()
-    except OSError:
-        return ""
 
 
 def is_held(path: str) -> bool:

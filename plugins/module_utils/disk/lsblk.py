@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The disks of a node, as `lsblk --json` reports them. Pure except for :func:`read` and :func:`links_by_device`.
+"""The disks of a node, as `lsblk --json` and sysfs report them.
 
 Private to the collection.
 """
@@ -25,6 +25,14 @@ def disk_type(kernel: str, rotational: bool) -> str:
     if kernel.startswith("nvme"):
         return "nvme"
     return "hdd" if rotational else "ssd"
+
+
+def sysfs_attribute(entry: Path, name: str) -> str:
+    """Return an attribute of a device in sysfs; empty if it has none."""
+    try:
+        return (entry / name).read_text(encoding="utf-8").strip()
+    except OSError:
+        return ""
 
 
 def descendants(device: Object) -> Iterator[Object]:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore
+from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 BLOCKS = Path("/sys/class/block")
@@ -23,23 +24,15 @@ GROUP, BLOCK, DB = "ceph-", "osd-block-", "osd-db-"
 HEAD = 16 << 20
 
 
-def _attribute(kernel: str, name: str) -> str:
-    """Return an attribute of a device in sysfs; empty if it has none."""
-    try:
-        return (BLOCKS / kernel / name).read_text(encoding="utf-8").strip()
-    except OSError:
-        return ""
-
-
 def active_devices() -> dict[str, str]:
     """Return the active device-mapper devices: uuid -> kernel name."""
-    return {_attribute(entry.name, "dm/uuid"): entry.name for entry in BLOCKS.glob("dm-*")}
+    return {sysfs_attribute(entry, "dm/uuid"): entry.name for entry in BLOCKS.glob("dm-*")}
 
 
 def opened(kernel: str) -> list[str]:
     """Return the encrypted devices that are open on a volume, by kernel name."""
     holders = sorted(entry.name for entry in (BLOCKS / kernel / "holders").glob("*"))
-    return [name for name in holders if _attribute(name, "dm/uuid").startswith("CRYPT-")]
+    return [name for name in holders if sysfs_attribute(BLOCKS / name, "dm/uuid").startswith("CRYPT-")]
 
 
 def looked_into(volume: Object, kernels: dict[str, str], busy: Callable[[str], bool]) -> Object:
@@ -67,7 +60,7 @@ def create_volume(group: str, name: str, extents: int, path: str) -> str:
 def close(kernel: str) -> None:
     """Close the encrypted devices that are open on a volume."""
     for name in opened(kernel):
-        run("cryptsetup", "close", _attribute(name, "dm/name"))
+        run("cryptsetup", "close", sysfs_attribute(BLOCKS / name, "dm/name"))
 
 
 def remove_volume(volume: Object) -> None:
@@ -110,9 +103,9 @@ def stale_volumes(osd_uuid: str) -> list[str]:
     part = f"{BLOCK}{osd_uuid}".replace("-", "--")
     found = []
     for kernel in active_devices().values():
-        name = _attribute(kernel, "dm/name")
+        name = sysfs_attribute(BLOCKS / kernel, "dm/name")
         if name.endswith(part):
-            found += [*(_attribute(top, "dm/name") for top in opened(kernel)), name]
+            found += [*(sysfs_attribute(BLOCKS / top, "dm/name") for top in opened(kernel)), name]
     return found
 
 
