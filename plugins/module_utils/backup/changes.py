@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 
 def has_map(image: Any, rbd: Any) -> bool:
@@ -33,11 +34,7 @@ def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None
     `old` is the entry in the last backup. All chunks get the new number, and so are read, unless the difference to
     that backup is beyond doubt; `full` says which.
     """
-    name = disk["image"].partition("/")[2]
-    with (
-        pools.explained(disk["image"]),
-        pools.rbd.Image(pools[disk["pool"]], name, snapshot=snapshot, read_only=True) as image,
-    ):
+    with open_image(pools, disk["image"], snapshot=snapshot, read_only=True) as image:
         size, there = image.size(), {entry["name"]: entry["id"] for entry in image.list_snaps()}
         disk = disk | {"id": image.id(), "size": size, "snapshot": there[snapshot]}
         if not has_map(image, pools.rbd):

@@ -116,12 +116,7 @@ class Maker:
         elif wanted["trash"]:
             self.api.trash_move(pool, name, wanted["trash_delay"])
         else:
-            with self.rbd.Image(pool, name) as image:
-                for entry in list(image.list_snaps()):
-                    if image.is_protected_snap(entry["name"]):
-                        image.unprotect_snap(entry["name"])
-                    image.remove_snap(entry["name"])
-            self.api.remove(pool, name)
+            delete_image(self.rbd, pool, name)
 
     def remove_half(self, wanted: Object) -> None:
         """Remove an image whose creation was interrupted, unless it was completed meanwhile."""
@@ -154,6 +149,16 @@ class Maker:
             else:
                 return False
         return True
+
+
+def delete_image(rbd: Any, pool: Any, name: str) -> None:
+    """Delete an image with its snapshots."""
+    with rbd.Image(pool, name) as image:
+        for entry in list(image.list_snaps()):
+            if image.is_protected_snap(entry["name"]):
+                image.unprotect_snap(entry["name"])
+            image.remove_snap(entry["name"])
+    rbd.RBD().remove(pool, name)
 
 
 def set_features(image: Any, change: Change) -> None:

@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 import re
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -40,7 +40,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     secret_word,
     source,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
 
 # The metadata of an image: the ID of the backup that it was made from.
 ORIGIN = "cairn.backup"
@@ -81,7 +81,7 @@ def progress(pools: Pools, path: str) -> int:
 
 def import_state(pools: Pools, path: str) -> tuple[int | None, str]:
     """Return the state of an import and its description; None if the image is complete, or doesn't exist."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     number = pools.images(pool).get(name) if pool in pools.names else None
     found = read_omap(pools[pool], f"rbd_header.{number}", "migration") if number else {}
     return decode_migration(found["migration"]) if found else (None, "")
@@ -92,7 +92,7 @@ def prepare_image(pools: Pools, home: str | None, path: str, record: Object) -> 
 
     `home` is the VMs' pool, which has the record; without it, the image is never completed.
     """
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     # Otherwise, the job that copies could take the record for that of an image that is gone.
     with pools.explained(path), exclusive(pools[home or pool], f"restore/{path}", PATIENCE):
         discard_half(pools, path)
@@ -107,7 +107,7 @@ def prepare_image(pools: Pools, home: str | None, path: str, record: Object) -> 
 
 def image_exists(pools: Pools, path: str) -> bool:
     """Whether there is an image."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     return name in pools.images(pool)
 
 
@@ -127,30 +127,29 @@ def check_copied(pools: Pools, path: str) -> None:
 
 def check_unused(pools: Pools, path: str) -> None:
     """Raise ResourceError if an image can't be moved to the trash now."""
-    pool, _slash, name = path.partition("/")
     check_copied(pools, path)
-    with pools.explained(path), pools.rbd.Image(pools[pool], name, read_only=True) as image:
+    with open_image(pools, path, read_only=True) as image:
         if users := watchers(image):
             raise ResourceError(f"Image {path} is in use at {users[0]['address']}; stop the VM first.")
 
 
 def discard(pools: Pools, path: str) -> None:
     """Move an image to the trash, where it stays until somebody purges it."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     with pools.explained(path):
         pools.rbd.RBD().trash_move(pools[pool], name, 0)
 
 
 def discard_half(pools: Pools, path: str) -> None:
     """Remove an image whose preparation was interrupted. Nobody can have used it."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     if import_state(pools, path)[0] == PREPARING:
         pools.rbd.RBD().migration_abort(pools[pool], name)
 
 
 def abandon(pools: Pools, path: str) -> None:
     """Delete an image that was prepared for a while only."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     with pools.explained(path):
         if import_state(pools, path)[0] is None:
             pools.rbd.RBD().remove(pools[pool], name)
@@ -160,7 +159,7 @@ def abandon(pools: Pools, path: str) -> None:
 
 def copy(pools: Pools, home: str, path: str) -> None:
     """Copy what is still missing in an image. Then it no longer needs the backup."""
-    pool, _slash, name = path.partition("/")
+    pool, name = split(path)
     api, ioctx = pools.rbd.RBD(), pools[pool]
     state = import_state(pools, path)[0]
     with pools.explained(path):
@@ -198,15 +197,12 @@ def main(_arguments: list[str]) -> int:
     with Cluster(CONNECTION) as cluster:
         # Otherwise, each image has its own cache.
         cluster.rados.conf_set("rbd_cache", "false")
-        pools = Pools(cluster)
-        try:
+        with closing(Pools(cluster)) as pools:
             problems = copy_all(pools, pool)
             # Others are copying the rest. If one of them fails, its lock is free a minute later.
             while not problems and records(pools[pool]):
                 time.sleep(PAUSE)
                 problems = copy_all(pools, pool)
-        finally:
-            pools.close()
     for problem in problems:
         say(problem, problem=True)
     return bool(problems)

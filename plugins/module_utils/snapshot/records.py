@@ -107,10 +107,10 @@ def refuse_unfinished(pools: Pools, paths: Iterable[str]) -> None:
 
 
 @contextmanager
-def open_image(pools: Pools, path: str, *, read_only: bool = False) -> Iterator[Any]:
-    """Open an image. Errors name it, also those that follow while it is open."""
+def open_image(pools: Pools, path: str, *, snapshot: str | None = None, read_only: bool = False) -> Iterator[Any]:
+    """Open an image, or its snapshot. Errors name it, also those that follow while it is open."""
     pool, name = split(path)
-    with pools.explained(path), pools.rbd.Image(pools[pool], name, read_only=read_only) as image:
+    with pools.explained(path), pools.rbd.Image(pools[pool], name, snapshot=snapshot, read_only=read_only) as image:
         yield image
 
 

@@ -31,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADA
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 FOLDER = Path("/var/lib/cairn-import")
 # The metadata key with the source of an image, so that another one of the same name isn't taken for it.
@@ -229,8 +230,7 @@ class ArrivingImages(RbdResource):
     def create_linked(self, wanted: Object, port: int) -> None:
         """Create an image that gets its data from the server."""
         settings = json.loads((self.folder / serve.SETTINGS).read_text())
-        host = settings["address"]
-        url = f"http://{f'[{host}]' if ':' in host else host}:{port}/{settings['word']}/{wanted['name']}"
+        url = f"http://{in_brackets(settings['address'])}:{port}/{settings['word']}/{wanted['name']}"
         spec = json.dumps({"type": "qcow", "stream": {"type": "http", "url": url}})
         rbd, pool = self.pools.rbd, self.pools[wanted["pool"]]
         with self.pools.explained(path_of(wanted)):

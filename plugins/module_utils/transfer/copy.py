@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD, open_image, split
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import DiskMove, discard_image
 
 
@@ -21,10 +21,7 @@ class Copy(DiskMove):
         """Copy under another name, which the VM can't have, then change the definition."""
         (pool, name), api = split(self.new), self.rbd.RBD()
         ioctx = self.finder.pools[pool]
-        with (
-            self.finder.pools.explained(self.old),
-            self.rbd.Image(self.pool(self.old), split(self.old)[1]) as image,
-        ):
+        with open_image(self.finder.pools, self.old) as image:
             # A VM that starts meanwhile can't write to the old disk, and waits.
             image.lock_acquire(self.rbd.RBD_LOCK_MODE_EXCLUSIVE)
             # The VM may have run since an earlier attempt.
@@ -50,8 +47,7 @@ class Copy(DiskMove):
     def correct_records(self) -> None:
         """Write the disk's new place into the records of the VM's snapshots, which the image of its first disk has."""
         first = self.new if self.vm.images[0] == self.old else self.vm.images[0]
-        pool, name = split(first)
-        with self.finder.pools.explained(first), self.rbd.Image(self.finder.pools[pool], name) as image:
+        with open_image(self.finder.pools, first) as image:
             for key, value in list(image.metadata_list()):
                 if key.startswith((RECORD, DEFINITION)) and self.old in value:
                     image.metadata_set(key, value.replace(self.old, self.new))

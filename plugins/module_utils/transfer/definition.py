@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_o
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
@@ -48,15 +49,9 @@ def read_mark(pools: Pools, path: str) -> str:
 def discard_image(pools: Pools, path: str) -> None:
     """Delete an unfinished image with its snapshots, if it exists."""
     pool, name = split(path)
-    if name not in pools.images(pool):
-        return
-    with pools.explained(path):
-        with pools.rbd.Image(pools[pool], name) as image:
-            for entry in list(image.list_snaps()):
-                if image.is_protected_snap(entry["name"]):
-                    image.unprotect_snap(entry["name"])
-                image.remove_snap(entry["name"])
-        pools.rbd.RBD().remove(pools[pool], name)
+    if name in pools.images(pool):
+        with pools.explained(path):
+            delete_image(pools.rbd, pools[pool], name)
 
 
 class DiskMove:

@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import refuse_unfinished, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished, split
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -146,7 +146,7 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         archive = Archive(file)
         archive.add(f"{vm.name}.ovf", iter([bytes(room)]))
         for disk, image in zip(machine["disks"], disks.values(), strict=True):
-            with open_snapshot(finder, image) as source:
+            with open_image(finder.pools, image, snapshot=SNAPSHOT, read_only=True) as source:
                 disk["size"] = -(-source.size() // GRAIN) * GRAIN
                 parts = vmdk_parts(disk["file"], source.size(), source.read, spans(source).__contains__)
                 disk["length"] = archive.add(disk["file"], parts)
@@ -157,15 +157,6 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         lines = "".join(f"SHA256({name})= {digest}\n" for name, digest in archive.digests.items())
         archive.add(f"{vm.name}.mf", iter([lines.encode()]))
         file.write(bytes(2 * BLOCK))
-
-
-@contextmanager
-def open_snapshot(finder: VmFinder, image: str) -> Iterator[Any]:
-    """Open the snapshot of a disk."""
-    pool, name = split(image)
-    pools = finder.pools
-    with pools.explained(image), pools.rbd.Image(pools[pool], name, snapshot=SNAPSHOT, read_only=True) as source:
-        yield source
 
 
 def spans(source: Any) -> set[int]:

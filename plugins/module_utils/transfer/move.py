@@ -12,7 +12,6 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
@@ -148,13 +147,7 @@ class DiskPlaces(CephResource):
 
     def move_stopped(self, vm: FoundVm, old: str, disk: Object) -> None:
         """Move a disk from the storage of the node where a VM is defined. QEMU opens it, but the guest doesn't run."""
-        libvirt = binding()
-        for node in sorted(self.finder.nodes):
-            with suppress(libvirt.libvirtError):
-                domain = self.finder.connection(node).lookupByName(vm.name)
-                break
-        else:
-            raise ResourceError(f"{vm.name}: no node that answers has its definition.")
+        libvirt, domain = binding(), DiskMove(self.finder, vm, old, disk).domain()
         with explained(f"domain {vm.name}"):
             domain.createWithFlags(libvirt.VIR_DOMAIN_START_PAUSED)
             try:
