@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import closing
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
@@ -80,10 +81,8 @@ def run_module(resource: type[Resource], options: Object, common: Object | None 
     # Return only the common options: those of the objects may be secret, and take long to return for a thousand.
     given = {"invocation": {"module_args": {name: module.params[name] for name in common or {}}}}
     try:
-        try:
+        with closing(thing):
             outcome = converge(thing, wanted_objects(module.params, plural, set(options)), module.check_mode)
-        finally:
-            thing.close()
     except ResourceError as error:
         hide(module, thing.hidden)
         module.fail_json(msg=str(error), **given)
@@ -102,10 +101,8 @@ def run_info(resource: type[Resource], common: Object | None = None) -> None:
     wanted = None if names is None else [{**module.params, key: name} for name in names]
     thing = resource(module.params)
     try:
-        try:
+        with closing(thing):
             found = read_current(thing, wanted, module.check_mode)
-        finally:
-            thing.close()
     except ResourceError as error:
         module.fail_json(msg=str(error))
     hide(module, thing.hidden)

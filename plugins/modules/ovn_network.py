@@ -41,6 +41,8 @@ addresses:
   sample: {web1: [10.1.0.2], web2: [10.1.0.3]}
 """
 
+from contextlib import closing
+
 from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.network import IsolatedNetworks
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
@@ -51,10 +53,8 @@ def main() -> None:
     module = SilentModule(argument_spec={"plan": {"type": "dict"}}, supports_check_mode=True)
     networks = IsolatedNetworks(module.params)
     try:
-        try:
+        with closing(networks):
             outcome = converge(networks, [], module.check_mode)
-        finally:
-            networks.close()
     except ResourceError as error:
         module.fail_json(msg=str(error))
     for vm, addresses in networks.moved.items():

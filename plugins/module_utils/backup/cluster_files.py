@@ -9,7 +9,6 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
-import shutil
 import tempfile
 from pathlib import Path
 
@@ -65,10 +64,7 @@ def back_up_cluster(restic: Restic, cluster: Cluster, pool: str) -> Object:
     restic.refuse_foreign(cluster.fsid())
     tags = f"{HOST},cluster={cluster.fsid()}"
     # In memory, because they have keys.
-    folder = Path(tempfile.mkdtemp(prefix="cairn-", dir="/run"))
-    try:
-        collect(folder, cluster, pool)
-        restic.run("backup", ".", "--host", HOST, "--tag", tags, cwd=str(folder), seconds=INDEX_SECONDS)
-    finally:
-        shutil.rmtree(folder)
+    with tempfile.TemporaryDirectory(prefix="cairn-", dir="/run") as folder:
+        collect(Path(folder), cluster, pool)
+        restic.run("backup", ".", "--host", HOST, "--tag", tags, cwd=folder, seconds=INDEX_SECONDS)
     return {"points": [{key: one[key] for key in ("id", "at", "new", "size")} for one in restic.points(HOST, HOST)]}

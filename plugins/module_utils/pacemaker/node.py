@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
@@ -105,17 +106,13 @@ class ClusterNodes(Resource):
 
     def domains(self, node: str) -> dict[str, list[str]]:
         """Return a node's running domains that Pacemaker doesn't manage, with the devices passed through to them."""
-        connection = connect_to(node)
-        try:
-            with explained(f"domains of {node}"):
-                active = connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)
-                return {
-                    domain.name(): drain.passed_through(ET.fromstring(domain.XMLDesc()))
-                    for domain in active
-                    if domain.name() not in self.running and domain.name() not in self.params["storage_vms"]
-                }
-        finally:
-            connection.close()
+        with closing(connect_to(node)) as connection, explained(f"domains of {node}"):
+            active = connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)
+            return {
+                domain.name(): drain.passed_through(ET.fromstring(domain.XMLDesc()))
+                for domain in active
+                if domain.name() not in self.running and domain.name() not in self.params["storage_vms"]
+            }
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if Ceph can't do without these nodes' monitors (quorum) or OSDs (min_size)."""

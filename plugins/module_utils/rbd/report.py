@@ -103,14 +103,11 @@ def image_sizes(cluster: Cluster) -> dict[str, int]:
 
 def pool_images(cluster: Cluster, pool: str) -> Iterator[tuple[str, int]]:
     """Yield name and size of each image in a pool."""
-    context = cluster.ioctx(pool)
-    try:
+    with cluster.ioctx(pool) as context:
         for name, number in directory(context).items():
             size = (read_header(context, number) or {}).get("size")
             if size is not None:
                 yield name, number_in(size)
-    finally:
-        context.close()
 
 
 def directory(context: Any) -> dict[str, str]:

@@ -16,6 +16,7 @@ import socket
 import sys
 import threading
 import time
+from contextlib import closing
 from http import HTTPStatus
 from http.server import ThreadingHTTPServer
 from typing import TypeAlias
@@ -157,10 +158,9 @@ def main(_arguments: list[str]) -> int:
     settings = read_settings()
     with Cluster(CONNECTION) as cluster, cluster.ioctx(settings.pool) as ioctx:
         word = secret_word(ioctx)
-    repository = Repository(Restic(settings, reader=True))
-    try:
-        with Server(socket.socket(fileno=SOCKET), Shelf(repository), word) as server:
-            server.serve_forever()
-    finally:
-        repository.close()
+    with (
+        closing(Repository(Restic(settings, reader=True))) as repository,
+        Server(socket.socket(fileno=SOCKET), Shelf(repository), word) as server,
+    ):
+        server.serve_forever()
     return 0

@@ -12,7 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 import json
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
@@ -103,11 +103,8 @@ def go_back(rbd: Any, image: Any, snapshot: str) -> None:
 def turn(params: Object, powers: dict[str, str]) -> None:
     """Start or stop VMs, through Pacemaker if it manages them."""
     if powers:
-        vms = PoweredVms(params)
-        try:
+        with closing(PoweredVms(params)) as vms:
             converge(vms, [{"name": name, "power": power} for name, power in powers.items()], check_mode=False)
-        finally:
-            vms.close()
 
 
 class Rollback:
