@@ -37,21 +37,7 @@ bridges:
   type: list
   elements: dict
   sample:
-    - name: lan
-      type: bridge
-      ports: [eno1]
-      guests: [vnet0]
-      bond: null
-      vlan_aware: false
-      mtu: 1500
-      mac: 52:54:00:12:34:56
-      addresses: [192.0.2.11/24]
-      gateway: [192.0.2.1]
-      dns: []
-      routes: []
-      vxlan: null
-      vlan: null
-      persisted: true
+    - {name: lan, type: bridge, ports: [eno1], guests: [vnet0], mtu: 1500, addresses: [192.0.2.11/24]}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_info

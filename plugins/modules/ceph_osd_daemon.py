@@ -75,21 +75,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 daemons:
-  description:
-    - OSDs found on the node. C(data) and C(db) are the disks with their volumes, and are empty if the disks are gone.
-    - C(enabled) is true if the OSD starts at boot.
+  description: Each OSD with the fields that M(cairn.hci.ceph_osd_daemon_info) returns, and whether it was changed.
   returned: success
   type: list
   elements: dict
   sample:
-    - id: 3
-      uuids: [0d0e8a4b-9e4c-4a37-b3c5-5b1f6d2c7f10]
-      running: true
-      enabled: true
-      directory: true
-      data: [/dev/nvme0n1]
-      db: [/dev/nvme1n1]
-      encrypted: false
+    - {id: 3, running: false, enabled: true, data: [/dev/nvme0n1], state: present, changed: true}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP

@@ -73,35 +73,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 osds:
-  description:
-    - OSDs in the map. Sizes are in bytes. C(groups) is the number of placement groups on the OSD.
-    - C(safe), C(stoppable), C(dispensable) and C(obstacle) apply to all OSDs that the task names together, and are
-      returned only if it names any.
-    - C(safe) is true if no data would be lost without the OSDs, C(stoppable) if all pools would stay writable, and
-      C(dispensable) if the OSDs are down and all data is available from others.
-    - C(obstacle) is the reason why their data can't be moved to other OSDs, or null.
-    - C(replacing) is true from the time an OSD is destroyed for a new disk until its replacement is complete.
+  description: Each OSD with the fields that M(cairn.hci.ceph_osd_map_info) returns, and whether it was changed.
   returned: success
   type: list
   elements: dict
   sample:
-    - id: 3
-      uuid: 0d0e8a4b-9e4c-4a37-b3c5-5b1f6d2c7f10
-      host: node1
-      class: ssd
-      up: true
-      in: true
-      destroyed: false
-      new: false
-      replacing: false
-      weight: 0.9
-      size: 989560464998
-      used: 30408704
-      groups: 33
-      safe: false
-      stoppable: true
-      dispensable: false
-      obstacle: null
+    - {id: 3, host: node1, up: true, in: false, groups: 33, safe: false, state: present, changed: true}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION

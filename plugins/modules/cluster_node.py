@@ -104,16 +104,7 @@ nodes:
   type: list
   elements: dict
   sample:
-    - name: node2
-      availability: drained
-      online: true
-      standby: true
-      maintenance: false
-      unclean: false
-      vms: [web1]
-      returning_vms: [db1, web1]
-      attributes: {cairn-domain: rack1}
-      changed: true
+    - {name: node2, availability: drained, vms: [web1], returning_vms: [db1, web1], changed: true}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION

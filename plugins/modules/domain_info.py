@@ -48,25 +48,6 @@ domains:
   type: list
   elements: dict
   contains:
-    name:
-      description: Name of the domain. All other options that describe it are returned in the same way.
-      type: str
-      returned: always
-      sample: web1
-    power:
-      description: Power state, which is V(running), V(stopped), V(paused), V(crashed) or V(suspended).
-      type: str
-      returned: always
-    restart_required:
-      description: Whether the running domain differs from its persistent configuration.
-      type: bool
-      returned: when they differ
-    restart_fields:
-      description: Fields that differ.
-      type: list
-      elements: str
-      returned: when they differ
-      sample: [cpu_model, disks.data.cache]
     xml:
       description: XML of the domain.
       type: str
