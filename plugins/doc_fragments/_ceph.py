@@ -36,6 +36,21 @@ notes:
   - In check mode, a node without Ceph is treated as an empty cluster.
 """
 
+    # For FINDER in the argument spec.
+    VMS = r"""
+options:
+  pool:
+    description: Ceph pool with the definitions and the first disks of the VMs. The default is that of the cluster.
+    type: str
+  nodes:
+    description:
+      - Names of the nodes to ask for VMs that Pacemaker does not manage. The default is all nodes of a Pacemaker
+        cluster.
+    type: list
+    elements: str
+    default: []
+"""
+
     # For BOOTSTRAP in the argument spec. List it first, so that it takes precedence.
     BOOTSTRAP = r"""
 options:

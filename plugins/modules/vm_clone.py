@@ -15,7 +15,7 @@ description:
   - Clones all disks of a VM, or of one of its snapshots. That takes no time and no space, whatever their size.
   - The other VM may be running. As long as a clone exists, the snapshot that it was made from can't be removed.
   - Does nothing for a VM whose first disk exists.
-extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]
+extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._ceph.vms]
 options:
   name: &name
     description: Name of the new VM.
@@ -57,16 +57,6 @@ options:
       disks:
         <<: *disks
         required: true
-  pool:
-    description: Ceph pool with the definitions and the first disks of the VMs. The default is that of the cluster.
-    type: str
-  nodes:
-    description:
-      - Names of the nodes to ask for VMs that Pacemaker does not manage. The default is all nodes of a Pacemaker
-        cluster.
-    type: list
-    elements: str
-    default: []
 seealso:
   - module: cairn.hci.vm_snapshot
 """
@@ -91,6 +81,7 @@ clones:
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
 
 DISK = {
     "name": {"type": "str", "required": True},
@@ -103,15 +94,11 @@ OPTIONS = {
     "snapshot": {"type": "str"},
     "disks": {"type": "list", "elements": "dict", "required": True, "options": DISK},
 }
-COMMON = {
-    "pool": {"type": "str"},
-    "nodes": {"type": "list", "elements": "str", "default": []},
-}
 
 
 def main() -> None:
     """Entry point."""
-    run_module(VmClones, OPTIONS, CONNECTION | COMMON)
+    run_module(VmClones, OPTIONS, CONNECTION | FINDER)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ description:
   - Shuts a VM down and renames it, together with its disks, snapshots and definition.
   - The VM stays off. The role C(cairn.hci.vm) starts it under its new name, with the settings of the inventory.
   - If that is interrupted, the VM can't start until the module has run again.
-extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._libvirt]
+extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._ceph.vms, cairn.hci._libvirt]
 options:
   name: &name
     description: Present name of the VM.
@@ -34,16 +34,6 @@ options:
       to:
         <<: *to
         required: true
-  pool:
-    description: Ceph pool with the definitions of the VMs. The default is that of the cluster.
-    type: str
-  nodes:
-    description:
-      - Names of the nodes to ask for VMs that Pacemaker does not manage. The default is all nodes of a Pacemaker
-        cluster.
-    type: list
-    elements: str
-    default: []
   storage_vms:
     description: Names of the VMs that run OSDs. They can't be renamed.
     type: list
@@ -78,14 +68,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import VmRenames
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
 
 OPTIONS = {
     "name": {"type": "str", "required": True},
     "to": {"type": "str", "required": True},
 }
 COMMON = {
-    "pool": {"type": "str"},
-    "nodes": {"type": "list", "elements": "str", "default": []},
     "storage_vms": {"type": "list", "elements": "str", "default": []},
     "shutdown_timeout": {"type": "int", "default": 120},
 }
@@ -93,7 +82,7 @@ COMMON = {
 
 def main() -> None:
     """Entry point."""
-    run_module(VmRenames, OPTIONS, CONNECTION | LIBVIRT | COMMON)
+    run_module(VmRenames, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
 
 
 if __name__ == "__main__":

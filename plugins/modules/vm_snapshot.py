@@ -15,7 +15,7 @@ description:
   - A snapshot has all disks of a VM as they were at one moment. The guest agent freezes the file systems meanwhile.
   - If the VM has no guest agent, or it doesn't answer, the module warns, and the snapshot is as after a power cut.
   - VMs may run on any node, or be off.
-extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._libvirt]
+extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._ceph.vms, cairn.hci._libvirt]
 options:
   name: &name
     description: Name of the snapshot.
@@ -46,16 +46,6 @@ options:
         required: true
       reason: *reason
       state: *state
-  pool:
-    description: Ceph pool with the definitions and the first disks of the VMs. The default is that of the cluster.
-    type: str
-  nodes:
-    description:
-      - Names of the nodes to ask for VMs that Pacemaker does not manage. The default is all nodes of a Pacemaker
-        cluster.
-    type: list
-    elements: str
-    default: []
   storage_vms:
     description: Names of the VMs that run OSDs. They have no snapshots.
     type: list
@@ -114,7 +104,7 @@ snapshots:
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER, VmSnapshots
 
 OPTIONS = {
     "name": {"type": "str", "required": True},
@@ -123,8 +113,6 @@ OPTIONS = {
     "state": {"type": "str", "choices": ["present", "absent", "rolled_back"], "default": "present"},
 }
 COMMON = {
-    "pool": {"type": "str"},
-    "nodes": {"type": "list", "elements": "str", "default": []},
     "storage_vms": {"type": "list", "elements": "str", "default": []},
     "by": {"type": "str"},
     "shutdown_timeout": {"type": "int", "default": 120},
@@ -133,7 +121,7 @@ COMMON = {
 
 def main() -> None:
     """Entry point."""
-    run_module(VmSnapshots, OPTIONS, CONNECTION | LIBVIRT | COMMON)
+    run_module(VmSnapshots, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
 
 
 if __name__ == "__main__":

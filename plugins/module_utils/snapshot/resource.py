@@ -31,6 +31,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import (
 
 # VMs that are frozen at the same time.
 THREADS = 8
+# Where a FinderResource looks for VMs.
+FINDER: Object = {"pool": {"type": "str"}, "nodes": {"type": "list", "elements": "str", "default": []}}
 
 
 class FinderResource(CephResource):
