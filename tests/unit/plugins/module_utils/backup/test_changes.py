@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import changed_chunks
+
+from ....ceph import Opened
+from ..pools import Pools
 
 CHUNK = chunks.CHUNK
 Parts = list[tuple[int, int, bool]]
@@ -21,17 +23,11 @@ class NotCloned(Exception):
     """What librbd raises for an image without a parent."""
 
 
-class Image:
+class Image(Opened):
     """A snapshot of five chunks. `fast` is Ceph's difference by the object map, `exact` the one by object."""
 
     def __init__(self, fast: Parts, exact: Parts, valid: bool) -> None:
         self.fast, self.exact, self.valid = fast, exact, valid
-
-    def __enter__(self) -> Image:
-        return self
-
-    def __exit__(self, *_error: object) -> None:
-        """Close nothing."""
 
     def size(self) -> int:
         return 5 * CHUNK
@@ -70,10 +66,6 @@ class Image:
 def found(image: Image, old: dict[str, Any] | None) -> dict[str, Any]:
     """Return the manifest's entry for the snapshot `new`."""
 
-    @contextmanager
-    def explained(_where: str) -> Iterator[None]:
-        yield
-
     rbd = SimpleNamespace(
         Image=lambda *_names, **_options: image,
         ImageNotFound=NotCloned,
@@ -82,11 +74,7 @@ def found(image: Image, old: dict[str, Any] | None) -> dict[str, Any]:
         RBD_FLAG_FAST_DIFF_INVALID=2,
     )
 
-    class Pools(dict[str, Any]):
-        """The pool of the disk."""
-
-    pools: Any = Pools(vms=None)
-    pools.rbd, pools.explained = rbd, explained
+    pools: Any = Pools(rbd, vms={})
     return changed_chunks(pools, DISK, "new", old, 9)
 
 

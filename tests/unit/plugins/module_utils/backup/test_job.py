@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import job
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
-from ....ceph import Ioctx
+from ..pools import Pools
 
 
 def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -34,18 +34,11 @@ def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch
 
 
 def test_a_disk_that_is_half_restored_has_no_backup() -> None:
-    class Pools(dict[str, Ioctx]):
-        """A pool with one image, whose missing parts would be zeros in a snapshot."""
-
-        names = frozenset({"vms"})
-
-        def images(self, _pool: str) -> dict[str, str]:
-            return {"web1.disk0": "a"}
-
-    pool = Ioctx()
-    pool.objects["rbd_header.a"] = {"migration": b"..."}
+    """Its missing parts would be zeros in a snapshot."""
+    pools = Pools(vms={"web1.disk0": "a"})
+    pools["vms"].objects["rbd_header.a"] = {"migration": b"..."}
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
-    finder: Any = SimpleNamespace(pools=Pools(vms=pool), get=lambda _name: vm)
+    finder: Any = SimpleNamespace(pools=pools, get=lambda _name: vm)
     nothing: Any = None
     with pytest.raises(ResourceError, match="still being copied"):
         job.VmBackup(finder, nothing, nothing, nothing).run("web1")

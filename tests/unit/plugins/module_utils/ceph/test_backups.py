@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import (
     is_late,
 )
 
-from ....ceph import Ioctx, rados
+from ..pools import Silent
 
 NOW = datetime(2026, 3, 10, 12, 0, tzinfo=UTC)
 GOOD = {"at": "2026-03-10T02:04:00+00:00", "due": "2026-03-11T06:00:00Z", "problem": "", "points": []}
@@ -80,12 +80,6 @@ def test_what_has_no_date_is_never_late() -> None:
 def test_a_pool_that_does_not_answer_is_a_fault_and_no_failure() -> None:
     """The state of Ceph is needed most when data is unavailable."""
 
-    class Stale(Ioctx):
-        """A pool whose placement group is on a lost node."""
-
-        def operate_read_op(self, read_op: Any, oid: str) -> None:
-            raise rados.TimedOut(f"{read_op}: no answer for {oid}")
-
-    cluster: Any = SimpleNamespace(ioctx=lambda _pool: Stale())
+    cluster: Any = SimpleNamespace(ioctx=lambda _pool: Silent())
     [fault] = backup_faults(backup_records(cluster, ["single"]), NOW)
     assert fault.text == "The state of the backups may be incomplete: the pool single does not answer."

@@ -7,31 +7,22 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.host import CephHost
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mon import check_quorum
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-PARAMS = {"conf": "/none", "client": "client.admin", "keyring": None, "timeout": 1}
+from .monitors import Monitors, run
+
 GONE = {"name": "node4", "state": "absent"}
 NAMES = ("node1", "node2", "node3", "node4")
 
 
-class Monitors:
+class Cluster(Monitors):
     """Four servers with a monitor and an OSD each."""
 
     def __init__(self) -> None:
+        super().__init__()
         self.monitors, self.quorum, self.keys = list(NAMES), list(NAMES), [f"mgr.{name}" for name in NAMES]
         self.osds = {name: [number] for number, name in enumerate(NAMES)}
         self.flags = {"node4": ["noout"]}
-        self.sent: list[str] = []
-
-    def open(self) -> None:
-        """Always succeeds."""
-
-    def close(self) -> None:
-        """Nothing to close."""
-
-    def command(self, command: dict[str, Any], **_more: Any) -> Any:
-        self.sent.append(command["prefix"])
-        return getattr(self, command["prefix"].replace(" ", "_").replace("-", "_"))(command)
 
     def quorum_status(self, _command: dict[str, Any]) -> Any:
         return {"quorum_names": self.quorum, "monmap": {"mons": [{"name": name} for name in self.monitors]}}
@@ -63,33 +54,27 @@ class Monitors:
         del self.osds[command["name"]]
 
 
-def run(cluster: Monitors, *, check: bool = False) -> Any:
-    resource: Any = CephHost(PARAMS)
-    resource.cluster = cluster
-    return converge(resource, [GONE], check)
-
-
 def test_a_server_is_predicted_removed_and_then_gone() -> None:
-    cluster = Monitors()
+    cluster = Cluster()
     cluster.osds["node4"] = []
-    assert run(cluster, check=True)["changed"]
+    assert run(CephHost, cluster, GONE, check=True)["changed"]
     assert cluster.monitors == list(NAMES)
-    assert run(cluster)["changed"]
-    assert not run(cluster)["changed"]
+    assert run(CephHost, cluster, GONE)["changed"]
+    assert not run(CephHost, cluster, GONE)["changed"]
     assert "node4" not in str([cluster.monitors, cluster.keys, cluster.flags, cluster.osds])
 
 
 def test_an_interrupted_removal_is_finished() -> None:
-    cluster = Monitors()
+    cluster = Cluster()
     cluster.monitors, cluster.osds, cluster.flags = ["node1", "node2", "node3"], {}, {}
-    assert run(cluster)["changed"]
+    assert run(CephHost, cluster, GONE)["changed"]
     assert "mon remove" not in cluster.sent
     assert "mgr.node4" not in cluster.keys
 
 
 def test_a_server_with_osds_stays() -> None:
     with pytest.raises(ResourceError, match=r"node4 still has osd\.3; remove them first"):
-        run(Monitors())
+        run(CephHost, Cluster(), GONE)
 
 
 LEAVING = [

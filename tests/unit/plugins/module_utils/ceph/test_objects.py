@@ -20,17 +20,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import CephKey
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import new_secret
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.release import CephRelease
-from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
 
-PARAMS = {"conf": "/none", "client": "client.admin", "keyring": None, "timeout": 1}
+from .monitors import PARAMS, Monitors, run
 
 
-class Cluster:
+class Cluster(Monitors):
     """Answers the commands that these modules send to the monitors."""
 
-    external = None
-
     def __init__(self) -> None:
+        super().__init__()
         self.keys: dict[str, Any] = {}
         self.pools: dict[str, Any] = {}
         self.rules = {0: "replicated_rule"}
@@ -38,20 +37,9 @@ class Cluster:
         self.objects: list[str] = []
         self.flags_set = ["sortbitwise"]
         self.flags: dict[str, list[str]] = {}
-        self.sent: list[str] = []
         # The copies that all data has, and each value that min_size had.
         self.copies = 0
         self.minimums: list[int] = []
-
-    def open(self) -> None:
-        """Always succeeds."""
-
-    def close(self) -> None:
-        """Nothing to close."""
-
-    def command(self, command: dict[str, Any], **_more: Any) -> Any:
-        self.sent.append(command["prefix"])
-        return getattr(self, command["prefix"].replace(" ", "_").replace("-", "_"))(command)
 
     def auth_export(self, _command: dict[str, Any]) -> Any:
         return [{"entity": name, **key} for name, key in self.keys.items()]
@@ -168,13 +156,6 @@ def cluster(monkeypatch: pytest.MonkeyPatch) -> Cluster:
     """Its pools exist only for the monitors, so the modules run as on a node without the RBD binding."""
     monkeypatch.setitem(sys.modules, "rbd", None)
     return Cluster()
-
-
-def run(kind: type[CephResource], cluster: Any, *items: dict[str, Any], check: bool = False, **params: Any) -> Any:
-    """Converge, as the module would."""
-    resource = kind({**PARAMS, **params})
-    resource.cluster = cluster
-    return converge(resource, list(items), check)
 
 
 def key(**given: Any) -> dict[str, Any]:

@@ -5,50 +5,43 @@ from __future__ import annotations
 import datetime
 import json
 import time
-from typing import Any, cast
+from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
-from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import Encoding
 
+from ..ceph import monitors
+
 SPEC = {"name": "node1", "dns": ["node1"], "addresses": ["10.0.0.1", "192.0.2.11"], "state": "present"}
 
 
-class Store:
+class Store(monitors.Monitors):
     """What the monitors store."""
 
-    external = None
-
     def __init__(self) -> None:
+        super().__init__()
         self.values: dict[str, str] = {}
 
-    def open(self) -> None:
-        """Nothing to connect to."""
+    def config_key_dump(self, command: dict[str, str]) -> Any:
+        return {key: value for key, value in self.values.items() if key.startswith(command["key"])}
 
-    def command(self, command: dict[str, str]) -> Any:
-        if command["prefix"] == "config-key dump":
-            return {key: value for key, value in self.values.items() if key.startswith(command["key"])}
-        if command["prefix"] == "config-key set":
-            self.values[command["key"]] = command["val"]
-        else:
-            del self.values[command["key"]]
-        return None
+    def config_key_set(self, command: dict[str, str]) -> None:
+        self.values[command["key"]] = command["val"]
+
+    def config_key_rm(self, command: dict[str, str]) -> None:
+        del self.values[command["key"]]
 
 
-def run(store: Store, *items: dict[str, Any], with_key: bool = False, check_mode: bool = False, **more: Any) -> Any:
-    params = {"conf": "", "client": "", "timeout": 1, "prefix": "cairn/tls", "with_key": with_key, **more}
-    resource = certificate.TlsCertificate(params)
-    resource.cluster = cast(Cluster, store)
-    return converge(resource, list(items), check_mode)
+def run(store: Store, *items: dict[str, Any], **options: Any) -> Any:
+    return monitors.run(certificate.TlsCertificate, store, *items, prefix="cairn/tls", **options)
 
 
 def test_a_certificate_is_issued_once_by_one_authority() -> None:
     store = Store()
-    assert run(store, SPEC, check_mode=True)["changed"]
+    assert run(store, SPEC, check=True)["changed"]
     assert store.values == {}
 
     first = run(store, SPEC, with_key=True)["certificates"][0]
@@ -159,7 +152,7 @@ def test_an_authority_is_replaced_with_all_keys_and_nodes_trust_each_other_meanw
     assert not run(store, SPEC, replace="announce", replace_before=now - 3600)["changed"], "it is too new"
     for step in ("announce", "sign", "finish"):
         order: dict[str, Any] = {"replace": step, "replace_before": now + 60, "with_key": True}
-        assert run(store, SPEC, check_mode=True, **order)["changed"]
+        assert run(store, SPEC, check=True, **order)["changed"]
         steps.append(run(store, SPEC, **order)["certificates"][0])
         assert not run(store, SPEC, **order | {"replace_before": now - 60})["changed"]
         assert not run(store, SPEC)["changed"], "site.yml leaves it alone"

@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import link_
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.vm import MirroredVms, plan_primary, plan_secondary
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-from ....ceph import Ioctx, rados
+from ..pools import Silent
 
 VM: dict[str, Any] = {"name": "web1", "role": "primary", "there": "secondary", "at": None, "contact": True}
 
@@ -97,14 +97,9 @@ def test_a_vm_that_both_clusters_took_over_runs_in_one(term: int, running: list[
 
 
 def test_a_cluster_of_which_only_the_monitors_are_left_does_not_answer() -> None:
-    class Lost(Ioctx):
-        """A pool without OSDs."""
-
-        def operate_read_op(self, read_op: Any, oid: str) -> None:
-            raise rados.TimedOut(f"{read_op}: no answer for {oid}")
 
     with pytest.raises(ResourceError, match="can't be read"):
-        read_side(Lost(), "web1")
+        read_side(Silent(), "web1")
 
 
 def test_a_disk_that_is_locked_for_a_copy_is_no_running_vm(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -19,6 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.repository impor
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import disks_to_make
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from ..pools import Pools
+
 CHUNK = 4 << 20
 DISK = {"folder": "disk0", "name": "root", "pool": "vms", "image": "vms/db1.root", "size": CHUNK, "chunks": [[0, 1, 7]]}
 MANIFEST = {"vm": "db1", "chunk": CHUNK, "disks": [DISK]}
@@ -31,13 +33,6 @@ DOMAIN = """
 </devices></domain>"""
 
 
-class Pools(dict[str, list[str]]):
-    """The names of the images in each pool."""
-
-    images = dict.get
-    homes = dict.items
-
-
 def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyPatch) -> None:
     """Since the backup, one disk has moved to another pool, and one was added."""
     files = {"/manifest.json": json.dumps(MANIFEST), "/domain.xml": DOMAIN.format("/bin/sh")}
@@ -46,7 +41,8 @@ def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(fetch, "prepare_image", lambda _pools, _home, path, record: made.update({path: record}))
     monkeypatch.setattr(Proof, "watch", lambda _self, text, _console: text)
     vm = FoundVm("db1", DOMAIN.format("/usr/bin/kvm"), ("fast/db1.root", "vms/db1.added"))
-    finder: Any = SimpleNamespace(pools=Pools(vms=["db1.added", "db1.seed"], fast=[]), find=lambda _names: {"db1": vm})
+    pools = Pools(vms={"db1.added": "a", "db1.seed": "b"}, fast={})
+    finder: Any = SimpleNamespace(pools=pools, find=lambda _names: {"db1": vm})
     proof = Proof(Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={}), finder)
     root = ET.fromstring(proof.boot("db1", "aaaaaaaa"))
     assert root.findtext("devices/emulator") == "/usr/bin/kvm"

@@ -13,6 +13,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as taking
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from ..pools import Pools
+
 
 def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest.MonkeyPatch) -> None:
     did: list[str] = []
@@ -40,8 +42,7 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
     monkeypatch.setattr(taking, "exclusive", lambda *_lock: nullcontext())
     monkeypatch.setattr(taking, "open_image", lambda _pools, _path: nullcontext(image))
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: did.append("remove"))
-    pools = type("Pools", (dict,), {"explained": lambda _self, _path: nullcontext()})(vms=None)
-    finder: Any = SimpleNamespace(pools=pools)
+    finder: Any = SimpleNamespace(pools=Pools(vms={}))
     with pytest.raises(ResourceError, match="no snapshot within"):
         taking.take(finder, FoundVm("web1", "", ("vms/web1.disk0",)), "x")
     assert did == ["go on", "late", "remove"]

@@ -1,0 +1,33 @@
+"""Pools with RBD images, in memory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any
+
+from ...ceph import Ioctx, rados
+
+
+class Pools(dict[str, Ioctx]):
+    """Stands in for `rbd.read.Pools`. Each pool has the IDs of its images by name: `Pools(vms={"web1.disk0": "a"})`."""
+
+    def __init__(self, rbd: Any = None, **there: dict[str, str]) -> None:
+        super().__init__({pool: Ioctx() for pool in there})
+        self.rbd, self.there, self.names = rbd, there, set(there)
+
+    def images(self, pool: str) -> dict[str, str]:
+        return dict(self.there[pool])
+
+    def homes(self) -> Iterable[tuple[str, dict[str, str]]]:
+        return self.there.items()
+
+    def explained(self, _where: str) -> AbstractContextManager[None]:
+        return nullcontext()
+
+
+class Silent(Ioctx):
+    """A pool whose OSDs are lost."""
+
+    def operate_read_op(self, read_op: Any, oid: str) -> None:
+        raise rados.TimedOut(f"{read_op}: no answer for {oid}")
