@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import node as
 from .simulator import Cluster, simulated
 
 Build = Callable[..., Cluster]
+Show = Callable[[Cluster], ET.Element]
 NODES = ("node1", "node2", "node3")
 VMS = {"web1": "node1", "web2": "node2", "db1": "node2"}
 
@@ -119,3 +120,17 @@ def pacemaker(monkeypatch: pytest.MonkeyPatch) -> Pacemaker:
 def build(tmp_path: Path) -> Build:
     """Build a cluster: `build({"web1": {"vm_memory": gib(2)}}, nodes=3, room=8)`."""
     return partial(simulated, tmp_path)
+
+
+@pytest.fixture
+def show(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Show:
+    """Let Pacemaker's tools work on a cluster; return what crm_mon shows."""
+    monkeypatch.setenv("PATH", "/usr/sbin", prepend=":")
+
+    def shown(cluster: Cluster) -> ET.Element:
+        ET.ElementTree(cluster.cib).write(tmp_path / "live.xml")
+        monkeypatch.setenv("CIB_file", str(tmp_path / "live.xml"))
+        monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
+        return cli.monitor()
+
+    return shown

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import re
 import subprocess
-from collections.abc import Callable
-from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -13,18 +11,16 @@ from ansible_collections.cairn.hci.plugins.modules import ha_info
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import status
 
+from .conftest import Build, Show
 from .simulator import Cluster
 
 
 @pytest.fixture
-def cluster(build: Callable[..., Cluster], monkeypatch: pytest.MonkeyPatch) -> Cluster:
+def cluster(build: Build, show: Show) -> Cluster:
     made = build({"web1": {}})
     made.place({"web1": "node1"})
     made.then()
-    ElementTree.ElementTree(made.cib).write(made.file)
-    monkeypatch.setenv("CIB_file", str(made.file))
-    monkeypatch.setenv("PATH", "/usr/sbin", prepend=":")
-    monkeypatch.setattr(cli, "SETTINGS", str(made.file))
+    show(made)
     return made
 
 

@@ -18,9 +18,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
+from .conftest import Build
 from .simulator import Cluster, vm_ids
 
-Build = Callable[..., Cluster]
 UNIT = Path(__file__).parents[5] / "roles/ha/templates/pacemaker.service.j2"
 VMS: dict[str, dict[str, Any]] = {
     "web1": {"vm_apart": ["web"], "vm_prefer": ["node2"], "vm_nodes": ["node2", "node3"], "vm_start_after": ["db1"]},

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
 import time
-from collections.abc import Callable
 from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
 
-from .simulator import Cluster, tool
+from .conftest import Build, Show
+from .simulator import Cluster
 
-Build = Callable[..., Cluster]
 KEY = "5:9:0:00000000-0000-4000-8000-000000000000"
 FAILED = f"""<lrm_rsc_op id="{{name}}_last_failure_0" operation="start" operation_key="{{name}}_start_0" interval="0"
   call-id="999" rc-code="1" op-status="4" transition-key="{KEY}" transition-magic="4:1;{KEY}"
@@ -27,31 +24,28 @@ def fail(cluster: Cluster, name: str, seconds: float) -> None:
     entry.append(ElementTree.fromstring(FAILED.format(name=name, when=time.time() - seconds)))
 
 
-def problems(cluster: Cluster) -> tuple[list[str], dict[str, str]]:
+def problems(cluster: Cluster, show: Show) -> tuple[list[str], dict[str, str]]:
     """Return the problems that verify reports, and the failures that Pacemaker remembers."""
-    ElementTree.ElementTree(cluster.cib).write(cluster.file)
-    command, environment = [tool("crm_mon"), "-1r", "--output-as=xml"], {**os.environ, "CIB_file": str(cluster.file)}
-    answer = subprocess.run(command, env=environment, check=True, capture_output=True, text=True)
-    shown = ElementTree.fromstring(answer.stdout)
+    shown = show(cluster)
     failures, resources = cli.latest_failures(shown), cli.resources(shown)
     found = {"quorum": True, "nodes": cli.nodes(shown), "stale_locks": []}
     return list(ha_problems(cluster.plan["ha"], found | {"failures": failures, "resources": resources}, {})), failures
 
 
 @pytest.mark.parametrize("name", ["vm-web1", "fence-storage"])
-def test_a_failure_counts_until_pacemaker_has_recovered(build: Build, name: str) -> None:
+def test_a_failure_counts_until_pacemaker_has_recovered(build: Build, show: Show, name: str) -> None:
     cluster = build({"web1": {}})
     cluster.then()
     fail(cluster, name, 60)
-    found, remembered = problems(cluster)
+    found, remembered = problems(cluster, show)
     assert [sentence.partition(";")[0] for sentence in found] == [f"{name} failed: start on node3: no network"]
     cluster.then()
-    assert problems(cluster) == ([], remembered)
+    assert problems(cluster, show) == ([], remembered)
 
 
-def test_failures_are_forgotten_after_ten_minutes(build: Build) -> None:
+def test_failures_are_forgotten_after_ten_minutes(build: Build, show: Show) -> None:
     cluster = build({"web1": {}})
     cluster.then()
     for name in ("vm-web1", "fence-storage"):
         fail(cluster, name, 601)
-    assert problems(cluster) == ([], {})
+    assert problems(cluster, show) == ([], {})

@@ -6,7 +6,6 @@ import json
 import re
 import subprocess
 import sys
-from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -20,23 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours, job, move, need, switch
 
-from .conftest import Build
-from .simulator import ROOMS, Cluster, gib
-
-Show = Callable[[Cluster], ET.Element]
-
-
-@pytest.fixture
-def show(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Show:
-    """Let Pacemaker's tools work on a cluster; return what crm_mon shows."""
-
-    def shown(cluster: Cluster) -> ET.Element:
-        ET.ElementTree(cluster.cib).write(tmp_path / "live.xml")
-        monkeypatch.setenv("CIB_file", str(tmp_path / "live.xml"))
-        monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
-        return cli.monitor()
-
-    return shown
+from .conftest import Build, Show
+from .simulator import ROOMS, gib
 
 
 def at(text: str) -> datetime:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import resource
 import sys
 import time
-from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -17,9 +16,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import
 
 from tests.unit.programs import load_program
 
+from .conftest import Build
 from .simulator import Cluster, gib, vm_ids
-
-Build = Callable[..., Cluster]
 
 
 def many(count: int, **variables: Any) -> dict[str, dict[str, Any]]:
