@@ -11,6 +11,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import 
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import INSTALLER
 
+from ..files import write
+
 GIB = 1 << 30
 
 
@@ -56,8 +58,7 @@ def test_time_servers_are_those_of_the_last_lease_and_of_timesyncd(tmp_path: Pat
         "var/lib/dhcp/dhclient.eno1.leases": "option ntp-servers 192.0.2.9;\noption ntp-servers 192.0.2.1,192.0.2.2;\n",
     }
     for name, text in files.items():
-        (tmp_path / name).parent.mkdir(parents=True)
-        (tmp_path / name).write_text(text)
+        write(tmp_path / name, text)
     assert time_servers("nothing0", tmp_path) == ["ntp.example.com", "192.0.2.1", "192.0.2.2"]
 
 

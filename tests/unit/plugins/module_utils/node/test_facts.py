@@ -15,6 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import network as n
 from ansible_collections.cairn.hci.plugins.module_utils.node import sources as node_sources
 from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
 
+from ..files import write
+
 LINKS: list[dict[str, Any]] = [
     {
         "ifname": "eno1",
@@ -80,20 +82,18 @@ def test_disks() -> None:
     ("flags", "device", "kind"), [("fpu vmx", True, "kvm"), ("fpu svm", False, "qemu"), ("fpu", True, "qemu")]
 )
 def test_how_guests_run(tmp_path: Path, flags: str, device: bool, kind: str) -> None:
-    (tmp_path / "proc").mkdir()
-    (tmp_path / "proc/cpuinfo").write_text(f"flags : {flags}\n")
+    write(tmp_path / "proc/cpuinfo", f"flags : {flags}\n")
     if device:
-        (tmp_path / "dev").mkdir()
-        (tmp_path / "dev/kvm").touch()
+        write(tmp_path / "dev/kvm")
     assert node_system.processor(tmp_path)["domain_type"] == kind
 
 
 def test_installed_packages(tmp_path: Path) -> None:
-    (tmp_path / "var/lib/dpkg").mkdir(parents=True)
-    (tmp_path / "var/lib/dpkg/status").write_text(
+    write(
+        tmp_path / "var/lib/dpkg/status",
         "Package: chrony\nStatus: install ok installed\nVersion: 1\n\n"
         "Package: gone\nStatus: deinstall ok config-files\n\n"
-        "Package: held\nStatus: hold ok installed\n"
+        "Package: held\nStatus: hold ok installed\n",
     )
     assert node_system.installed_packages(tmp_path) == {"chrony", "held"}
 
@@ -120,33 +120,25 @@ def test_an_interrupted_installation(tmp_path: Path, status: str, journal: list[
 def test_a_bare_system_has_no_facts_and_no_error(tmp_path: Path) -> None:
     found = node_system.system(tmp_path)
     assert (found["distribution"], found["container"]) == ("unknown", False)
-    assert (
-        node_system.memory(tmp_path),
-        node_system.name_servers(tmp_path),
-        node_system.kernel_filters_vlans(tmp_path),
-    ) == (
-        0,
-        [],
-        None,
-    )
+    assert node_system.memory(tmp_path) == 0
+    assert node_system.name_servers(tmp_path) == []
+    assert node_system.kernel_filters_vlans(tmp_path) is None
 
 
 def test_the_kernel_s_configuration(tmp_path: Path) -> None:
-    (tmp_path / "boot").mkdir()
     config = tmp_path / f"boot/config-{os.uname().release}"
-    config.write_text("#\nCONFIG_BRIDGE_VLAN_FILTERING=y\n")
+    write(config, "#\nCONFIG_BRIDGE_VLAN_FILTERING=y\n")
     assert node_system.kernel_filters_vlans(tmp_path) is True
-    config.write_text("#\n# CONFIG_BRIDGE_VLAN_FILTERING is not set\n")
+    write(config, "#\n# CONFIG_BRIDGE_VLAN_FILTERING is not set\n")
     assert node_system.kernel_filters_vlans(tmp_path) is False
 
 
 def test_sources(tmp_path: Path) -> None:
-    directory = tmp_path / "etc/apt/sources.list.d"
-    directory.mkdir(parents=True)
-    (tmp_path / "etc/apt/sources.list").write_text("# deb http://no a b\ndeb [arch=amd64] http://one trixie main\n")
-    (directory / "two.sources").write_text(
+    write(tmp_path / "etc/apt/sources.list", "# deb http://no a b\ndeb [arch=amd64] http://one trixie main\n")
+    write(
+        tmp_path / "etc/apt/sources.list.d/two.sources",
         "Types: deb deb-src\nURIs: http://two\nSuites: trixie trixie-updates\nComponents: main\n\n"
-        "Types: deb\nURIs: http://off\nSuites: x\nEnabled: no\n"
+        "Types: deb\nURIs: http://off\nSuites: x\nEnabled: no\n",
     )
     assert node_sources.configured(tmp_path) == [
         ("http://one", "trixie"),
@@ -174,16 +166,14 @@ def test_an_unreachable_source() -> None:
 
 
 def test_domains_are_found_where_libvirt_does_not_answer(tmp_path: Path) -> None:
-    for directory in ("etc/libvirt/qemu", "run/libvirt/qemu"):
-        (tmp_path / directory).mkdir(parents=True)
     text = "<domain><name>web1</name><uuid>u</uuid><memory unit='KiB'>1024</memory><vcpu current='1'>4</vcpu></domain>"
-    (tmp_path / "etc/libvirt/qemu/web1.xml").write_text(text)
-    (tmp_path / "etc/libvirt/qemu/broken.xml").write_text("<domain>")
-    (tmp_path / "run/libvirt/qemu/web1.xml").touch()
+    write(tmp_path / "etc/libvirt/qemu/web1.xml", text)
+    write(tmp_path / "etc/libvirt/qemu/broken.xml", "<domain>")
+    write(tmp_path / "run/libvirt/qemu/web1.xml")
     # Domains managed by Pacemaker aren't defined on any node.
     nic = "<devices><interface type='bridge'><source bridge='br-int'/></interface></devices></domain>"
     text = text.replace("web1", "web2").replace("</domain>", nic)
-    (tmp_path / "run/libvirt/qemu/web2.xml").write_text(f"<domstatus>{text}</domstatus>")
+    write(tmp_path / "run/libvirt/qemu/web2.xml", f"<domstatus>{text}</domstatus>")
     web1 = {"name": "web1", "uuid": "u", "memory": 1024**2, "vcpus": 4, "active": True, "isolated": False}
     assert libvirt_report.domains_in_files(tmp_path) == [web1, web1 | {"name": "web2", "isolated": True}]
 

@@ -7,16 +7,11 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node.outdated import outdated
 
+from ..files import write
+
 LIBC = "7f00-7f01 r-xp 00000000 08:01 42   /usr/lib/x86_64-linux-gnu/libc.so.6 (deleted)\n"
 REPLACED = "still uses the old /usr/lib/x86_64-linux-gnu/libc.so.6"
 DATA = "7f00-7f01 rw-s 00000000 00:05 42   /memfd:x (deleted)\n7f00-7f01 r-xp 00000000 08:01 1   /usr/bin/python3\n"
-
-
-def process(root: Path, number: int, group: str, maps: str) -> None:
-    folder = root / f"proc/{number}"
-    folder.mkdir(parents=True)
-    (folder / "maps").write_text(maps)
-    (folder / "cgroup").write_text(f"0::{group}\n")
 
 
 @pytest.mark.parametrize(
@@ -32,7 +27,8 @@ def process(root: Path, number: int, group: str, maps: str) -> None:
     ],
 )
 def test_processes(tmp_path: Path, number: int, group: str, maps: str, found: dict[str, list[str]]) -> None:
-    process(tmp_path, number, group, maps)
+    write(tmp_path / f"proc/{number}/maps", maps)
+    write(tmp_path / f"proc/{number}/cgroup", f"0::{group}\n")
     assert outdated("6.12.48", tmp_path) == {"reboot": [], "services": []} | found
 
 

@@ -14,6 +14,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import pci, pci_dev
 from ansible_collections.cairn.hci.plugins.module_utils.node.pci_device import PciDevices
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 
+from ..files import write
+
 NVME, NVME2, SATA, NIC, BRIDGE = "0000:03:00.0", "0000:04:00.0", "0000:00:1f.2", "0000:05:00.0", "0000:00:1c.0"
 LAN = {"name": "lan", "addresses": ["192.0.2.11/24"]}
 SSH = {"SSH_CONNECTION": "192.0.2.1 50000 192.0.2.11 22"}
@@ -72,9 +74,7 @@ class Node:
         (self.root / "sys/class/net" / lower / f"upper_{upper}").symlink_to("x")
 
     def write(self, path: str, text: str) -> None:
-        file = self.root / path
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text(text)
+        write(self.root / path, text)
 
     def uses(self, address: str, *interfaces: dict[str, Any], environment: dict[str, str] | None = None) -> list[str]:
         (device,) = (one for one in pci_sysfs.pci_devices(self.root) if one["address"] == address)

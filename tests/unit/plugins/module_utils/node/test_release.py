@@ -9,6 +9,8 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node import release
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 
+from ..files import write
+
 INSTALLED = """\
 Package: base-files
 Status: install ok installed
@@ -20,11 +22,6 @@ Status: install ok installed
 Version: 3
 Architecture: all
 """
-
-
-def write(path: Path, text: str) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text)
 
 
 def publish(root: Path, fields: str = "") -> None:
