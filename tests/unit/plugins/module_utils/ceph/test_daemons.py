@@ -64,14 +64,14 @@ def test_what_a_monitor_refuses(current: dict[str, Any], wanted: dict[str, Any],
 def stores(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The directory of a node's stores, with tools that only leave a trace."""
 
-    def run(*words: str, seconds: float = 0) -> str:
+    def run(*words: str, **_options: Any) -> str:
         if words[0] == "ceph-mon":
             data = Path(words[words.index("--mon-data") + 1])
             (data / "store.db").mkdir()
             (data / "keyring").write_text(Path(words[words.index("--keyring") + 1]).read_text())
         elif words[0] == "monmaptool":
             Path(words[-1]).write_text(" ".join(words))
-        return "x" * int(seconds * 0)
+        return ""
 
     monkeypatch.setattr(mon, "STORES", tmp_path)
     monkeypatch.setattr(command, "run", run)

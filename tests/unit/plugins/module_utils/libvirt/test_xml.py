@@ -100,9 +100,9 @@ def test_what_is_built_reads_back() -> None:
 
 def test_an_edit_without_a_change_changes_nothing() -> None:
     for options in (EVERYTHING, {"name": "web1"}):
-        root = new(**{key: value for key, value in options.items() if key != "name"})
+        root = new(**options)
         before = to_dict(root), ET.tostring(root)
-        assert change(root, **{key: value for key, value in options.items() if key != "name"}) == before[0]
+        assert change(root, **options) == before[0]
         assert len(ET.tostring(root)) == len(before[1])
 
 
@@ -165,7 +165,7 @@ def test_rbd_disks_name_no_monitor() -> None:
     ],
 )
 def test_one_option_changes_one_thing(field: str, value: Any) -> None:
-    root = new(**{key: item for key, item in EVERYTHING.items() if key != "name"})
+    root = new(**EVERYTHING)
     before = to_dict(root)
     assert change(root, **{field: value}) == before | {field: value}
     assert change(root, **{field: before[field]})[field] == before[field]
@@ -340,7 +340,7 @@ def test_facts_of_a_running_domain() -> None:
 
 
 def test_fields_that_wait_for_a_restart_are_listed() -> None:
-    config = to_dict(new(**{key: value for key, value in EVERYTHING.items() if key != "name"}))
+    config = to_dict(new(**EVERYTHING))
     assert waiting(config, config) == []
     disks = [config["disks"][0] | {"cache": "none"}, *config["disks"][1:2]]
     live = config | {"cpu_model": "Nehalem", "disks": disks, "nics": [*config["nics"], {"name": "x", "mac": "m"}]}
@@ -349,7 +349,7 @@ def test_fields_that_wait_for_a_restart_are_listed() -> None:
 
 
 def test_reading_without_controllers_reads_the_same() -> None:
-    root = new(**{key: value for key, value in EVERYTHING.items() if key != "name"})
+    root = new(**EVERYTHING)
     for controller in root.findall("devices/controller"):
         ET.SubElement(controller, "target", {"port": "0x8"})
     assert parse(ET.tostring(root, "unicode")).find("devices/controller") is None

@@ -231,12 +231,8 @@ def bonded() -> tuple[bridge.NodeNetwork, list[Object]]:
     node = converged(converged(FRESH, bond), lan)
     data = {"mode": "active-backup", "miimon": 100, "xmit_hash_policy": "layer2", "ad_lacp_rate": "slow"}
     itself = link("bond0", kind="bond", master="lan") | {"linkinfo": {"info_kind": "bond", "info_data": data}}
-    return replace(
-        node, links=node.links | {"bond0": itself}, files=networkd.network_files(bond) | networkd.network_files(lan)
-    ), [
-        bond,
-        lan,
-    ]
+    files = networkd.network_files(bond) | networkd.network_files(lan)
+    return replace(node, links=node.links | {"bond0": itself}, files=files), [bond, lan]
 
 
 def test_a_bridge_on_a_new_bond_has_what_the_interface_below_had() -> None:
