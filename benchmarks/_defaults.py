@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterable
 from xml.etree import ElementTree
 
-from _harness import Failure, wait
+from _harness import wait
 from cluster import Cluster
 
 PACKAGES = "corosync pacemaker pacemaker-cli-utils resource-agents fence-agents-ipmilan"
@@ -75,9 +75,7 @@ def resources(fences: dict[str, dict[str, str]], guests: Iterable[str]) -> str:
 def on_all(cluster: Cluster, command: str, stdin: str = "") -> None:
     """Run a command on all nodes."""
     for name in cluster.nodes:
-        done = cluster.on(name, command, stdin=stdin.encode(), seconds=CLUSTER_SECONDS)
-        if done.returncode:
-            raise Failure(f"{name}: {command[:60]} failed: {done.stderr.decode().strip()[-500:]}")
+        cluster.run(name, command, stdin=stdin.encode(), seconds=CLUSTER_SECONDS)
 
 
 def own_timing(cluster: Cluster) -> None:
@@ -125,9 +123,6 @@ def install(cluster: Cluster) -> None:
         for name, node in cluster.nodes.items()
     }
     first = next(iter(cluster.nodes))
-    done = cluster.on(
-        first, "cibadmin --replace --scope resources --xml-pipe", stdin=resources(fences, cluster.guests).encode()
-    )
-    if done.returncode:
-        raise Failure(f"Pacemaker refuses the baseline's resources: {done.stderr.decode().strip()[-500:]}")
+    xml = resources(fences, cluster.guests)
+    cluster.run(first, "cibadmin --replace --scope resources --xml-pipe", stdin=xml.encode())
     wait(cluster.ill, CLUSTER_SECONDS)

@@ -52,21 +52,18 @@ class Backups:
         self.name = f"small{time.time():.0f}"
         self.serve()
 
-    def on(self, node: str, command: str, *, seconds: float = NIGHT_SECONDS) -> str:
+    def on(self, node: str, command: str) -> str:
         """Run a command that must succeed."""
-        done = self.cluster.on(node, command, seconds=seconds)
-        expect(done.returncode == 0, f"{node}: '{command[:80]}' failed: {done.stderr.decode()[-300:]}")
-        return str(done.stdout.decode())
+        return self.cluster.run(node, command, seconds=NIGHT_SECONDS)
 
     def run(self, verb: str, *words: object, node: str = "") -> None:
         """Run a verb of data_node.py."""
         line = " ".join(("python3 -", verb, *map(str, words)))
-        done = self.cluster.on(node or self.home, line, stdin=PROGRAM, seconds=NIGHT_SECONDS)
-        expect(done.returncode == 0, f"'{line}' failed: {done.stderr.decode()[-300:]}")
+        self.cluster.run(node or self.home, line, stdin=PROGRAM, seconds=NIGHT_SECONDS)
 
     def serve(self) -> None:
         """Start the server, unless it runs."""
-        if self.cluster.on(self.home, "systemctl is-active -q cairn-backup-test").returncode:
+        if not self.cluster.succeeds(self.home, "systemctl is-active -q cairn-backup-test"):
             self.on(self.home, SERVER.format(FOLDER, PORT))
 
     def set_up(self) -> None:

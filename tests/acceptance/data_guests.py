@@ -110,7 +110,7 @@ def adopted(site: Site) -> str:
     node = next(reversed(site.hosts))
     create = f"""cat > {FILE}.raw && qemu-img convert -O qcow2 {FILE}.raw {FILE} && rm {FILE}.raw
         echo "{DOMAIN}" | virsh -q define /dev/stdin"""
-    expect(not site.cluster.on(node, create, stdin=saying("from file", 8 << 20)).returncode, f"{node} has no {PLAIN}")
+    site.cluster.run(node, create, stdin=saying("from file", 8 << 20))
     source = f"source=libvirt://root@{site.hosts[node]['ansible_host']}/{PLAIN}"
     key = "--private-key", str(site.path.parents[1] / "lab/id_ed25519")
     options = "--ssh-common-args", site.tree["lab"]["vars"]["ansible_ssh_common_args"]

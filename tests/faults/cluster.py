@@ -16,7 +16,7 @@ from typing import Any, Self
 from xml.etree import ElementTree
 
 import witness
-from _harness import ROOT, Failure, wait
+from _harness import ROOT, Failure, expect, wait
 from acks import PORT, Acks, lost
 from host import read_inventory, ssh_command
 from locks import Locks
@@ -94,7 +94,7 @@ class Cluster:
         self.checked = dict.fromkeys(self.guests, 1)
         self.addresses = {address: name for name in self.nodes for address in self._addresses(name)}
         self.line: subprocess.Popen[bytes] | None = None
-        self.pacemaker = not self.on(next(iter(self.nodes)), "systemctl is-active pacemaker").returncode
+        self.pacemaker = self.succeeds(next(iter(self.nodes)), "systemctl is-active pacemaker")
 
     def __enter__(self) -> Self:
         """Return the cluster."""
@@ -118,6 +118,16 @@ class Cluster:
         """Run a command on a node or in a guest; return the completed process."""
         line = ["timeout", str(seconds or self.seconds), *self._ssh(name), command]
         return subprocess.run(line, input=stdin, capture_output=True, check=False)
+
+    def succeeds(self, name: str, command: str) -> bool:
+        """Whether a command succeeds on a node or in a guest."""
+        return not self.on(name, command).returncode
+
+    def run(self, name: str, command: str, *, stdin: bytes = b"", seconds: float = 0) -> str:
+        """Run a command that must succeed, and return its output."""
+        done = self.on(name, command, stdin=stdin, seconds=seconds)
+        expect(not done.returncode, f"{name}: '{command[:200]}' failed: {done.stderr.decode(errors='replace')[-500:]}")
+        return str(done.stdout.decode())
 
     def _addresses(self, name: str) -> list[str]:
         links = json.loads(self.on(name, "ip -json -4 address").stdout or "[]")
@@ -276,7 +286,7 @@ class Cluster:
     def wait_unstuck(self, *names: str) -> None:
         """Wait until the cluster has rebooted nodes after `fail_stop`, and remove the resource."""
         check = f"test ! -e {STUCK} && crm_node --quorum | grep -q 1"
-        wait(lambda: [f"{name} is not back" for name in names if self.on(name, check).returncode], OFF_SECONDS)
+        wait(lambda: [f"{name} is not back" for name in names if not self.succeeds(name, check)], OFF_SECONDS)
         self.ask(f"cibadmin --delete --xml-text '{STUCK_RESOURCE}'")
 
     def pause_monitors(self, *names: str) -> None:
@@ -383,7 +393,7 @@ class Cluster:
         others = [other for other in self.nodes if other != name]
         asks = f"pgrep -f '^/usr/bin/ipmitool .* -p {self.nodes[name].bmc.port} '"
         unasked = [f"no node monitors the BMC of {name}"]
-        wait(lambda: [] if any(not self.on(other, asks).returncode for other in others) else unasked, ASKED_SECONDS)
+        wait(lambda: [] if any(self.succeeds(other, asks) for other in others) else unasked, ASKED_SECONDS)
 
     def logs(self, name: str, since: float) -> None:
         """Save the nodes' journals since a time (time.time) under the name of a fault."""

@@ -69,11 +69,6 @@ DRIFTS = (
 )
 
 
-def succeeds(cluster: Cluster, node: str, command: str) -> bool:
-    """Whether a command succeeds on a node."""
-    return not cluster.on(node, command).returncode
-
-
 def repair(site: Site) -> tuple[list[str], list[str]]:
     """Run site.yml; return the hosts that it changed, and what went wrong."""
     done = site.play(site.tree())
@@ -86,13 +81,13 @@ def main(inventory: Path) -> int:
     with Cluster(inventory) as cluster:
         node = list(cluster.nodes)[-1]
         for drift in DRIFTS:
-            if not succeeds(cluster, node, f"{drift.change} && ! ( {drift.repaired} )"):
+            if not cluster.succeeds(node, f"{drift.change} && ! ( {drift.repaired} )"):
                 raise Failure(f"{drift.title}: the change had no effect, so it tests nothing")
         start = time.monotonic()
         _changed, wrong = repair(site)
         seconds = time.monotonic() - start
         for drift in DRIFTS:
-            repaired = succeeds(cluster, node, drift.repaired)
+            repaired = cluster.succeeds(node, drift.repaired)
             print(f"{'ok' if repaired else 'FAIL':5} {drift.title}")
             wrong += [] if repaired else [drift.title]
     changed, failed = repair(site)

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from _harness import Failure, expect, succeed, wait
+from _harness import expect, succeed, wait
 from cluster import Cluster
 from edited import Site
 
@@ -37,8 +37,7 @@ def write(cluster: Cluster, names: list[str], lines: tuple[str, ...], path: str 
     """Set the state of UPSs, by the nodes that run their drivers. The status comes last: it depends on the runtime."""
     text = "\\n".join(lines).format(SECONDS - 1)
     for name in names:
-        if cluster.on(name, f"printf '{text}\\n' > {path}.new && mv {path}.new {path}").returncode:
-            raise Failure(f"{name}: can't write {path}")
+        cluster.run(name, f"printf '{text}\\n' > {path}.new && mv {path}.new {path}")
 
 
 def edited(tree: Any, nodes: list[str]) -> Any:

@@ -67,7 +67,7 @@ def set_hours(cluster: Cluster, begin: int, end: int) -> None:
     value = json.dumps(hours(cluster, begin, end))
     for node in SLEEPERS:
         pair = ET.tostring(ET.Element("nvpair", id=f"cairn-attributes.cairn-sleep-hours-{node}", value=value))
-        expect(not cluster.on("node1", "cibadmin --modify --xml-pipe", stdin=pair).returncode, "ha_sleep is not set")
+        cluster.run("node1", "cibadmin --modify --xml-pipe", stdin=pair)
 
 
 def await_stages(cluster: Cluster, *wanted: str) -> None:
@@ -204,7 +204,7 @@ def wanted(inventory: Path) -> None:
         expect(not done.status and not off(cluster), "site.yml fails")
         expect(re.findall("changed=([1-9]+)", done.text) == ["1"], "site.yml does more than wake the nodes")
         expect(not run(inventory, "site", "--tags", "ha").status, "site.yml fails without the variables")
-        expect(cluster.on("node1", "systemctl is-active cairn-schedule.timer").returncode, "the timer is left")
+        expect(not cluster.succeeds("node1", "systemctl is-active cairn-schedule.timer"), "the timer is left")
     print("site.yml wakes 2 nodes and changes nothing else; without ha_sleep, it removes the timer")
 
 

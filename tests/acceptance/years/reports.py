@@ -38,9 +38,7 @@ with rados.Rados(conffile="") as ceph, ceph.open_ioctx("vms") as pool, open("/ru
 
 def must(cluster: Cluster, command: str, node: str = "node1", stdin: str = "") -> str:
     """Run a command that has to succeed."""
-    done = cluster.on(node, command, stdin=stdin.encode(), seconds=180)
-    expect(not done.returncode, f"{command}: {done.stderr.decode()}")
-    return str(done.stdout.decode())
+    return cluster.run(node, command, stdin=stdin.encode(), seconds=180)
 
 
 def figures(inventory: Path, playbook: str, variables: str = "") -> tuple[int, str, Any]:

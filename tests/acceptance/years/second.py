@@ -35,9 +35,7 @@ PLAYBOOK = "ansible-playbook playbooks/"
 
 def enter(cluster: Rooms, command: str, node: str = "") -> str:
     """Run a command that must succeed, by default on a monitor."""
-    done = cluster.on(node or cluster.leader(), command, seconds=LONG)
-    expect(not done.returncode, f"{command}: {done.stderr.decode().strip()}")
-    return str(done.stdout.decode())
+    return cluster.run(node or cluster.leader(), command, seconds=LONG)
 
 
 def follow(cluster: Rooms, page: str, *commands: str, node: str = "") -> None:
@@ -115,7 +113,7 @@ def coordinator_lost(_inventory: Path) -> None:
 
         def logged(text: str) -> list[str]:
             search = f"journalctl -u pacemaker --since @{since} --grep '{text}'"
-            return [node for node in others if drift.succeeds(cluster, node, search)]
+            return [node for node in others if cluster.succeeds(node, search)]
 
         seconds = wait(lambda: [] if logged("Calculated transition") else ["no node has taken over"], 90)
         vms = yaml.safe_load(HOSTS.read_text())["vms"]["hosts"]
@@ -136,7 +134,7 @@ def update(library: str) -> None:
         nodes = sorted(cluster.nodes.keys() - {WRITER})
 
         def outdated() -> list[str]:
-            return [one for one in nodes if drift.succeeds(cluster, one, in_use)]
+            return [one for one in nodes if cluster.succeeds(one, in_use)]
 
         for node in nodes:
             enter(cluster, replace, node)
@@ -243,7 +241,7 @@ def by_hand(_inventory: Path) -> None:
             enter(cluster, f"{one.change} && ! ( {one.repaired} )", NODE)
         follow(cluster, "recovery/by-hand", "ansible-playbook playbooks/site.yml")
         for one in drift.DRIFTS:
-            expect(drift.succeeds(cluster, NODE, one.repaired), f"not repaired: {one.title}")
+            expect(cluster.succeeds(NODE, one.repaired), f"not repaired: {one.title}")
 
 
 if __name__ == "__main__":

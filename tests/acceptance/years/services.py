@@ -40,9 +40,7 @@ class Clients(Cluster):
 
     def does(self, command: str, host: str = HERE, stdin: bytes = b"") -> str:
         """Run a command that must succeed, and return its output."""
-        done = self.on(host, command, stdin=stdin, seconds=LONG)
-        expect(not done.returncode, f"{command}: {done.stderr.decode()[-400:]}")
-        return str(done.stdout.decode())
+        return self.run(host, command, stdin=stdin, seconds=LONG)
 
     def refuses(self, command: str, why: str = "not permitted|denied") -> None:
         """Run a command that must fail for this reason."""
@@ -276,7 +274,7 @@ def paused(inventory: Path) -> None:
         cluster.does(f"{S3} get s3://album/data - | cmp - ../data")
         # The server opens no file until its former clients have had time to return.
         same = f"nfs-cat {nfs('media/part')} | cmp - part"
-        wait(lambda: ["the file is not back"] if cluster.on(HERE, same).returncode else [], 120)
+        wait(lambda: [] if cluster.succeeds(HERE, same) else ["the file is not back"], 120)
     print("all daemons removed and set up again; objects and files are unchanged")
 
 

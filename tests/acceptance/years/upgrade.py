@@ -68,9 +68,7 @@ def refused(inventory: Path) -> None:
         )
         done = play(inventory, "upgrade", "--check")
         expect(not done.status and "To upgrade now: node1." in done.text, "check mode does not predict the first node")
-        touched = [
-            node for node in cluster.nodes if not cluster.on(node, "grep -r trixie /etc/apt/sources*").returncode
-        ]
+        touched = [node for node in cluster.nodes if cluster.succeeds(node, "grep -r trixie /etc/apt/sources*")]
         expect(not touched and set(releases(cluster)) == {"12"}, "something has changed")
     print("a held package and a source without Debian 13 reported in one run; check mode changes nothing")
 
@@ -81,11 +79,9 @@ def trial(inventory: Path) -> None:
         first = next(iter(cluster.nodes))
         run = start(inventory, "upgrade")
         half = "dpkg-query -Wf '${Version}' librados2 | grep -q ^18"
-        wait(
-            lambda: ["Ceph 18 is not unpacked"] if run.poll() is None and cluster.on(first, half).returncode else [],
-            LONG,
-        )
-        expect(not cluster.on(first, "test -e /var/lib/cairn/upgrade/unfinished").returncode, "dpkg is not at work")
+        packed = ["Ceph 18 is not unpacked"]
+        wait(lambda: packed if run.poll() is None and not cluster.succeeds(first, half) else [], LONG)
+        expect(cluster.succeeds(first, "test -e /var/lib/cairn/upgrade/unfinished"), "dpkg is not at work")
         cluster.kill(first)
         run.wait()
         cluster.start(first)
