@@ -16,7 +16,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
-from xml.etree import ElementTree
 
 import yaml
 from _harness import Played, expect, expect_no_change, main, play, wait
@@ -128,14 +127,13 @@ class Site:
         cluster = self.cluster
         cluster.install_witness()
         wait(cluster.silent, ANSWER_SECONDS)
-        runs, start = {guest: cluster.acks.runs(guest) for guest in cluster.guests}, time.monotonic()
+        runs, start = cluster.runs(), time.monotonic()
         action()
         end = time.monotonic()
         wait(cluster.silent, ANSWER_SECONDS)
-        for guest, run in runs.items():
-            wrong = [*cluster.lost(guest), *ran_twice(cluster.sampler.seen[guest], start)]
-            wrong += ["was restarted"] if cluster.acks.runs(guest) != run else []
-            expect(not wrong, f"{guest}: {'; '.join(wrong)}")
+        wrong = cluster.harmed(runs)
+        wrong += [f"{guest} {one}" for guest in runs for one in ran_twice(cluster.sampler.seen[guest], start)]
+        expect(not wrong, "; ".join(wrong))
         stall = max(cluster.acks.stall(guest, start, end) for guest in runs)
         return f"{end - start:.0f} s, and disks waited at most {stall:.1f} s"
 
@@ -143,8 +141,7 @@ class Site:
         """Cut the power of a node and its BMC, and wait until it is fenced."""
 
         def unfenced() -> list[str]:
-            shown = ElementTree.fromstring(self.cluster.ask("crm_mon -1 --output-as=xml") or "<none/>")
-            node = shown.find(f"nodes/node[@name='{name}']")
+            node = self.cluster.crm_mon().find(f"nodes/node[@name='{name}']")
             off = node is not None and node.get("online") == node.get("unclean") == "false"
             return [] if off else [f"{name} is not fenced"]
 

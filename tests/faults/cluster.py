@@ -204,9 +204,30 @@ class Cluster:
         now = time.monotonic()
         return [f"{name} does not answer" for name in self.guests if not self.acks.since(name, now - seconds)]
 
+    def off(self) -> list[str]:
+        """Return the nodes without power."""
+        return [name for name, node in self.nodes.items() if not self.lab.driver.running(node)]
+
+    def runs(self) -> dict[str, str]:
+        """Return the run of each guest's witness, for `restarted`."""
+        return {guest: self.acks.runs(guest) for guest in self.guests}
+
+    def restarted(self, runs: dict[str, str]) -> list[str]:
+        """Return the guests that have restarted since they had these runs."""
+        return [guest for guest, run in runs.items() if self.acks.runs(guest) != run]
+
+    def harmed(self, runs: dict[str, str]) -> list[str]:
+        """Return a sentence for each guest that has restarted since it had these runs, or has lost records."""
+        losses = [f"{guest}: {problem}" for guest in runs for problem in self.lost(guest)]
+        return [f"{guest} was restarted" for guest in self.restarted(runs)] + losses
+
+    def crm_mon(self, *options: str) -> ElementTree.Element:
+        """Return Pacemaker's status; it is empty if no node answers."""
+        return ElementTree.fromstring(self.ask(" ".join(("crm_mon -1 --output-as=xml", *options))) or "<none/>")
+
     def dc(self) -> str:
         """Return the name of Pacemaker's DC."""
-        found = ElementTree.fromstring(self.ask("crm_mon -1 --output-as=xml") or "<x/>").find(".//current_dc")
+        found = self.crm_mon().find(".//current_dc")
         return found.get("name", "") if found is not None else ""
 
     def quorum(self) -> tuple[int, str]:
@@ -220,10 +241,7 @@ class Cluster:
 
     def ill(self) -> list[str]:
         """Return the reasons why the cluster is not healthy."""
-        return self.silent() or self._ill_nodes() or self._ill_ceph() or self._ill_pacemaker()
-
-    def _ill_nodes(self) -> list[str]:
-        return [f"{name} is off" for name, node in self.nodes.items() if not self.lab.driver.running(node)]
+        return self.silent() or [f"{name} is off" for name in self.off()] or self._ill_ceph() or self._ill_pacemaker()
 
     def _ill_ceph(self) -> list[str]:
         text = self.ask(f"timeout {self.seconds / 3:.0f} ceph health -f json")
@@ -254,10 +272,9 @@ class Cluster:
 
     def failures(self) -> list[str]:
         """Return the resources that stay failed or stopped until an administrator cleans up."""
-        shown = ElementTree.fromstring(self.ask("crm_mon -1r --output-as=xml") or "<x/>")
         return [
             f"{one.get('id')} stays {one.get('role')} after a failure"
-            for one in shown.iterfind("resources/resource")
+            for one in self.crm_mon("-r").iterfind("resources/resource")
             if one.get("failed") == "true" or one.get("active") != "true"
         ]
 
@@ -385,8 +402,7 @@ class Cluster:
 
     def wait_off(self, *names: str) -> None:
         """Wait until nodes have shut down."""
-        running = self.lab.driver.running
-        wait(lambda: [f"{name} is still on" for name in names if running(self.nodes[name])], OFF_SECONDS)
+        wait(lambda: [f"{name} is still on" for name in names if name not in self.off()], OFF_SECONDS)
 
     def wait_asked(self, name: str) -> None:
         """Wait until another node runs its monitor action on a node's BMC, which it does every minute."""

@@ -14,7 +14,6 @@ from itertools import pairwise
 from pathlib import Path
 from threading import Event, Thread
 from typing import Any
-from xml.etree import ElementTree
 
 from _harness import wait
 from cluster import Cluster
@@ -46,8 +45,7 @@ class Watch(Thread):
             now = time.time()
             if not self.cluster.ill():
                 self.healthy.append(now)
-            text = self.cluster.ask("crm_mon -1 --output-as=xml")
-            found = ElementTree.fromstring(text or "<x/>").find(".//current_dc")
+            found = self.cluster.crm_mon().find(".//current_dc")
             if found is not None and found.get("with_quorum") == "false":
                 self.lost.append(now)
 
@@ -67,10 +65,7 @@ def wrong(cluster: Cluster, watch: Watch, changes: list[tuple[float, str]], runs
         if not any(before < moment < after for moment in watch.healthy):
             found.append(f"{other} changed {after - before:.1f} s after {one}, before the cluster was healthy again")
     found += [f"no quorum for about {len(watch.lost) * LOOK_SECONDS:.0f} s"] if watch.lost else []
-    for guest, run in runs.items():
-        found += [f"{guest} was restarted"] if cluster.acks.runs(guest) != run else []
-        found += [f"{guest} {problem}" for problem in cluster.lost(guest)]
-    return found
+    return found + cluster.harmed(runs)
 
 
 def main(inventory: Path) -> int:
@@ -78,7 +73,7 @@ def main(inventory: Path) -> int:
     with Cluster(inventory) as cluster:
         cluster.install_witness()
         wait(cluster.ill, HEALTHY_SECONDS)
-        runs = {guest: cluster.acks.runs(guest) for guest in cluster.guests}
+        runs = cluster.runs()
         site = Site(inventory)
         tree, clock, start = edited(cluster, site.tree()), time.time(), time.monotonic()
         watch = Watch(cluster)

@@ -49,22 +49,12 @@ def edited(tree: Any, nodes: list[str]) -> Any:
     return tree
 
 
-def restarted(cluster: Cluster, runs: dict[str, str]) -> list[str]:
-    """Return the guests that have restarted."""
-    return [guest for guest, run in runs.items() if cluster.acks.runs(guest) != run]
-
-
-def off(cluster: Cluster) -> list[str]:
-    """Return the nodes that are off."""
-    return [name for name, node in cluster.nodes.items() if not cluster.lab.driver.running(node)]
-
-
 def one_node(cluster: Cluster, nodes: list[str], runs: dict[str, str]) -> Iterator[str]:
     """Only the UPS of the last node runs low: its guests migrate."""
     write(cluster, nodes[-1:], LOW)
     cluster.wait_off(nodes[-1])
-    yield from (f"{guest} was restarted" for guest in restarted(cluster, runs))
-    yield from (f"{name} is off, too" for name in off(cluster) if name != nodes[-1])
+    yield from (f"{guest} was restarted" for guest in cluster.restarted(runs))
+    yield from (f"{name} is off, too" for name in cluster.off() if name != nodes[-1])
     cluster.start(nodes[-1])
 
 
@@ -75,8 +65,8 @@ def short(cluster: Cluster, nodes: list[str], runs: dict[str, str]) -> Iterator[
     wait(lambda: [] if cluster.silent(3) else ["no guest shuts down"], SECONDS)
     write(cluster, drivers, MAINS)
     wait(cluster.silent, HEALTHY_SECONDS)
-    yield from (f"{name} is off" for name in off(cluster))
-    again = restarted(cluster, runs)
+    yield from (f"{name} is off" for name in cluster.off())
+    again = cluster.restarted(runs)
     yield from [] if again else ["no guest was shut down"]
     yield from ["db1 was shut down, although the mains were back"] if "db1" in again else []
 
@@ -126,7 +116,7 @@ def trials(cluster: Cluster) -> Iterator[str]:
     for title, trial in TRIALS.items():
         wait(cluster.ill, HEALTHY_SECONDS)
         begin = time.monotonic()
-        found = list(trial(cluster, nodes, {guest: cluster.acks.runs(guest) for guest in cluster.guests}))
+        found = list(trial(cluster, nodes, cluster.runs()))
         wait(cluster.ill, HEALTHY_SECONDS)
         found += [f"{guest} {problem}" for guest in cluster.guests for problem in cluster.lost(guest)]
         print(f"{'FAIL' if found else 'ok':5} {time.monotonic() - begin:5.0f} s  {title}", flush=True)

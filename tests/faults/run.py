@@ -118,7 +118,7 @@ def begin(cluster: Cluster, scenario: Scenario) -> Trial:
     known = targets(cluster)
     for step in scenario.before:
         act(cluster, step, known)
-    runs = {guest: cluster.acks.runs(guest) for guest in cluster.guests}
+    runs = cluster.runs()
     trial = Trial(scenario, known, cluster.places(), runs, cluster.quorum()[0], time.monotonic(), time.time())
     for step in scenario.fault:
         act(cluster, step, known)

@@ -31,11 +31,6 @@ def where(cluster: Cluster) -> dict[str, str]:
     return {one.attrib["id"].removeprefix("vm-"): one[0].attrib["name"] for one in started}
 
 
-def off(cluster: Cluster) -> list[str]:
-    """Return the nodes without power."""
-    return [name for name, node in cluster.nodes.items() if not cluster.lab.driver.running(node)]
-
-
 @contextmanager
 def undisturbed(inventory: Path) -> Iterator[Cluster]:
     """Fail if a VM restarts or a node is fenced meanwhile."""
@@ -43,7 +38,7 @@ def undisturbed(inventory: Path) -> Iterator[Cluster]:
         since, before = int(time.time()), where(cluster)
         yield cluster
         command = f"journalctl -u pacemaker --since @{since}"
-        log = "".join(cluster.on(node, command).stdout.decode() for node in cluster.nodes if node not in off(cluster))
+        log = "".join(cluster.on(node, command).stdout.decode() for node in cluster.nodes if node not in cluster.off())
         expect("Result of migrate_from operation for vm-" in log, "the journals show no migration")
         wrong = re.findall(rf"Result of start operation for vm-(?:{'|'.join(before)}) .*|Requesting fencing.*", log)
         expect(not wrong and before.keys() <= where(cluster).keys(), f"a VM was stopped, or a node fenced: {wrong}")
@@ -77,7 +72,7 @@ def await_stages(cluster: Cluster, *wanted: str) -> None:
         time.sleep(5)
         nodes = ET.fromstring(cluster.ask("cibadmin --query --scope nodes") or "<none/>")
         found = [json.loads(one.attrib["value"]) for one in nodes.iterfind(".//nvpair[@name='cairn-sleep']")]
-        dark = [node for node in off(cluster) if node in SLEEPERS]
+        dark = [node for node in cluster.off() if node in SLEEPERS]
         reached = sorted(one[0] for one in found) == sorted(wanted) and len(dark) == wanted.count("asleep")
         return [] if reached else [f"{found}; off: {dark}"]
 
@@ -155,19 +150,19 @@ def asleep(inventory: Path) -> None:
         expect(not run(inventory, "site", "--tags", "ha", nodes=nodes).status, "site.yml fails")
         since = time.monotonic()
         await_stages(cluster, "asleep", "asleep", "needed")
-        seconds, dark = time.monotonic() - since, off(cluster)
+        seconds, dark = time.monotonic() - since, cluster.off()
         text = run(inventory, "status", nodes=nodes).text
         expect(all(one in text for one in ("node6 asleep", "leave no quorum", "HEALTH_OK")), "status.yml is wrong")
         expect("DOES NOT" not in text and "node6 failed" not in text, "status.yml reports a problem")
         done = run(inventory, "site", "--check", nodes=nodes)
-        expect(done.status and "node6 is asleep" in done.text and off(cluster) == dark, "check mode does not refuse")
+        expect(done.status and "node6 is asleep" in done.text and cluster.off() == dark, "check mode does not refuse")
     print(f"{' and '.join(dark)} off after {seconds:.0f} s, a third stays on for the quorum; no VM stopped")
 
 
 def morning(inventory: Path) -> None:
     """When their hours end, the nodes are switched on, and get VMs."""
     with undisturbed(inventory) as cluster:
-        dark = off(cluster)
+        dark = cluster.off()
         set_hours(cluster, -60, 1)
         end = time.time() // 60 * 60 + 60
         await_stages(cluster, "awake", "awake", "needed")
@@ -201,7 +196,7 @@ def wanted(inventory: Path) -> None:
         window = json.loads(cluster.ask("crm_attribute --node node6 --name cairn-sleep-hours --query --quiet"))
         nodes = {"hosts": {node: {"ha_sleep": window} for node in SLEEPERS}}
         done = run(inventory, "site", "--tags", "ha,verify", nodes=nodes)
-        expect(not done.status and not off(cluster), "site.yml fails")
+        expect(not done.status and not cluster.off(), "site.yml fails")
         expect(re.findall("changed=([1-9]+)", done.text) == ["1"], "site.yml does more than wake the nodes")
         expect(not run(inventory, "site", "--tags", "ha").status, "site.yml fails without the variables")
         expect(not cluster.succeeds("node1", "systemctl is-active cairn-schedule.timer"), "the timer is left")

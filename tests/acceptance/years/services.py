@@ -12,8 +12,7 @@ import re
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from itertools import pairwise
 from pathlib import Path
 
@@ -51,13 +50,6 @@ class Clients(Cluster):
     def holders(self) -> list[str]:
         """Return the nodes that have the address."""
         return [node for node in self.nodes if self.on(node, f"ip -o address show to {ADDRESS}", seconds=20).stdout]
-
-
-@contextmanager
-def clients(inventory: Path) -> Iterator[Clients]:
-    """Connect to the lab."""
-    with (found := Clients(inventory)):
-        yield found
 
 
 def login(key: str) -> str:
@@ -102,7 +94,7 @@ def built(inventory: Path) -> None:
 
 def handed(inventory: Path) -> None:
     """The clients get their files."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         count = hand_over(cluster, "k8s,cloud,render,photos,small")
         cluster.does("apt-get install -y --no-install-recommends s3cmd libnfs-utils && head -c 6M /dev/urandom > data")
     print(f"{count} files for 5 clients, no secret in the output")
@@ -110,7 +102,7 @@ def handed(inventory: Path) -> None:
 
 def block(inventory: Path) -> None:
     """The keys allow what ceph-csi and OpenStack do, and nothing that could harm a VM."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         secret, kind = yaml.safe_load_all(cluster.does("cat k8s/storage.yaml"))
         monitors = ",".join(yaml.safe_load(cluster.does("cat k8s/values.yaml"))["csiConfig"][0]["monitors"])
         csi = "-c /dev/null -m {} --id {userID} --key {userKey}".format(monitors, **secret["stringData"])
@@ -143,7 +135,7 @@ def block(inventory: Path) -> None:
 
 def s3(inventory: Path) -> None:
     """A user stores objects over TLS; another one can neither read them nor exceed its quota."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         cluster.does(f"{S3} mb s3://album")
         cluster.does(f"{S3} put --multipart-chunk-size-mb=5 ../data s3://album")
         cluster.does(f"{S3} get s3://album/data - | cmp - ../data")
@@ -163,7 +155,7 @@ def cephfs(share: str, code: str) -> str:
 
 def files(inventory: Path) -> None:
     """NFS and CephFS show the same files, but only to those who may see them."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         cluster.does(f"head -c 500K data > part && nfs-cp part {nfs('media/part')}")
         read = "sys.stdout.buffer.write(fs.read(fs.open('part', 'r'), 0, 2**20))"
         cluster.does(f"{cephfs('media', read)} | cmp - part")
@@ -221,7 +213,7 @@ def survive(cluster: Clients, node: str, fault: Callable[[], object]) -> str:
 
 def killed(inventory: Path) -> None:
     """The serving node loses its power."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         figure = survive(cluster, "node2", lambda: cluster.kill("node2"))
     print(figure)
 
@@ -229,7 +221,7 @@ def killed(inventory: Path) -> None:
 def crashed(inventory: Path) -> None:
     """The gateways die and move without a fence, so Ceph still has the session of the old NFS server."""
     crash = "systemctl kill -s KILL cairn-nfs cairn-s3; crm_resource -r service-address --move -N node3"
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         figure = survive(cluster, "node2", lambda: cluster.does(crash, "node2"))
         expect(cluster.holders() == ["node3"], "the gateways have not moved")
         cluster.does("crm_resource -r service-address --clear && crm_resource --cleanup")
@@ -238,7 +230,7 @@ def crashed(inventory: Path) -> None:
 
 def fenced(inventory: Path) -> None:
     """The serving node loses its storage, and can't be switched off. It must let go of the address itself."""
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         cluster.kill_bmc("node3")
         figure = survive(cluster, "node3", lambda: lab(inventory, "cut", "node3", "--network", "storage"))
     print(figure)
@@ -253,7 +245,7 @@ def changed(inventory: Path) -> None:
     }
     shares = {"private": {"nfs": ["0.0.0.0/0"]}, "archive": {"state": "absent"}}
     serve(inventory, services_clients=users, services_shares=shares)
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         cluster.refuses(f"{S3} ls", "InvalidAccessKeyId")
         cluster.refuses(f"{S3.replace('photos', 'small')} ls", "InvalidAccessKeyId")
         cluster.refuses(f"rbd {login('k8s')} ls")
@@ -265,7 +257,7 @@ def changed(inventory: Path) -> None:
 def paused(inventory: Path) -> None:
     """Without the daemons, Ceph is healthy. With them, all data is back."""
     serve(inventory, services_running=False)
-    with clients(inventory) as cluster:
+    with Clients(inventory) as cluster:
         left = [node for node in cluster.nodes if cluster.on(node, "pgrep 'radosgw|ganesha|ceph-mds'").stdout]
         expect(not left and not cluster.holders(), "a daemon or the address is left")
         wait(lambda: re.findall(r"(?:MDS|FS)_\w+", cluster.does("ceph health detail")), 60)

@@ -21,13 +21,12 @@ def witnessed(inventory: Path) -> Iterator[tuple[Cluster, list[str]]]:
     with Cluster(inventory, slow=2) as cluster:
         cluster.install_witness(PERIOD)
         since = time.monotonic()
-        runs = {guest: cluster.acks.runs(guest) for guest in cluster.guests}
+        runs = cluster.runs()
         yield cluster, figures
         wait(cluster.ill, 300)
         stall = max(cluster.acks.stall(guest, since, time.monotonic()) for guest in cluster.guests)
-        for guest, run in runs.items():
-            restarted = [] if cluster.acks.runs(guest) == run else ["was restarted"]
-            wrong = restarted + cluster.acks.together(guest, since) + cluster.lost(guest)
-            expect(not wrong, f"{guest}: {'; '.join(wrong)}")
+        wrong = cluster.harmed(runs)
+        wrong += [f"{guest} {one}" for guest in runs for one in cluster.acks.together(guest, since)]
+        expect(not wrong, "; ".join(wrong))
         records = sum(len(cluster.acks.since(guest, since)) for guest in cluster.guests)
     print("; ".join([*figures, f"0 of {records} records lost, no VM stopped, longest stall {stall:.1f} s"]))
