@@ -14,13 +14,13 @@ import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 from _bench import INVENTORY, ROOT, Bench, play, repeat
+from _harness import wait
 from cairn.client import Cairn
 from cairn.models import Edit, Run, RunState, VmState
-from host import read_inventory, ssh_command
 from login import find_manager
+from machines import Machines
 
 VM, RUNS, REQUESTS = "web2", 3, 20
 NODES, VMS = 20, 1000
@@ -31,18 +31,13 @@ TICKS = "for p in $(pgrep -f 'remote.watch'); do cut -d' ' -f14-17 /proc/$p/stat
 Wait = Callable[[], None]
 
 
-class Site:
+class Site(Machines):
     """The lab and its manager."""
 
     def __init__(self, cairn: Cairn) -> None:
         """Read the inventory."""
+        super().__init__(INVENTORY)
         self.cairn = cairn
-        self.variables: dict[str, Any] = read_inventory(INVENTORY)["_meta"]["hostvars"]
-
-    def on(self, host: str, *command: str) -> list[str]:
-        """Return the command that runs a command on a host."""
-        own = self.variables[host]
-        return [*ssh_command(own["ansible_host"], own["ansible_user"]), *command]
 
     def shutdown_signal(self) -> Wait:
         """Begin to watch the VM; return what waits until its power button is pressed.
@@ -50,29 +45,25 @@ class Site:
         A guest with an agent is asked by that instead, which stops as one of the first programs.
         """
         monitor = f"timeout 300 virsh qemu-monitor-event {VM} --regex --event '^(POWERDOWN|VSERPORT_CHANGE)$'"
-        command = self.on(self.cairn.vm(VM).node, monitor)
+        command = [*self.login(self.cairn.vm(VM).node), monitor]
         # ssh would make our stderr non-blocking, which ansible-playbook refuses.
         watching = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         time.sleep(3)  # virsh doesn't say when it has begun.
 
-        def wait() -> None:
+        def signalled() -> None:
             if watching.wait():
                 raise RuntimeError(f"{VM} got no shutdown signal")
 
-        return wait
+        return signalled
 
     def power(self, state: str) -> Run:
         """Switch the VM as the console's buttons do."""
         return self.cairn.apply(self.cairn.propose(Edit(host=VM, settings={"vm_power": state})).id)
 
-    def boot(self) -> None:
+    def start(self) -> None:
         """Start the VM and wait until it can react."""
         self.done(self.power("running"))
-        end = time.monotonic() + BOOT_SECONDS
-        while subprocess.run(self.on(VM, "true"), capture_output=True, check=False).returncode:
-            if time.monotonic() > end:
-                raise TimeoutError(f"{VM} has not booted after {BOOT_SECONDS:.0f} s")
-            time.sleep(1)
+        wait(lambda: [] if self.boot(VM) else [f"{VM} has not booted"], BOOT_SECONDS)
 
     def done(self, run: Run) -> None:
         """Wait until a run has succeeded."""
@@ -82,12 +73,12 @@ class Site:
 
     def stop(self) -> float:
         """Return the seconds from the click on "Stop" to the guest's shutdown signal."""
-        wait, start = self.shutdown_signal(), time.monotonic()
+        signalled, start = self.shutdown_signal(), time.monotonic()
         run = self.power("stopped")
-        wait()
+        signalled()
         taken = time.monotonic() - start
         self.done(run)
-        self.boot()
+        self.start()
         return taken
 
     def stop_with_site(self) -> float:
@@ -97,9 +88,9 @@ class Site:
         with tempfile.TemporaryDirectory() as folder:
             changed = Path(folder, "power")
             changed.write_text(json.dumps({"vms": {"hosts": {VM: {"vm_power": "stopped"}}}}))
-            wait, start = self.shutdown_signal(), time.monotonic()
+            signalled, start = self.shutdown_signal(), time.monotonic()
             with subprocess.Popen([*command, "-i", str(changed)], cwd=ROOT, stdout=subprocess.DEVNULL) as run:
-                wait()
+                signalled()
                 taken = time.monotonic() - start
                 run.wait()
         subprocess.run(command, cwd=ROOT, stdout=subprocess.DEVNULL, check=True)
@@ -112,12 +103,12 @@ class Site:
             lines = (line for line in page.iter_lines() if line.startswith("data:"))
             next(lines)
             start = time.monotonic()
-            subprocess.run(self.on(node, f"virsh -q suspend {VM}"), check=True)
+            self.run(node, f"virsh -q suspend {VM}")
             try:
                 next(line for line in lines if VmState.PAUSED in line)
                 return time.monotonic() - start
             finally:
-                subprocess.run(self.on(node, f"virsh -q resume {VM}"), check=True)
+                self.run(node, f"virsh -q resume {VM}")
 
     def ticks(self) -> float:
         """Return the CPU seconds that watching has cost the nodes so far, on average."""

@@ -17,47 +17,35 @@ import re
 import signal
 import socket
 import struct
-import subprocess
 import sys
 import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 from _harness import Failure, expect, lab, play, start, succeed, wait
-from host import read_inventory, ssh_command
+from host import read_inventory
+from machines import Machines
+from plan import group_hosts
 
 BUSY = "nohup sh -c 'while :; do dd if=/dev/zero of=/dev/shm/x bs=1M count=48; sync; done' >/dev/null 2>&1 &"
+STARTED = "systemctl show -p ActiveEnterTimestampMonotonic libvirtd"
 PING_SECONDS, BOOT_SECONDS = 0.05, 180.0
 GUEST, MANY = "web1", 10
 
 
-class Cluster:
+class Cluster(Machines):
     """The cluster and its inventory."""
 
     def __init__(self, inventory: Path) -> None:
-        self.inventory = inventory
-        found = read_inventory(inventory)
-        self.vars: dict[str, Any] = found["_meta"]["hostvars"]
-        self.nodes: list[str] = found["nodes"]["hosts"]
-        others = [name for name in found["vms"]["hosts"] if name != GUEST]
-        self.small: list[str] = found.get("small", {}).get("hosts", others)
-
-    def ask(self, host: str, command: str) -> str:
-        """Run a command on a node or guest and return its output."""
-        own = self.vars[host]
-        line = (*ssh_command(own["ansible_host"], own["ansible_user"]), command)
-        return subprocess.run(line, capture_output=True, text=True, check=False).stdout
+        super().__init__(inventory)
+        others = [name for name in self.guests if name != GUEST]
+        self.small = group_hosts(read_inventory(inventory), "small") or others
 
     def speaker(self) -> str:
         """Return a node that answers."""
         return next(node for node in self.nodes if self.ask(node, "true && echo up"))
-
-    def where(self) -> dict[str, str]:
-        """Return the node of each running VM."""
-        return {vm: node for node in self.nodes for vm in self.ask(node, "virsh list --name").split()}
 
     def leftovers(self) -> list[str]:
         """Return what a playbook must not leave behind: drained nodes, temporary constraints and attributes, flags."""
@@ -119,14 +107,14 @@ def refuse(cluster: Cluster, sentence: str, playbook: str, *words: str) -> None:
 def migration(cluster: Cluster) -> str:
     """Migrate a busy guest to each node in turn."""
     cluster.ask(GUEST, BUSY)
-    boot = cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id")
+    boot = cluster.boot(GUEST)
     gaps = []
     for node in [*cluster.nodes, cluster.nodes[0]]:
-        with pinging(cluster.vars[GUEST]["ansible_host"]) as gap:
+        with pinging(cluster.variables[GUEST]["ansible_host"]) as gap:
             succeed(cluster.inventory, "vm/migrate", "-e", f"vms={GUEST}", "-e", f"to={node}")
         expect(cluster.where()[GUEST] == node, f"{GUEST} is not on {node}")
         gaps += gap
-    expect(cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id") == boot, "the guest was restarted")
+    expect(cluster.boot(GUEST) == boot, "the guest was restarted")
     cluster.ask(GUEST, "pkill -f dev/shm/x; rm -f /dev/shm/x")
     return "longest interruption per migration: " + ", ".join(f"{gap:.2f} s" for gap in gaps)
 
@@ -192,29 +180,24 @@ def failed_migration(cluster: Cluster) -> str:
     return f"reported, exit status {done.status}"
 
 
-def boots(cluster: Cluster) -> dict[str, str]:
-    """Return the boot ID of each node."""
-    return {node: cluster.ask(node, "cat /proc/sys/kernel/random/boot_id").strip() for node in cluster.nodes}
-
-
 def rolling_reboot(cluster: Cluster) -> str:
     """Kill a rolling reboot at the second node and repeat it; each node must reboot once, and no VM may restart."""
-    before, guest = boots(cluster), cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id")
+    before, guest = cluster.boots(cluster.nodes), cluster.boot(GUEST)
     begin, second = time.monotonic(), cluster.nodes[1]
     with start(cluster.inventory, "rolling_reboot") as run:
-        while run.poll() is None and boots(cluster)[second] == before[second]:
+        while run.poll() is None and cluster.boot(second) == before[second]:
             time.sleep(2)
         os.killpg(run.pid, signal.SIGKILL)
-    middle = boots(cluster)
+    middle = cluster.boots(cluster.nodes)
     expect(middle[cluster.nodes[0]] != before[cluster.nodes[0]], "the first node was not rebooted")
     wait_up(cluster, second)
-    middle = boots(cluster)
+    middle = cluster.boots(cluster.nodes)
     succeed(cluster.inventory, "rolling_reboot")
-    after = boots(cluster)
+    after = cluster.boots(cluster.nodes)
     expect(all(after[node] != before[node] for node in cluster.nodes), "a node was not rebooted")
     expect(after[cluster.nodes[0]] == middle[cluster.nodes[0]], "the first node was rebooted twice")
     expect(after[second] == middle[second], "the second node was rebooted twice")
-    expect(cluster.ask(GUEST, "cat /proc/sys/kernel/random/boot_id") == guest, f"{GUEST} was restarted")
+    expect(cluster.boot(GUEST) == guest, f"{GUEST} was restarted")
     return f"{time.monotonic() - begin:.0f} s for three nodes, interrupted once"
 
 
@@ -225,16 +208,13 @@ def wait_up(cluster: Cluster, node: str) -> None:
 
 def rolling_update(cluster: Cluster) -> str:
     """Replace a library on a node; rolling_update.yml must restart the service that uses it, and reboot nothing."""
-    before = boots(cluster)
+    before = cluster.boots(cluster.nodes)
     node = cluster.nodes[2]
     cluster.ask(node, "f=$(ls /usr/lib/x86_64-linux-gnu/libvirt.so.0.*); cp $f $f.new && mv $f.new $f")
-    started = cluster.ask(node, "systemctl show -p ActiveEnterTimestampMonotonic libvirtd")
+    started = cluster.ask(node, STARTED)
     seconds = succeed(cluster.inventory, "rolling_update").seconds
-    expect(boots(cluster) == before, "a node was rebooted")
-    expect(
-        cluster.ask(node, "systemctl show -p ActiveEnterTimestampMonotonic libvirtd") != started,
-        "libvirtd was not restarted",
-    )
+    expect(cluster.boots(cluster.nodes) == before, "a node was rebooted")
+    expect(cluster.ask(node, STARTED) != started, "libvirtd was not restarted")
     return f"{seconds:.0f} s"
 
 

@@ -20,7 +20,7 @@ from unittest.mock import patch
 
 from _harness import Failure, expect, expect_no_change, play, succeed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
-from host import run, ssh_command
+from machines import Machines
 from network import IN, OUT
 from plan import LabError
 
@@ -37,48 +37,28 @@ OUTAGE_SECONDS = 4
 HEALTHY_SECONDS = 120
 
 
-class Machines:
-    """The lab's nodes."""
-
-    def __init__(self, inventory: Path) -> None:
-        """Read the inventory."""
-        self.inventory = inventory
-        self.lab = Lab(inventory)
-        self.lab.require_up()
-        self.nodes = {node.name: node for node in self.lab.plan.nodes}
-        self.first, self.second = list(self.nodes)[:2]
-
-    def on(self, name: str, command: str, stdin: str | None = None) -> str:
-        """Run a command on a node and return its output."""
-        return run(*ssh_command(self.nodes[name].address.partition("/")[0]), command, stdin=stdin)
-
-    def place(self, guest: str) -> str:
-        """Return the node that runs a guest."""
-        return next((name for name in self.nodes if guest in self.on(name, "virsh list --name").split()), "")
-
-
 def restarted(machines: Machines) -> str:
     """Restart libvirtd; a guest that was shut down must stay off."""
-    node = machines.first
-    machines.on(node, "virsh define /dev/stdin && virsh autostart cairn-off", stdin=OFF)
+    node = machines.nodes[0]
+    machines.run(node, "virsh define /dev/stdin && virsh autostart cairn-off", stdin=OFF)
     try:
-        machines.on(node, "systemctl restart libvirtd.service && systemctl start cairn-guests.service")
-        if "cairn-off" in machines.on(node, "virsh list --name"):
+        machines.run(node, "systemctl restart libvirtd.service && systemctl start cairn-guests.service")
+        if "cairn-off" in machines.run(node, "virsh list --name"):
             raise Failure(f"the restart of libvirtd started a guest on {node} that was off")
     finally:
-        machines.on(node, "virsh destroy cairn-off 2>/dev/null; virsh undefine cairn-off")
+        machines.run(node, "virsh destroy cairn-off 2>/dev/null; virsh undefine cairn-off")
     return f"the guest on {node} stayed off"
 
 
 def hangs(machines: Machines) -> str:
     """Suspend a libvirtd; site.yml and status.yml must report it."""
-    node = machines.second
-    machines.on(node, "systemctl kill --signal=STOP libvirtd.service")
+    node = machines.nodes[1]
+    machines.run(node, "systemctl kill --signal=STOP libvirtd.service")
     try:
         done = play(machines.inventory, "site")
         table = play(machines.inventory, "status").stdout
     finally:
-        machines.on(node, "systemctl kill --signal=CONT libvirtd.service")
+        machines.run(node, "systemctl kill --signal=CONT libvirtd.service")
     if not done.status or f"{node}: libvirtd hangs" not in done.stdout:
         raise Failure(f"site.yml did not report that the libvirtd of {node} hangs")
     if "hangs" not in table:
@@ -88,20 +68,20 @@ def hangs(machines: Machines) -> str:
 
 def over(machines: Machines) -> str:
     """Cause an outage that ends, and a crash report in Ceph; the role verify must ignore both."""
-    driver, segments = machines.lab.driver, set(machines.lab.plan.segments)
-    for node in machines.nodes.values():
-        driver.connect(node, segments, OUT)
+    lab, first = Lab(machines.inventory), machines.nodes[0]
+    for node in lab.plan.nodes:
+        lab.driver.connect(node, set(lab.plan.segments), OUT)
     time.sleep(OUTAGE_SECONDS)
-    for node in machines.nodes.values():
-        driver.connect(node, segments, IN)
+    for node in lab.plan.nodes:
+        lab.driver.connect(node, set(lab.plan.segments), IN)
     crash = {"crash_id": f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%S.%fZ}_{os.urandom(4).hex()}"}
     crash |= {"timestamp": crash["crash_id"].partition("_")[0], "entity_name": "osd.0"}
-    machines.on(machines.first, "crm_resource --fail --resource fence-storage --node $(hostname)")
-    machines.on(machines.first, "ceph crash post -i -", stdin=json.dumps(crash))
+    machines.run(first, "crm_resource --fail --resource fence-storage --node $(hostname)")
+    machines.run(first, "ceph crash post -i -", stdin=json.dumps(crash))
     try:
         seconds = succeed(machines.inventory, "site", "--tags", "verify").seconds
     finally:
-        machines.on(machines.first, f"ceph crash rm {crash['crash_id']}")
+        machines.run(first, f"ceph crash rm {crash['crash_id']}")
     if seconds > HEALTHY_SECONDS:
         raise Failure(f"verify took {seconds:.0f} s")
     return f"verify succeeded after {seconds:.0f} s"
@@ -109,18 +89,19 @@ def over(machines: Machines) -> str:
 
 def grow_old(machines: Machines, left: datetime.timedelta) -> None:
     """Replace the cluster's certificates with ones whose authority expires after the time `left`."""
+    first = machines.nodes[0]
     with patch.object(certificate, "LIFETIME", left):
         authority = certificate.make_authority(certificate.common_name("an old authority"), certificate.new_key())
-    machines.on(machines.first, f"ceph config-key set {STORE}/ca -i -", stdin=json.dumps(authority))
+    machines.run(first, f"ceph config-key set {STORE}/ca -i -", stdin=json.dumps(authority))
     for name in machines.nodes:
-        old = json.loads(machines.on(machines.first, f"ceph config-key get {STORE}/{name}"))
+        old = json.loads(machines.run(first, f"ceph config-key get {STORE}/{name}"))
         known = certificate.to_dict(name, old, authority)
         pair = certificate.make_certificate(authority, known, certificate.load_key(old["key"]))
-        machines.on(machines.first, f"ceph config-key set {STORE}/{name} -i -", stdin=json.dumps(pair))
+        machines.run(first, f"ceph config-key set {STORE}/{name} -i -", stdin=json.dumps(pair))
         for kind, text in {**pair, "authority": authority["certificate"]}.items():
-            machines.on(name, f"cd /etc/pki && tee {FILES[kind]} > /dev/null", stdin=text)
+            machines.run(name, f"cd /etc/pki && tee {FILES[kind]} > /dev/null", stdin=text)
         # As after a reboot. With an expired authority, libvirtd does not start.
-        machines.on(name, "systemctl restart libvirtd.service || true")
+        machines.run(name, "systemctl restart libvirtd.service || true")
 
 
 def renewed(machines: Machines, left: datetime.timedelta) -> str:
@@ -128,12 +109,12 @@ def renewed(machines: Machines, left: datetime.timedelta) -> str:
     grow_old(machines, left)
     seconds = succeed(machines.inventory, "site").seconds
     expect_no_change(machines.inventory, "site")
-    resources = machines.on(machines.first, "crm_resource --list-raw").split()
+    resources = machines.run(machines.nodes[0], "crm_resource --list-raw").split()
     guest = next(name.removeprefix("vm-") for name in resources if name.startswith("vm-"))
-    home = machines.place(guest)
+    home = machines.where()[guest]
     for target in (next(name for name in machines.nodes if name != home), home):
         succeed(machines.inventory, "vm/migrate", "-e", f"vms={guest} to={target}")
-        expect(machines.place(guest) == target, f"{guest} did not migrate to {target}")
+        expect(machines.where().get(guest) == target, f"{guest} did not migrate to {target}")
     return f"renewed in {seconds:.0f} s, a second run changed nothing, {guest} migrated there and back"
 
 
@@ -162,6 +143,7 @@ def main() -> int:
     options = top.parse_args()
     if unknown := set(options.names) - TRIALS.keys():
         top.error(f"unknown trial {', '.join(sorted(unknown))}; see --help")
+    Lab(options.inventory).require_up()
     machines = Machines(options.inventory.resolve())
     well = True
     for name in options.names or TRIALS:

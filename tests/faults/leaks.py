@@ -26,7 +26,7 @@ from pathlib import Path
 from typing import Any
 
 from _harness import ROOT
-from host import read_inventory, ssh_command
+from machines import Machines
 
 SHORTEST = 8
 # Short pieces are also found in lines that were wrapped or cut off.
@@ -90,31 +90,21 @@ def keys(text: str) -> Iterator[str]:
             yield from (value for name, value in pair.items() if name in {"key", "next_key"})
 
 
-class Lab:
+class Lab(Machines):
     """The nodes of an inventory and their secrets."""
-
-    def __init__(self, inventory: Path) -> None:
-        listed = read_inventory(inventory)
-        self.variables: dict[str, Any] = listed["_meta"]["hostvars"]
-        self.nodes: list[str] = listed["nodes"]["hosts"]
-
-    def on(self, node: str, command: str, given: str = "") -> str:
-        """Run a command on a node and return its output."""
-        line = [*ssh_command(str(self.variables[node]["ansible_host"])), command]
-        return subprocess.run(line, input=given, capture_output=True, text=True, check=False).stdout
 
     def secrets(self) -> dict[str, str]:
         """Return the strings to search for, each with the name of its secret."""
         first = self.nodes[0]
         found: dict[str, bytes] = {}
-        for entry in json.loads(self.on(first, "ceph auth export --format json 2>/dev/null") or "[]"):
+        for entry in json.loads(self.ask(first, "ceph auth export --format json 2>/dev/null") or "[]"):
             found[f"the key of {entry['entity']}"] = entry["key"].encode()
-        for name, text in json.loads(self.on(first, "ceph config-key dump --format json") or "{}").items():
+        for name, text in json.loads(self.ask(first, "ceph config-key dump --format json") or "{}").items():
             found |= {
                 f"config-key {name}": key.encode() for key in keys(text) if name.startswith(("cairn/", "dm-crypt/"))
             }
         for node in self.nodes:
-            for line in self.on(node, READ).splitlines():
+            for line in self.ask(node, READ).splitlines():
                 name, _space, text = line.partition(" ")
                 found[f"{name} of {node}"] = base64.b64decode(text)
         for host, variables in self.variables.items():
@@ -126,7 +116,7 @@ class Lab:
         found = set()
         for node in self.nodes:
             for what, command in SEARCHES.items():
-                for line in self.on(node, command, "\n".join(secrets)).splitlines():
+                for line in self.ask(node, command, "\n".join(secrets)).splitlines():
                     file, _colon, piece = line.rpartition(":")
                     whose = secrets.get(piece) or secrets.get(line, "a secret")
                     found.add((whose, f"{what} of {node}{': ' if file else ''}{file}"))
@@ -206,12 +196,12 @@ def main(inventory: Path, playbooks: list[str]) -> int:
         for playbook in playbooks:
             texts += play(inventory, playbook).items()
         for node in lab.nodes:
-            lab.on(node, LAY.format(bait))
+            lab.ask(node, LAY.format(bait))
     known |= lab.secrets() | {bait: BAIT}
     texts += processes(seen)
     found = leaks(lab.search(known) | betrayed(texts, known), lab.nodes)
     for node in lab.nodes:
-        lab.on(node, CLEAR)
+        lab.ask(node, CLEAR)
     for whose, where in sorted(found):
         print(f"{whose:45} {where}")
     print(f"{len(set(known.values())) - 1} secrets, {len(seen)} commands, {len(found)} leaks")

@@ -9,14 +9,12 @@ work.
 
 from __future__ import annotations
 
-import subprocess
 import sys
 import time
 from pathlib import Path
-from typing import Any
 
 from _harness import Played, play
-from host import read_inventory, ssh_command
+from machines import Machines
 
 CLIENTS = ("client.admin", "client.fence", "client.libvirt", "client.crash", "client.bootstrap-osd")
 STEAL = (
@@ -35,43 +33,27 @@ SLOW_RELOAD = (
 )
 # The reload waits until the token circulates again. The ring's ID would not do: it can change although nobody left.
 LOSSES = "corosync-cfgtool -R >/dev/null && journalctl --sync && journalctl -b -u corosync | grep -c 'Members.* left:'"
-Seen = dict[str, str]
 
 
-class Cluster:
+class Cluster(Machines):
     """The lab and its inventory."""
 
-    def __init__(self, inventory: Path) -> None:
-        self.inventory = inventory
-        listed = read_inventory(inventory)
-        self.nodes: list[str] = listed["nodes"]["hosts"]
-        self.guests: list[str] = listed["vms"]["hosts"]
-        self.variables: dict[str, Any] = listed["_meta"]["hostvars"]
-        self.start = 0.0
+    # When the playbook first ran.
+    start = 0.0
 
-    def on(self, name: str, command: str) -> str:
-        """Run a command on a node or in a guest and return its output."""
-        own = self.variables[name]
-        line = [*ssh_command(own["ansible_host"], own["ansible_user"]), command]
-        return subprocess.run(line, text=True, capture_output=True, check=False).stdout.strip()
-
-    def boots(self) -> Seen:
-        """Return the boot ID of each guest; empty if it does not answer."""
-        return {name: self.on(name, "cat /proc/sys/kernel/random/boot_id") for name in self.guests}
-
-    def opened(self) -> Seen:
+    def opened(self) -> dict[str, str]:
         """Try each stolen secret and return the exit statuses."""
         first, second = self.nodes[:2]
         tries = {client: CEPH.format(client) for client in CLIENTS} | {"certificate": TLS.format(second)}
-        return {what: self.on(first, command) for what, command in tries.items()}
+        return {what: self.ask(first, command) for what, command in tries.items()}
 
     def keeps_slow_nodes(self) -> bool:
         """Change Corosync's key twice, with one node late each time; return whether no member was lost."""
-        before = [self.on(node, LOSSES) for node in self.nodes]
+        before = [self.ask(node, LOSSES) for node in self.nodes]
         for slow in self.nodes[:2]:
             for node in self.nodes:
-                self.on(node, OTHER_KEY)
-            if "Done" not in self.on(slow, SLOW_RELOAD) or [self.on(node, LOSSES) for node in self.nodes] != before:
+                self.ask(node, OTHER_KEY)
+            if "Done" not in self.ask(slow, SLOW_RELOAD) or [self.ask(node, LOSSES) for node in self.nodes] != before:
                 return False
         return all(before)
 
@@ -85,18 +67,18 @@ class Cluster:
 def main(inventory: Path) -> int:
     """Rotate the secrets and return the number of failed checks."""
     cluster = Cluster(inventory)
-    cluster.on(cluster.nodes[0], STEAL)
-    before, boots, ring = cluster.opened(), cluster.boots(), cluster.on(cluster.nodes[0], RING)
-    manager = cluster.on(cluster.nodes[0], MANAGER)
+    cluster.ask(cluster.nodes[0], STEAL)
+    before, boots, ring = cluster.opened(), cluster.boots(cluster.guests), cluster.ask(cluster.nodes[0], RING)
+    manager = cluster.ask(cluster.nodes[0], MANAGER)
     first, again = cluster.rotate(), cluster.rotate()
-    after, rings = cluster.opened(), [cluster.on(node, RING) for node in cluster.nodes]
-    renewed = cluster.on(cluster.nodes[0], MANAGER)
+    after, rings = cluster.opened(), [cluster.ask(node, RING) for node in cluster.nodes]
+    renewed = cluster.ask(cluster.nodes[0], MANAGER)
     results = {
         f"the playbook succeeds after {first.seconds:.0f} s": not first.status,
         "a second run changes nothing": not again.status and not again.changed,
         f"before, the stolen secrets worked {before}": set(before.values()) == {"0"},
         f"now, none of them works {after}": "0" not in after.values(),
-        f"no guest was restarted {boots}": "" not in boots.values() and boots == cluster.boots(),
+        f"no guest was restarted {boots}": "" not in boots.values() and boots == cluster.boots(cluster.guests),
         "a manager's key was replaced": not manager or (bool(renewed) and manager not in renewed),
         "the nodes share a new Corosync key, and have a quorum": len(set(rings)) == 1
         and rings[0] != ring
@@ -105,7 +87,7 @@ def main(inventory: Path) -> int:
     }
     for line, fine in results.items():
         print(f"{'ok' if fine else 'FAIL':5} {line}", flush=True)
-    cluster.on(cluster.nodes[0], "rm -r /root/stolen")
+    cluster.ask(cluster.nodes[0], "rm -r /root/stolen")
     return list(results.values()).count(False)
 
 

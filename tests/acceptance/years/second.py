@@ -22,6 +22,7 @@ import rooms
 import sampler
 import yaml
 from _harness import HALTING, ROOT, SEABIOS, expect, expect_no_change, lab, main, play, succeed, wait
+from machines import Machines
 from rooms import LONG, Rooms, ceph
 
 HOSTS = ROOT / "build/years/second/hosts"
@@ -188,7 +189,7 @@ def balanced(_inventory: Path) -> None:
 def expired(_inventory: Path) -> None:
     """The authority has expired. The next update shows that VMs migrate with the new certificates."""
     with undisturbed() as cluster:
-        daemons.grow_old(daemons.Machines(HOSTS), -datetime.timedelta(hours=1))
+        daemons.grow_old(Machines(HOSTS), -datetime.timedelta(hours=1))
         expect_status(f"The certificate of {NODE} expired")
         follow(cluster, "maintenance/secrets", "ansible-playbook playbooks/site.yml")
 
