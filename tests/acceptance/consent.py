@@ -12,18 +12,19 @@ from __future__ import annotations
 import json
 import re
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
-from _harness import lab, play
+from _harness import Outcome, lab, play, report
 from host import read_inventory
 
 LOST = r"no node has a monitor store for osd\.\d+ of the cluster (\S+) on .* set ceph_osd_wipe: \[(.+)\]\."
 STALE: tuple[list[str], ...] = ([], ["/dev/disk/by-id/*"], ["*"], ["nvme-disk1@0123456789ab"])
 
 
-def main(inventory: Path) -> int:
-    """Lose the monitors, try the stale entries, then the right ones; return the number of failures."""
-    nodes, wrong = read_inventory(inventory)["nodes"]["hosts"], 0
+def cases(inventory: Path) -> Iterator[Outcome]:
+    """Lose the monitors, try the stale entries, then the right ones."""
+    nodes = read_inventory(inventory)["nodes"]["hosts"]
 
     def running() -> str:
         return lab(inventory, "ssh", nodes[0], "timeout 20 ceph fsid 2>/dev/null", check=False).strip()
@@ -38,13 +39,11 @@ def main(inventory: Path) -> int:
         done = play(inventory, "site", "-e", json.dumps({"ceph_osd_wipe": wipe}))
         found = {word: fsid for fsid, words in re.findall(LOST, done.stdout) for word in words.split(", ")}
         fine = set(found.values()) == {old} and len(found) >= len(nodes) and "Nothing was changed" in done.stdout
-        wrong += not fine
-        print(f"{'ok' if fine else 'FAIL':5} {done.seconds:4.0f} s  refused with {wipe}", flush=True)
+        yield f"refused with {wipe}", [] if fine else ["it changes something, or does not name all OSDs"]
     done = play(inventory, "site", "-e", json.dumps({"ceph_osd_wipe": list(found)}))
     fine = bool(old) and running() not in ("", old) and not done.status
-    print(f"{'ok' if fine else 'FAIL':5} {done.seconds:4.0f} s  a new cluster with {list(found)}")
-    return wrong + (not fine)
+    yield f"a new cluster with {list(found)}", [] if fine else ["site.yml fails, or there is no new cluster"]
 
 
 if __name__ == "__main__":
-    sys.exit(bool(main(Path(sys.argv[1]).resolve())))
+    report(cases(Path(sys.argv[1]).resolve()))

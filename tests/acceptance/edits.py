@@ -1,13 +1,13 @@
 """Edit the inventory of a running cluster, run site.yml, and check that it changes exactly what was edited.
 
-    PYTHONPATH=tests/faults python tests/acceptance/edits.py INVENTORY
+    PYTHONPATH=tests/faults python tests/acceptance/edits.py INVENTORY [FIRST]
 
 The inventory needs at least three nodes and the bridge lan. The edits concern the VM ``app`` (or $GUEST), which has
 vm_node and a disk of 4GiB; if it is missing, it is created first.
 Each entry of EDITS has the new values for the inventory, the tasks that must change something, what the diffs must
 show, and the expected output of commands on the guest and its node. New vcpus are checked with libvirt, because an
 emulated guest only sees them after a restart (Linux hotplugs them only if it detects a hypervisor).
-The edited inventory is written to INVENTORY-edited.
+The edited inventory is written to INVENTORY-edited. FIRST is the number of the first edit to run.
 """
 
 from __future__ import annotations
@@ -16,14 +16,14 @@ import os
 import re
 import subprocess
 import sys
-import time
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import play
+from _harness import Outcome, play, report
 from host import ssh_command
 
 GUEST, HOME, AWAY = os.environ.get("GUEST", "app"), 1, 2
@@ -290,9 +290,9 @@ def wrong(edit: Edit, output: str, cluster: Cluster, before: str) -> list[str]:
     return found
 
 
-def main(inventory: Path, first: int = 0) -> int:
-    """Run the edits; return the number of failures."""
-    cluster, bad, boot = Cluster(inventory), 0, ""
+def cases(inventory: Path, first: int) -> Iterator[Outcome]:
+    """Run the edits from the number `first` on."""
+    cluster, boot = Cluster(inventory), ""
     for number, edit in enumerate(EDITS):
         cluster.edit(edit.sets)
         if number < first:
@@ -300,19 +300,12 @@ def main(inventory: Path, first: int = 0) -> int:
         # A guest that is paused or stopped doesn't answer, so keep its last boot ID.
         answer = cluster.ask("debian", cluster.address(), BOOT).strip()
         boot = answer if len(answer) == UUID else boot
-        start = time.monotonic()
         output = cluster.play()
-        seconds = time.monotonic() - start
-        problems = wrong(edit, output, cluster, boot)
-        bad += bool(problems)
         tasks, lines = changed(output)
-        print(f"{number:2} {'FAIL' if problems else 'ok':5} {seconds:4.0f} s  {edit.title}", flush=True)
-        for line in (*tasks, *(f"  {line}" for line in lines), *(f"! {problem}" for problem in problems)):
-            print(f"       {line}", flush=True)
-    print(f"{len(EDITS) - first} edits, {bad} failed")
-    return bad
+        print(*tasks, *(f"  {line}" for line in lines), sep="\n")
+        yield f"{number} {edit.title}", wrong(edit, output, cluster, boot)
 
 
 if __name__ == "__main__":
     os.environ.setdefault("LAB_SSH_TIMEOUT", "20")
-    sys.exit(bool(main(Path(sys.argv[1]).resolve(), int(sys.argv[2]) if len(sys.argv) > 2 else 0)))
+    report(cases(Path(sys.argv[1]).resolve(), int(sys.argv[2]) if len(sys.argv) > 2 else 0))

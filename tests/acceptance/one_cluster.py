@@ -12,11 +12,11 @@ from __future__ import annotations
 import re
 import sys
 import tempfile
-import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from _harness import ROOT, lab, play, succeed
+from _harness import ROOT, Outcome, lab, play, report, succeed
 from host import read_inventory, run
 
 # After a node has joined, quorum, OSDs, health and guests must be as before.
@@ -137,11 +137,8 @@ def wrong(case: Case, output: str, cluster: Cluster) -> list[str]:
     failed, changed = (bool(re.search(rf"{word}=[1-9]", output)) for word in ("(?:failed|unreachable)", "changed"))
     found = []
     if case.says:
-        found += (
-            []
-            if failed and re.search(case.says.format(*cluster.nodes), output)
-            else [f"the output lacks {case.says!r}"]
-        )
+        if not failed or not re.search(case.says.format(*cluster.nodes), output):
+            found.append(f"the output lacks {case.says!r}")
     elif failed or changed != case.changes:
         found.append(f"failed: {failed}, changed: {changed}")
     if others := cluster.fsids() - {cluster.fsid}:
@@ -149,16 +146,14 @@ def wrong(case: Case, output: str, cluster: Cluster) -> list[str]:
     return found + ([output[-3000:]] if found else [])
 
 
-def main(inventory: Path, first: int = 0) -> int:
-    """Run the cases; return the number of failures."""
-    cluster, bad = Cluster(inventory), 0
+def cases(inventory: Path, first: int) -> Iterator[Outcome]:
+    """Run the cases from the number `first` on."""
+    cluster = Cluster(inventory)
     print("\n".join(cluster.healthy), flush=True)
     for number, case in enumerate(CASES[first:], first):
         for verb in case.before:
             cluster.lab(*verb)
-        start = time.monotonic()
         output = cluster.elsewhere() if case.elsewhere else cluster.site(*case.arguments)
-        seconds = time.monotonic() - start
         problems = wrong(case, output, cluster)
         for verb in case.after:
             cluster.lab(*verb)
@@ -173,12 +168,8 @@ def main(inventory: Path, first: int = 0) -> int:
         state = cluster.state()
         if state != cluster.healthy:
             problems += ["the state was", *cluster.healthy, "and is now", *state, output[-1500:]]
-        bad += bool(problems)
-        print(f"{number:2} {'FAIL' if problems else 'ok':5} {seconds:4.0f} s  {case.title}", flush=True)
-        print("".join(f"       ! {problem}\n" for problem in problems), end="", flush=True)
-    print(f"{len(CASES) - first} cases, {bad} failed")
-    return bad
+        yield f"{number} {case.title}", problems
 
 
 if __name__ == "__main__":
-    sys.exit(bool(main(Path(sys.argv[1]).resolve(), int(sys.argv[2]) if len(sys.argv) > 2 else 0)))
+    report(cases(Path(sys.argv[1]).resolve(), int(sys.argv[2]) if len(sys.argv) > 2 else 0))

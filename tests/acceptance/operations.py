@@ -24,7 +24,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from _harness import Failure, expect, lab, play, start, succeed, wait
+from _harness import Failure, Outcome, expect, lab, play, report, start, succeed, wait
 from host import read_inventory
 from machines import Machines
 from plan import group_hosts
@@ -267,24 +267,17 @@ TRIES = (
 )
 
 
-def main(inventory: Path, first: str | None) -> int:
-    """Run the tests from the title `first` on; return the number of failures."""
-    cluster, bad = Cluster(inventory), 0
+def cases(inventory: Path, first: str | None) -> Iterator[Outcome]:
+    """Run the tests from the title `first` on."""
+    cluster = Cluster(inventory)
     titles = [title for title, _test in TRIES]
     for title, test in TRIES[titles.index(first) if first else 0 :]:
-        begin = time.monotonic()
         try:
-            figure = test(cluster)
-            left = cluster.leftovers()
-            expect(not left, f"left behind: {', '.join(left)}")
-            print(f"ok    {time.monotonic() - begin:4.0f} s  {title}: {figure}", flush=True)
+            yield f"{title}: {test(cluster)}", [f"left behind: {one}" for one in cluster.leftovers()]
         except Failure as error:
-            bad += 1
-            print(f"FAIL  {time.monotonic() - begin:4.0f} s  {title}: {error}", flush=True)
-    print(f"{bad} tests failed")
-    return bad
+            yield title, [str(error)]
 
 
 if __name__ == "__main__":
     os.environ.setdefault("LAB_SSH_TIMEOUT", "20")
-    sys.exit(bool(main(Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else None)))
+    report(cases(Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else None))

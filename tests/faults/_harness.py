@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
@@ -25,6 +25,9 @@ POLL_SECONDS = 0.25
 # interrupts, lets the timer run out, and halts.
 SEABIOS = "/usr/share/seabios/bios-256k.bin"
 HALTING = rf"printf '%{256 * 1024 - 16}s\372\260\060\346\103\346\100\346\100\364%6s'"
+
+# The title of a case that has ended, and what was wrong in it.
+Outcome = tuple[str, list[str]]
 
 
 class Failure(Exception):
@@ -119,6 +122,19 @@ def expect_no_change(inventory: Path, playbook: str, *words: str) -> None:
     """Run a playbook that must succeed and change nothing."""
     changed = succeed(inventory, playbook, *words).changed
     expect(not changed, f"another run of {playbook}.yml has changed {', '.join(changed)}")
+
+
+def report(outcomes: Iterable[Outcome]) -> None:
+    """Print a row for each case as it ends, and their number last. Exit with 1 if any had a problem."""
+    failed, begin = [], time.monotonic()
+    for title, problems in outcomes:
+        row = f"{'FAIL' if problems else 'ok':5} {time.monotonic() - begin:5.0f} s  {title}"
+        print(row, *(f"      ! {problem}" for problem in problems), sep="\n", flush=True)
+        failed.append(bool(problems))
+        begin = time.monotonic()
+    print(f"{len(failed)} cases, {sum(failed)} failed")
+    if any(failed):
+        sys.exit(1)
 
 
 def main(*steps: Callable[[Any], object], given: Callable[[Path], AbstractContextManager[Any]] = nullcontext) -> None:

@@ -11,14 +11,12 @@ import argparse
 import datetime
 import json
 import os
-import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 from unittest.mock import patch
 
-from _harness import Failure, expect, expect_no_change, play, succeed
+from _harness import Failure, Outcome, expect, expect_no_change, play, report, succeed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
 from machines import Machines
 from network import IN, OUT
@@ -111,7 +109,7 @@ def renewed(machines: Machines, left: datetime.timedelta) -> str:
     expect_no_change(machines.inventory, "site")
     resources = machines.run(machines.nodes[0], "crm_resource --list-raw").split()
     guest = next(name.removeprefix("vm-") for name in resources if name.startswith("vm-"))
-    home = machines.where()[guest]
+    home = machines.where().get(guest, "")
     for target in (next(name for name in machines.nodes if name != home), home):
         succeed(machines.inventory, "vm/migrate", "-e", f"vms={guest} to={target}")
         expect(machines.where().get(guest) == target, f"{guest} did not migrate to {target}")
@@ -127,15 +125,15 @@ TRIALS: dict[str, Callable[[Machines], str]] = {
 }
 
 
-def attempt(trial: Callable[[Machines], Any], machines: Machines) -> tuple[bool, str]:
-    """Run a trial; return whether it succeeded, and its result."""
+def attempt(name: str, machines: Machines) -> Outcome:
+    """Run a trial."""
     try:
-        return True, trial(machines)
+        return f"{name}: {TRIALS[name](machines)}", []
     except (Failure, LabError) as error:
-        return False, str(error)
+        return name, [str(error)]
 
 
-def main() -> int:
+def main() -> None:
     """Run the chosen trials."""
     top = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
     top.add_argument("inventory", type=Path)
@@ -145,13 +143,8 @@ def main() -> int:
         top.error(f"unknown trial {', '.join(sorted(unknown))}; see --help")
     Lab(options.inventory).require_up()
     machines = Machines(options.inventory.resolve())
-    well = True
-    for name in options.names or TRIALS:
-        good, text = attempt(TRIALS[name], machines)
-        well &= good
-        print(f"{name:8} {'ok' if good else 'FAIL':6} {text}", flush=True)
-    return 0 if well else 1
+    report(attempt(name, machines) for name in options.names or TRIALS)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -11,7 +11,7 @@ from ipaddress import ip_network
 from pathlib import Path
 from typing import Any
 
-from _harness import wait
+from _harness import Outcome, report, wait
 from cluster import Cluster
 from edited import Site
 
@@ -19,8 +19,8 @@ HEALTHY_SECONDS = 900.0
 REFUSED = "Nothing was changed."
 
 
-def trial(site: Site, title: str, hosts: dict[str, Any], says: str, *, refused: bool) -> Iterator[str]:
-    """Run site.yml with these hosts in the group nodes, print the result, and yield the problems."""
+def trial(site: Site, title: str, hosts: dict[str, Any], says: str, *, refused: bool) -> Outcome:
+    """Run site.yml with these hosts in the group nodes."""
     tree = site.tree()
     tree["nodes"]["hosts"] = hosts
     done = site.play(tree)
@@ -28,40 +28,35 @@ def trial(site: Site, title: str, hosts: dict[str, Any], says: str, *, refused: 
     found += [f"it changed something on {', '.join(done.changed)}"] if done.changed else []
     if bool(done.status) != refused or (REFUSED in done.text) != refused:
         found.append(f"it was {'not ' if refused else ''}refused")
-    print(f"{'FAIL' if found else 'ok':5} {done.seconds:5.0f} s  {title}", flush=True)
-    yield from found
+    return title, found
 
 
-def trials(cluster: Cluster, site: Site) -> Iterator[str]:
-    """Run all cases and yield the problems."""
+def trials(cluster: Cluster, site: Site) -> Iterator[Outcome]:
+    """Run all cases."""
     nodes = site.tree()["nodes"]
     hosts, network = nodes["hosts"], ip_network(nodes["vars"]["network_storage"]["cidr"])
     first, *others = hosts
     rest = {name: hosts[name] for name in others}
     own = hosts[first] | {"network_storage_address": str(network[-2])}
-    yield from trial(
-        site, "nodes in another order", {**rest, first: hosts[first]}, "the cluster matches", refused=False
-    )
-    yield from trial(site, "a running node omitted", rest, f"{first} is a running node", refused=True)
-    yield from trial(site, "a changed address", hosts | {first: own}, "its storage address is", refused=True)
+    yield trial(site, "nodes in another order", {**rest, first: hosts[first]}, "the cluster matches", refused=False)
+    yield trial(site, "a running node omitted", rest, f"{first} is a running node", refused=True)
+    yield trial(site, "a changed address", hosts | {first: own}, "its storage address is", refused=True)
     cluster.kill_bmc(first)
     cluster.kill(first)
     wait(cluster.silent, HEALTHY_SECONDS)
-    yield from trial(site, "a dead node omitted", rest, f"{first} is down and not in the inventory", refused=False)
+    yield trial(site, "a dead node omitted", rest, f"{first} is down and not in the inventory", refused=False)
     cluster.start(first)
     wait(cluster.ill, HEALTHY_SECONDS)
-    yield from trial(site, "all nodes again", hosts, "the cluster matches", refused=False)
+    yield trial(site, "all nodes again", hosts, "the cluster matches", refused=False)
 
 
-def main(inventory: Path) -> int:
-    """Run all cases; return 1 if there are problems."""
+def main(inventory: Path) -> None:
+    """Run all cases while the guests write."""
     with Cluster(inventory) as cluster:
         cluster.install_witness()
         wait(cluster.ill, HEALTHY_SECONDS)
-        problems = list(trials(cluster, Site(inventory)))
-    print("\n".join(f"  ! {problem}" for problem in problems))
-    return 1 if problems else 0
+        report(trials(cluster, Site(inventory)))
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve()))
+    main(Path(sys.argv[1]).resolve())

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from _harness import expect, succeed, wait
+from _harness import Outcome, expect, report, succeed, wait
 from cluster import Cluster
 from edited import Site
 
@@ -110,21 +110,18 @@ TRIALS = {
 }
 
 
-def trials(cluster: Cluster) -> Iterator[str]:
-    """Run all trials and yield the problems."""
+def trials(cluster: Cluster) -> Iterator[Outcome]:
+    """Run all trials."""
     nodes = list(cluster.nodes)
     for title, trial in TRIALS.items():
         wait(cluster.ill, HEALTHY_SECONDS)
-        begin = time.monotonic()
         found = list(trial(cluster, nodes, cluster.runs()))
         wait(cluster.ill, HEALTHY_SECONDS)
-        found += [f"{guest} {problem}" for guest in cluster.guests for problem in cluster.lost(guest)]
-        print(f"{'FAIL' if found else 'ok':5} {time.monotonic() - begin:5.0f} s  {title}", flush=True)
-        yield from (f"{title}: {problem}" for problem in found)
+        yield title, found + [f"{guest} {problem}" for guest in cluster.guests for problem in cluster.lost(guest)]
 
 
-def main(inventory: Path) -> int:
-    """Set up the UPSs, run all trials, and stop the monitoring; return 1 if there are problems."""
+def cases(inventory: Path) -> Iterator[Outcome]:
+    """Set up the UPSs, run all trials, and stop the monitoring."""
     site = Site(inventory)
     with Cluster(inventory) as cluster:
         cluster.install_witness()
@@ -135,14 +132,12 @@ def main(inventory: Path) -> int:
             write(cluster, list(cluster.nodes), MAINS, path)
         expect(not site.play(edited(site.tree(), list(cluster.nodes))).status, "site.yml failed")
         try:
-            problems = list(trials(cluster))
+            yield from trials(cluster)
         finally:
             tree = site.tree()
             tree["nodes"]["vars"]["ha_ups"] = []
             expect(not site.play(tree).status, "site.yml failed")
-    print("\n".join([*(f"  ! {problem}" for problem in problems), "FAIL" if problems else "ok"]))
-    return 1 if problems else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve()))
+    report(cases(Path(sys.argv[1]).resolve()))

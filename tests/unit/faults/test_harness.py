@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from _harness import expect, main, play
+from _harness import expect, main, play, report
 
 PLAYBOOK = """
 - hosts: localhost
@@ -21,6 +21,15 @@ def test_a_run_has_its_status_changes_and_sentences(tmp_path: Path, color: str) 
     done = play(Path("localhost,"), "one", clone=tmp_path, ANSIBLE_FORCE_COLOR=color)
     assert (done.status, len(done.changed)) == (2, 1)
     assert "web1: it can't start" in done.text
+
+
+def test_a_report_has_all_cases_and_fails_if_one_does(capsys: pytest.CaptureFixture[str]) -> None:
+    report([("first", [])])
+    assert capsys.readouterr().out.endswith("first\n1 cases, 0 failed\n")
+    with pytest.raises(SystemExit, match="1"):
+        report([("first", ["web1 is off"]), ("second", [])])
+    rows = " ".join(capsys.readouterr().out.split())
+    assert rows == "FAIL 0 s first ! web1 is off ok 0 s second 2 cases, 1 failed"
 
 
 def test_a_step_ends_with_its_figure_or_its_failure(
