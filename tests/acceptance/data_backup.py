@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import json
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -60,6 +62,15 @@ class Backups:
         """Run a verb of data_node.py."""
         line = " ".join(("python3 -", verb, *map(str, words)))
         self.cluster.run(node or self.home, line, stdin=PROGRAM, seconds=NIGHT_SECONDS)
+
+    @contextmanager
+    def injected(self, fault: str) -> Iterator[None]:
+        """Give the backup service a fault of data_node.py for a while."""
+        try:
+            self.run(fault, "yes")
+            yield
+        finally:
+            self.run(fault, "no")
 
     def serve(self) -> None:
         """Start the server, unless it runs."""
@@ -126,6 +137,18 @@ class Backups:
         expect(sums[0] == sums[2], f"{name}: the restored disk differs from snapshot {snapshot}")
 
 
+@contextmanager
+def small_vm(site: Site) -> Iterator[Backups]:
+    """Let the nodes back up nothing but a new small VM, and remove that afterwards."""
+    own = Backups(site)
+    own.create(own.name)
+    try:
+        own.choose(own.name)
+        yield own
+    finally:
+        own.remove(own.name)
+
+
 # -- steps
 
 
@@ -168,10 +191,7 @@ def refusals(site: Site) -> str:
 
 def full(site: Site) -> str:
     """Fill the repository, and stop its server: the old backup stays good, and the next one succeeds."""
-    own = Backups(site)
-    own.create(own.name)
-    own.choose(own.name)
-    try:
+    with small_vm(site) as own:
         expect(not own.back_up(own.name), "the first backup failed")
         own.run("write", f"{own.name}.disk0", 8, 12)
         own.on(own.home, f"mount -o remount,size=$(($(du -sm {FOLDER} | cut -f1) + 2))M {FOLDER}")
@@ -185,103 +205,74 @@ def full(site: Site) -> str:
         expect(all(problems), f"a failure was not noticed: {problems}")
         expect(not own.back_up(own.name), "it still fails")
         own.equal(own.name)
-    finally:
-        own.remove(own.name)
     return "; ".join(problems)
 
 
 def unreadable(site: Site) -> str:
     """Make a chunk unreadable: there must be no new backup, and the old one stays."""
-    own = Backups(site)
-    own.create(own.name)
-    own.choose(own.name)
-    try:
+    with small_vm(site) as own:
         expect(not own.back_up(own.name), "the first backup failed")
         own.run("write", f"{own.name}.disk0", 0, 8)
-        own.run("fail_reads", "yes")
-        problem = own.back_up(own.name)
+        with own.injected("fail_reads"):
+            problem = own.back_up(own.name)
         expect("can't be read" in problem, f"the unreadable chunk was not noticed: {problem!r}")
         expect(len(own.points(own.name)) == 1, "there is a backup without the unreadable chunk")
-        own.run("fail_reads", "no")
         expect(not own.back_up(own.name), "it still fails")
         own.equal(own.name)
-    finally:
-        own.run("fail_reads", "no")
-        own.remove(own.name)
     return problem
+
+
+def changes(own: Backups) -> Iterator[str]:
+    """Change the disk of the small VM in one way after another, and yield the name of each change when it is made."""
+    disk = f"{own.name}.disk0"
+    image, snapshot = f"vms/{disk}", f"vms/{disk}@old"
+    yield "first"
+    own.on(own.home, f"rbd resize --no-progress --size 41 {image}")
+    own.run("write", disk, 22, 19)
+    yield "grown"
+    own.on(own.home, f"rbd snap create --no-progress {snapshot}")
+    own.run("discard", disk, 0, 5)
+    yield "discarded"
+    own.run("write", disk, 0, 6)
+    yield "written"
+    # Ceph's fast difference doesn't see what this changes.
+    own.on(own.home, f"rbd snap rollback --no-progress {snapshot}; rbd snap rm --no-progress {snapshot}")
+    yield "rolled back"
+    remove = f"rbd snap purge --no-progress {image}; rbd rm --no-progress {image}"
+    own.on(own.home, f"{remove}; rbd create --size 13 {image}")
+    own.run("write", disk, 0, 13)
+    yield "recreated smaller"
+    # Another disk takes its name, with the same size, and a snapshot of the same name as that of the last backup.
+    last = json.loads(own.on(own.home, f"rbd snap ls --format json {image}"))[-1]["name"]
+    own.on(own.home, f"rbd rename {image} {image}-old && rbd trash mv {image}-old && rbd create -s 13 {image}-new")
+    own.run("write", f"{disk}-new", 0, 13)
+    own.on(own.home, f"rbd snap create --no-progress {image}-new@{last} && rbd rename {image}-new {image}")
+    yield "renamed"
 
 
 def changed_disks(site: Site) -> str:
     """Grow, discard, roll back, recreate and rename a disk: each backup must equal it."""
-    own = Backups(site)
-    own.create(own.name)
-    own.choose(own.name)
-    image, snapshot = f"vms/{own.name}.disk0", f"vms/{own.name}.disk0@old"
-
-    def grow() -> None:
-        own.on(own.home, f"rbd resize --no-progress --size 41 {image}")
-        own.run("write", f"{own.name}.disk0", 22, 19)
-
-    def discard() -> None:
-        own.on(own.home, f"rbd snap create --no-progress {snapshot}")
-        own.run("discard", f"{own.name}.disk0", 0, 5)
-
-    def roll_back() -> None:
-        # Ceph's fast difference doesn't see what this changes.
-        own.on(own.home, f"rbd snap rollback --no-progress {snapshot}; rbd snap rm --no-progress {snapshot}")
-
-    def recreate() -> None:
-        own.on(
-            own.home,
-            f"rbd snap purge --no-progress {image}; rbd rm --no-progress {image}; rbd create --size 13 {image}",
-        )
-        own.run("write", f"{own.name}.disk0", 0, 13)
-
-    def rename() -> None:
-        # Another disk takes its name, with the same size, and a snapshot of the same name as that of the last backup.
-        last = json.loads(own.on(own.home, f"rbd snap ls --format json {image}"))[-1]["name"]
-        own.on(own.home, f"rbd rename {image} {image}-old && rbd trash mv {image}-old && rbd create -s 13 {image}-new")
-        own.run("write", f"{own.name}.disk0-new", 0, 13)
-        own.on(own.home, f"rbd snap create --no-progress {image}-new@{last} && rbd rename {image}-new {image}")
-
-    changes = {
-        "first": lambda: None,
-        "grown": grow,
-        "discarded": discard,
-        "written": lambda: own.run("write", f"{own.name}.disk0", 0, 6),
-        "rolled back": roll_back,
-        "recreated smaller": recreate,
-        "renamed": rename,
-    }
-    try:
-        for what, change in changes.items():
-            change()
+    with small_vm(site) as own:
+        done = []
+        for what in changes(own):
             problem = own.back_up(own.name)
             expect(not problem, f"{what}: {problem}")
             own.equal(own.name)
-    finally:
-        own.remove(own.name)
-    return f"{', '.join(changes)}: each backup equals the disk"
+            done.append(what)
+    return f"{', '.join(done)}: each backup equals the disk"
 
 
 def clock(site: Site) -> str:
     """Back up with a clock that is days ahead. Once it is corrected, backups go on, and the next one is the newest."""
-    own = Backups(site)
-    own.create(own.name)
-    own.choose(own.name)
-    try:
+    with small_vm(site) as own:
         own.on(own.home, "apt-get install -y -qq --no-install-recommends libfaketime")
-        own.run("run_ahead", "yes")
-        expect(not own.back_up(own.name), "the first backup failed")
-        own.run("run_ahead", "no")
+        with own.injected("run_ahead"):
+            expect(not own.back_up(own.name), "the first backup failed")
         own.run("write", f"{own.name}.disk0", 0, 8)
         own.on(own.home, "systemctl start cairn-backup.service")
         days = [one["at"][:10] for one in own.record(own.name)["points"]]
         expect(len(days) > 1 and days[-2] > days[-1], f"the days of the backups, oldest first: {days}")
         own.equal(own.name)
-    finally:
-        own.run("run_ahead", "no")
-        own.remove(own.name)
     return f"the backup of {days[-1]} was made unasked, and is restored instead of that of {days[-2]}"
 
 
@@ -321,27 +312,19 @@ def night(site: Site) -> str:
 
 def controllers(site: Site) -> str:
     """Ask for the same backup from two nodes at once; one of them makes it."""
-    own = Backups(site)
-    own.create(own.name)
-    own.choose(own.name)
-    try:
+    with small_vm(site) as own:
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: own.run("request", own.name, node=node), own.nodes[:2]))
             start = partial(own.cluster.on, command="systemctl start cairn-backup.service", seconds=NIGHT_SECONDS)
             list(pool.map(start, own.nodes))
         expect(own.record(own.name).get("at"), f"there is no backup: {own.record(own.name).get('problem')}")
         expect(len(own.points(own.name)) == 1, f"{len(own.points(own.name))} backups were made")
-    finally:
-        own.remove(own.name)
     return "one backup"
 
 
 def foreign(site: Site) -> str:
     """The last backup of a VM is from another cluster, as in a drill or after a fire."""
-    own = Backups(site)
-    own.create(own.name)
-    try:
-        own.choose(own.name)
+    with small_vm(site) as own:
         expect(not own.back_up(own.name), "the first backup fails")
         # An earlier step has killed a node during a backup.
         own.restic("unlock", "--remove-all")
@@ -351,8 +334,6 @@ def foreign(site: Site) -> str:
         site.succeed("site", "--tags", "backup", "-e", "backup_replaces=lost")
         own.choose(own.name)
         expect(not own.back_up(own.name), "the backup fails in spite of backup_replaces")
-    finally:
-        own.remove(own.name)
     return "refused, until backup_replaces names that cluster"
 
 
