@@ -15,8 +15,7 @@ import statistics
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -155,15 +154,6 @@ def install_measure(hosts: str) -> None:
     interpreter = (ROOT / "benchmarks/files/measure.py").read_text()
     copy = {"ansible.builtin.copy": {"content": interpreter, "dest": MEASURE, "mode": "0755"}}
     play([copy, {"ansible.builtin.file": {"path": MODULE_LOG, "state": "absent"}}], hosts)
-
-
-@contextmanager
-def interpreter_inventory() -> Iterator[str]:
-    """Write an additional inventory that makes the nodes use the measuring interpreter."""
-    with tempfile.NamedTemporaryFile("w", suffix=".yml") as file:
-        json.dump({"nodes": {"vars": {"ansible_python_interpreter": MEASURE}}}, file)
-        file.flush()
-        yield file.name
 
 
 def process(module: str, task: Object, hosts: str = "nodes[0]", **variables: Any) -> Process:

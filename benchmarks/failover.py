@@ -21,7 +21,7 @@ from pathlib import Path
 
 from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
 from _defaults import install
-from _harness import lab
+from _harness import recreate
 from _timeline import EVENTS, svg
 from cluster import Cluster
 from run import Trial, play, row
@@ -126,8 +126,7 @@ def timelines(title: str, found: dict[str, list[Object]]) -> dict[str, dict[str,
 def measure(kind: str, count: int) -> None:
     """Run all faults on the lab; for the baseline, recreate the lab first."""
     if kind == "baseline":
-        for verb in ("down", "up"):
-            lab(INVENTORY, verb)
+        recreate(INVENTORY)
         ansible("playbooks/site.yml", "-e", "ha_enabled=false")
     with Cluster(INVENTORY) as cluster:
         cluster.install_witness()

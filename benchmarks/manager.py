@@ -10,13 +10,12 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
 
 from _bench import INVENTORY, ROOT, Bench, play, repeat
-from _harness import wait
+from _harness import command_line, extra_inventory, wait
 from cairn.client import Cairn
 from cairn.models import Edit, Run, RunState, VmState
 from login import find_manager
@@ -84,12 +83,10 @@ class Site(Machines):
     def stop_with_site(self) -> float:
         """Return the seconds of the same change through site.yml."""
         # The runs before have changed the manager's inventory.
-        command = ["ansible-playbook", "-i", str(INVENTORY), "playbooks/site.yml", "-e", "manager_ignored=true"]
-        with tempfile.TemporaryDirectory() as folder:
-            changed = Path(folder, "power")
-            changed.write_text(json.dumps({"vms": {"hosts": {VM: {"vm_power": "stopped"}}}}))
+        command = command_line(INVENTORY, "site", "-e", "manager_ignored=true")
+        with extra_inventory({"vms": {"hosts": {VM: {"vm_power": "stopped"}}}}) as changed:
             signalled, start = self.shutdown_signal(), time.monotonic()
-            with subprocess.Popen([*command, "-i", str(changed)], cwd=ROOT, stdout=subprocess.DEVNULL) as run:
+            with subprocess.Popen([*command, "-i", changed], cwd=ROOT, stdout=subprocess.DEVNULL) as run:
                 signalled()
                 taken = time.monotonic() - start
                 run.wait()

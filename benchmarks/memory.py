@@ -5,14 +5,15 @@ Needs a converged lab. domains.py and images.py measure the peaks with 1,000 dom
 
 from __future__ import annotations
 
-from _bench import MODULE_LOG, Bench, ansible, install_measure, interpreter_inventory, play, processes
+from _bench import MEASURE, MODULE_LOG, Bench, ansible, install_measure, play, processes
+from _harness import extra_inventory
 
 
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("memory")
     install_measure("nodes")
-    with interpreter_inventory() as inventory:
+    with extra_inventory({"nodes": {"vars": {"ansible_python_interpreter": MEASURE}}}) as inventory:
         ansible("-i", inventory, "playbooks/site.yml")
     results = play([{"ansible.builtin.slurp": {"src": MODULE_LOG}}], "nodes")
     peaks: dict[str, float] = {}

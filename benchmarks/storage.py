@@ -10,9 +10,9 @@ from __future__ import annotations
 import argparse
 import json
 import re
-import tempfile
 
 from _bench import INVENTORY, Bench, Object, ansible, play
+from _harness import extra_inventory
 
 RUNS = 3
 IMAGE = "vms/bench"
@@ -52,11 +52,8 @@ def measured(scale: int = 1) -> list[list[float]]:
 
 def site(change: Object) -> None:
     """Run site.yml with a change of the inventory."""
-    # In the directory of the lab's inventory, whose variables use inventory_dir.
-    with tempfile.NamedTemporaryFile("w", dir=INVENTORY.parent, suffix=".yml") as file:
-        json.dump(change, file)
-        file.flush()
-        ansible("-i", file.name, "playbooks/site.yml")
+    with extra_inventory(change, INVENTORY.parent) as more:
+        ansible("-i", more, "playbooks/site.yml")
 
 
 def give_to_node() -> None:

@@ -13,7 +13,7 @@ import subprocess
 import time
 
 import counter
-from _harness import ROOT, Failure, succeed, wait
+from _harness import ROOT, expect, succeed, wait
 from host import ssh_command
 from nodes import Site
 
@@ -59,8 +59,7 @@ class Side:
     def numbers(self, snapshot: str | None = None) -> list[int]:
         """Return the number on each disk."""
         text = self.ask("python3 -", READ.format(disks=DISKS, snapshot=snapshot))
-        if not text:
-            raise Failure(f"the disks can't be read in {self.name}")
+        expect(text, f"the disks can't be read in {self.name}")
         return [counter.number_in(bytes.fromhex(one)) for one in json.loads(text)]
 
     def content(self, snapshot: str) -> str:
@@ -90,13 +89,6 @@ class Side:
         return wait(lambda: [] if self.numbers()[0] > first else [f"{VM} does not write"], START_SECONDS)
 
 
-def same_moment(numbers: list[int]) -> None:
-    """Raise Failure unless both disks are of the same moment."""
-    first, second = numbers
-    if not 0 <= first - second <= 1:
-        raise Failure(f"the disks are of different age: {first} and {second}")
-
-
 def differ(east: Side, west: Side) -> list[str]:
     """Return a sentence if the newest copy is not what the VM had."""
     point = west.copied()
@@ -118,8 +110,7 @@ def mirrored(_site: Site) -> str:
     east.play("site")
     seconds = west.await_copy()
     west.play("site")
-    if west.runs():
-        raise Failure(f"{VM} runs in both clusters")
+    expect(not west.runs(), f"{VM} runs in both clusters")
     return f"first copy after {seconds:.0f} s"
 
 
@@ -129,11 +120,11 @@ def move(source: Side, target: Side) -> str:
     source.play("vm/demote", "-e", f"vms={VM}")
     last = source.numbers()
     # While it is off, because it would soon have written lost numbers again.
-    if (arrived := target.numbers()) != last:
-        raise Failure(f"{source.name} had the numbers {last}, but {target.name} has {arrived}")
+    arrived = target.numbers()
+    expect(arrived == last, f"{source.name} had the numbers {last}, but {target.name} has {arrived}")
     target.play("vm/promote", "-e", f"vms={VM}")
-    if (now := target.numbers()[0]) < last[0]:
-        raise Failure(f"{last[0] - now} records are lost")
+    missing = last[0] - target.numbers()[0]
+    expect(missing <= 0, f"{missing} records are lost")
     target.await_writes()
     return f"{time.monotonic() - start:.0f} s"
 
@@ -154,9 +145,9 @@ def cluster_lost(_site: Site) -> str:
     west.await_writes()
     seconds = time.monotonic() - start
     # The promotion has removed all newer ones.
-    numbers = west.numbers(max(re.findall(r"mirror-\d\S+", west.ask(f"rbd snap ls vms/{DISKS[0]}"))))
-    same_moment(numbers)
-    TAKEN.write_text(str(numbers[0]))
+    first, second = west.numbers(max(re.findall(r"mirror-\d\S+", west.ask(f"rbd snap ls vms/{DISKS[0]}"))))
+    expect(0 <= first - second <= 1, f"the disks are of different age: {first} and {second}")
+    TAKEN.write_text(str(first))
     return f"runs in west {seconds:.0f} s after the decision"
 
 
@@ -167,12 +158,10 @@ def cluster_back(_site: Site) -> str:
     wait(lambda: [] if east.ask("ceph health") else ["east is not back"], START_SECONDS)
     end = time.monotonic() + CALM_SECONDS
     while time.monotonic() < end:
-        if east.runs():
-            raise Failure(f"{VM} runs in both clusters")
+        expect(not east.runs(), f"{VM} runs in both clusters")
         time.sleep(1)
     east.play("site")
-    if east.runs() or not west.runs():
-        raise Failure(f"after site.yml, {VM} runs in east or not in west")
+    expect(not east.runs() and west.runs(), f"after site.yml, {VM} runs in east or not in west")
     lost = east.numbers()[0] - int(TAKEN.read_text())
     east.play("vm/resync", "-e", f"vms={VM}")
     seconds = west.await_copy()

@@ -25,7 +25,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from _harness import ROOT, Failure, command_line, lab
+from _harness import ROOT, Failure, command_line, lab, recreate
 from host import read_inventory, run
 
 # Files and their permissions, packages, daemons, open ports, guests, and leftovers of interrupted runs.
@@ -173,8 +173,7 @@ def reference(inventory: Path, file: Path | None) -> dict[str, Any]:
     if file and file.exists():
         kept: dict[str, Any] = json.loads(file.read_text())
         return kept
-    lab(inventory, "down")
-    lab(inventory, "up")
+    recreate(inventory)
     lines = Run(inventory).end()
     times = [(second, name) for second, line in lines if (name := task_of(line))]
     found = {"seconds": lines[-1][0], "tasks": times, "state": state(inventory)}
@@ -210,8 +209,7 @@ def cut_power(inventory: Path, node: str) -> str:
 
 def disturbed(inventory: Path, options: argparse.Namespace, known: dict[str, Any]) -> None:
     """Run site.yml on a new lab with kills until it succeeds."""
-    lab(inventory, "down")
-    lab(inventory, "up")
+    recreate(inventory)
     if options.power_cut:
         where = nodes(inventory)[1]
         left = cut_power(inventory, where)

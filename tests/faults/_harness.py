@@ -5,6 +5,7 @@ Importing it makes the lab and the collection importable; the underscore sorts i
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -12,8 +13,8 @@ import sys
 import tempfile
 import time
 import traceback
-from collections.abc import Callable, Iterable
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -55,6 +56,21 @@ def lab(inventory: Path, verb: str, *words: str, check: bool = True) -> str:
     done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=False)
     expect(not (check and done.returncode), f"lab.py {verb} {' '.join(words)[:200]} failed")
     return done.stdout
+
+
+def recreate(inventory: Path) -> None:
+    """Replace the lab with a new one."""
+    lab(inventory, "down")
+    lab(inventory, "up")
+
+
+@contextmanager
+def extra_inventory(tree: object, folder: Path | None = None) -> Iterator[str]:
+    """Write an inventory for a second -i. Variables that use inventory_dir need it in the folder of the first."""
+    with tempfile.NamedTemporaryFile("w", dir=folder, suffix=".yml") as file:
+        json.dump(tree, file)
+        file.flush()
+        yield file.name
 
 
 @dataclass(frozen=True)

@@ -41,8 +41,8 @@ def restarted(machines: Machines) -> str:
     machines.run(node, "virsh define /dev/stdin && virsh autostart cairn-off", stdin=OFF)
     try:
         machines.run(node, "systemctl restart libvirtd.service && systemctl start cairn-guests.service")
-        if "cairn-off" in machines.run(node, "virsh list --name"):
-            raise Failure(f"the restart of libvirtd started a guest on {node} that was off")
+        started = "cairn-off" in machines.run(node, "virsh list --name")
+        expect(not started, f"the restart of libvirtd started a guest on {node} that was off")
     finally:
         machines.run(node, "virsh destroy cairn-off 2>/dev/null; virsh undefine cairn-off")
     return f"the guest on {node} stayed off"
@@ -57,10 +57,8 @@ def hangs(machines: Machines) -> str:
         table = play(machines.inventory, "status").stdout
     finally:
         machines.run(node, "systemctl kill --signal=CONT libvirtd.service")
-    if not done.status or f"{node}: libvirtd hangs" not in done.stdout:
-        raise Failure(f"site.yml did not report that the libvirtd of {node} hangs")
-    if "hangs" not in table:
-        raise Failure(f"status.yml did not report that the libvirtd of {node} hangs")
+    expect(done.status and f"{node}: libvirtd hangs" in done.stdout, f"site.yml does not report the hang on {node}")
+    expect("hangs" in table, f"status.yml does not report the hang on {node}")
     return f"reported after {done.seconds:.0f} s"
 
 
@@ -80,8 +78,7 @@ def over(machines: Machines) -> str:
         seconds = succeed(machines.inventory, "site", "--tags", "verify").seconds
     finally:
         machines.run(first, f"ceph crash rm {crash['crash_id']}")
-    if seconds > HEALTHY_SECONDS:
-        raise Failure(f"verify took {seconds:.0f} s")
+    expect(seconds <= HEALTHY_SECONDS, f"verify took {seconds:.0f} s")
     return f"verify succeeded after {seconds:.0f} s"
 
 

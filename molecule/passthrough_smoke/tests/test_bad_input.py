@@ -5,12 +5,11 @@ from __future__ import annotations
 import json
 import os
 import re
-import tempfile
 from pathlib import Path
 from typing import Any
 
 import pytest
-from _harness import ROOT, play
+from _harness import ROOT, extra_inventory, play
 from testinfra.host import Host
 
 INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/passthrough_smoke")) / "hosts"
@@ -80,11 +79,8 @@ def test_bad_input(addresses: dict[str, str], name: str, change: dict[str, Any],
     text = json.dumps(change)
     for word, address in addresses.items():
         text, sentence = text.replace(word, address), sentence.replace(word, re.escape(address))
-    # In the directory of the scenario's inventory, whose variables use inventory_dir.
-    with tempfile.NamedTemporaryFile("w", dir=INVENTORY.parent, suffix=".yml", encoding="utf-8") as wrong:
-        wrong.write(text)
-        wrong.flush()
-        done = play(INVENTORY, "site", "-i", wrong.name)
+    with extra_inventory(json.loads(text), INVENTORY.parent) as wrong:
+        done = play(INVENTORY, "site", "-i", wrong)
     assert done.status, name
     said = re.sub(r"\s+", " ", done.stdout)
     assert re.search(sentence, said), said[-2000:]

@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from _harness import ROOT, expect, expect_no_change, lab, main, play, succeed, wait
+from _harness import ROOT, expect, expect_no_change, lab, main, play, recreate, succeed, wait
 from cluster import Cluster
 from host import ssh_command
 from network import SILENT
@@ -98,9 +98,8 @@ class Tenant(Cluster):
 
 def foreign(inventory: Path) -> None:
     """Ceph is deployed without our roles, and its administrator runs the commands of the handbook."""
-    for one in (inventory.with_name("external-ceph"), inventory):
-        lab(one, "down")
-        lab(one, "up")
+    recreate(inventory.with_name("external-ceph"))
+    recreate(inventory)
     lab(inventory, "guest-image")
     shell(THEIRS, DEPLOY)
     commands = (ROOT / "docs/handbook/setup/external-ceph.md").read_text().split("\nThen:\n\n")[1].split("\n\n")[0]

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import json
 import re
-import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,7 +16,7 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from _harness import Played, expect, lab, main, play, succeed, wait
+from _harness import Played, expect, extra_inventory, main, play, recreate, succeed, wait
 from cluster import Cluster
 
 SLEEPERS = ("node4", "node5", "node6")
@@ -46,10 +45,8 @@ def undisturbed(inventory: Path) -> Iterator[Cluster]:
 
 def run(inventory: Path, playbook: str, *words: str, nodes: dict[str, Any] | None = None) -> Played:
     """Run a playbook with one more VM, and more variables of nodes."""
-    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        json.dump({"vms": {"hosts": {"new": {}}}, "nodes": nodes or {}}, file)
-        file.flush()
-        return play(inventory, playbook, "-i", file.name, *words)
+    with extra_inventory({"vms": {"hosts": {"new": {}}}, "nodes": nodes or {}}) as more:
+        return play(inventory, playbook, "-i", more, *words)
 
 
 def hours(cluster: Cluster, begin: int, end: int) -> list[str]:
@@ -81,8 +78,7 @@ def await_stages(cluster: Cluster, *wanted: str) -> None:
 
 def built(inventory: Path) -> None:
     """Create the lab."""
-    for words in ("down", "up"):
-        lab(inventory, words)
+    recreate(inventory)
     with Cluster(inventory, group="none", slow=4) as cluster:
         # With LAB_PACKAGES, it has the packages of a full member. apt installs and starts the other kind instead.
         cluster.on("node6", "apt-get remove -y corosync pacemaker", seconds=LONG)

@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from _harness import ROOT, expect, expect_no_change, lab, main, play, succeed, wait
+from _harness import ROOT, expect, expect_no_change, main, play, recreate, succeed, wait
 from cluster import Cluster
 
 from tests.unit.last_release import last_release
@@ -21,8 +21,7 @@ VMS = ("vm1", "vm2")
 
 def build_with_last_release(inventory: Path, *words: str) -> None:
     """Recreate the lab, and run the last release's site.yml."""
-    for verb in ("down", "up"):
-        lab(inventory, verb)
+    recreate(inventory)
     with tempfile.TemporaryDirectory() as clone:
         subprocess.run(f"git archive {last_release()} | tar -x -C {clone}", shell=True, cwd=ROOT, check=True)
         expect(not play(inventory, "site", *words, clone=Path(clone)).status, "site.yml of the last release fails")

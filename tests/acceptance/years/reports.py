@@ -16,7 +16,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from _harness import expect, lab, main, play, succeed, wait
+from _harness import expect, main, play, recreate, succeed, wait
 from cluster import Cluster
 
 MIB = 1024**2
@@ -108,8 +108,7 @@ def hardware(inventory: Path) -> Iterator[Cluster]:
 
 def built(inventory: Path) -> None:
     """A new cluster without a manager has a report at once."""
-    for words in ("down", "up"):
-        lab(inventory, words)
+    recreate(inventory)
     succeed(inventory, "site")
     since = time.monotonic()
     done = play(inventory, "report", "--check")

@@ -21,7 +21,7 @@ import drift
 import rooms
 import sampler
 import yaml
-from _harness import HALTING, ROOT, SEABIOS, expect, expect_no_change, lab, main, play, succeed, wait
+from _harness import HALTING, ROOT, SEABIOS, expect, expect_no_change, main, play, recreate, succeed, wait
 from machines import Machines
 from rooms import LONG, Rooms, ceph
 
@@ -87,8 +87,7 @@ def built(inventory: Path) -> None:
     tree = yaml.safe_load(rooms.variant(inventory, libvirt_cpu_overcommit=count, **PATIENT).read_text())
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
-    lab(HOSTS, "down")
-    lab(HOSTS, "up")
+    recreate(HOSTS)
     succeed(HOSTS, "site")
     # Later, Debian's own updates might reboot the node that writes.
     succeed(HOSTS, "rolling_update")

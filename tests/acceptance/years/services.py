@@ -17,7 +17,7 @@ from itertools import pairwise
 from pathlib import Path
 
 import yaml
-from _harness import expect, expect_no_change, lab, main, play, succeed, wait
+from _harness import expect, expect_no_change, lab, main, play, recreate, succeed, wait
 from cluster import Cluster
 
 ADDRESS, HERE, GUEST, LONG = "10.112.0.20", "node1", "guest", 600
@@ -85,8 +85,7 @@ def hand_over(cluster: Clients, names: str, *words: str) -> int:
 
 def built(inventory: Path) -> None:
     """One run builds the cluster with all services."""
-    for words in ("down", "up"):
-        lab(inventory, words)
+    recreate(inventory)
     succeed(inventory, "site")
     expect_no_change(inventory, "site")
     print("5 clients and 3 shares with the first site.yml; the second changes nothing")
