@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 from pathlib import Path
 from typing import Any
 
-from _harness import ROOT, succeed
+from _harness import succeed
 from testinfra.host import Host
 
 testinfra_hosts = ["ansible://nodes"]
-INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/kernel")) / "hosts"
 
 
 def volumes(host: Host) -> list[dict[str, Any]]:
@@ -69,12 +67,12 @@ def test_each_disk_has_as_many_osds_as_the_inventory_says(host: Host) -> None:
     assert {disks.count(disk) for disk in disks} == {variable(host, "ceph_osds_per_device", 1)}
 
 
-def test_a_disk_is_replaced_and_its_osd_keeps_its_id(host: Host) -> None:
+def test_a_disk_is_replaced_and_its_osd_keeps_its_id(host: Host, inventory: Path) -> None:
     before = of(host, "block")
     disk = before[0]["devices"][0]
     ids = sorted(volume["tags"]["ceph.osd_id"] for volume in before if volume["devices"][0] == disk)
     # Use the same disk again, wiped, instead of a new one.
-    succeed(INVENTORY, "replace_disk", "-e", f"osd={','.join(ids)} device={disk} wipe=true")
+    succeed(inventory, "replace_disk", "-e", f"osd={','.join(ids)} device={disk} wipe=true")
     after = [volume for volume in of(host, "block") if volume["devices"][0] == disk]
     assert sorted(volume["tags"]["ceph.osd_id"] for volume in after) == ids
     old = {volume["tags"]["ceph.osd_fsid"] for volume in before}

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 from pathlib import Path
 from typing import Any
 
 import pytest
-from _harness import ROOT, extra_inventory, play
+from _harness import extra_inventory, play
 from testinfra.host import Host
 
-INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/passthrough_smoke")) / "hosts"
 # Network interfaces are the only class with more than one device.
 NETWORK = "class=0200"
 
@@ -33,9 +31,9 @@ def guest(**variables: Any) -> dict[str, Any]:
 
 
 @pytest.fixture(scope="module")
-def addresses() -> dict[str, str]:
+def addresses(inventory: Path) -> dict[str, str]:
     """Return the PCI addresses of the storage VM's NVMe disk and of the interface that Ansible uses."""
-    node = Host.get_host("ansible://solo", ansible_inventory=str(INVENTORY), force_ansible=True)
+    node = Host.get_host("ansible://solo", ansible_inventory=str(inventory), force_ansible=True)
     paths = {"DISK": "/sys/bus/pci/drivers/vfio-pci/0000:*", "NIC": "$(readlink -f /sys/class/net/eno1/device/..)"}
     return {name: str(node.check_output(f"basename {path}")).strip() for name, path in paths.items()}
 
@@ -75,12 +73,14 @@ def addresses() -> dict[str, str]:
         ),
     ],
 )
-def test_bad_input(addresses: dict[str, str], name: str, change: dict[str, Any], sentence: str) -> None:
+def test_bad_input(
+    inventory: Path, addresses: dict[str, str], name: str, change: dict[str, Any], sentence: str
+) -> None:
     text = json.dumps(change)
     for word, address in addresses.items():
         text, sentence = text.replace(word, address), sentence.replace(word, re.escape(address))
-    with extra_inventory(json.loads(text), INVENTORY.parent) as wrong:
-        done = play(INVENTORY, "site", "-i", wrong)
+    with extra_inventory(json.loads(text), inventory.parent) as wrong:
+        done = play(inventory, "site", "-i", wrong)
     assert done.status, name
     said = re.sub(r"\s+", " ", done.stdout)
     assert re.search(sentence, said), said[-2000:]

@@ -9,7 +9,6 @@ emulation.
 from __future__ import annotations
 
 import json
-import os
 import socket
 import threading
 import time
@@ -21,10 +20,9 @@ from typing import Any
 
 import pytest
 import qmp
-from _harness import ROOT, play
+from _harness import play
 from testinfra.host import Host
 
-INVENTORY = Path(os.environ.get("MOLECULE_SCENARIO_DIRECTORY", ROOT / "molecule/vlans")) / "hosts"
 JUMBO = 9000 - 28  # payload without the headers of IPv4 and ICMP
 LAB = Path.home() / ".cache/cairn-lab/labs"
 PINGS = 600  # enough to still run when the link fails
@@ -169,7 +167,7 @@ class Probe:
 
 
 def test_a_change_that_cuts_the_node_off_is_taken_back(
-    nodes: list[Host], capsys: pytest.CaptureFixture[str], tmp_path: Path
+    inventory: Path, nodes: list[Host], capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
     node, known = nodes[0], variables(nodes[0])
     # eno4 connects the nodes with each other, but not with the controller.
@@ -179,7 +177,7 @@ def test_a_change_that_cuts_the_node_off_is_taken_back(
     own = {"network_bridges": wrong, "network_rollback_timeout": ROLLBACK}
     (tmp_path / "wrong.json").write_text(json.dumps({"all": {"hosts": {known["inventory_hostname"]: own}}}))
     probe = Probe(known["ansible_host"])
-    done = play(INVENTORY, "site", "--limit", known["inventory_hostname"], "-i", str(tmp_path / "wrong.json"))
+    done = play(inventory, "site", "--limit", known["inventory_hostname"], "-i", str(tmp_path / "wrong.json"))
     probe.close()
     with capsys.disabled():
         print(f"\n{known['inventory_hostname']} was unreachable for {probe.silence:.0f} s")
