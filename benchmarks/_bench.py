@@ -85,19 +85,9 @@ def table(figures: list[Object]) -> str:
     rows = [("metric", "value", "unit", "runs", "compared with", "factor", "target", "note")]
     for figure in figures:
         factor = f"{figure['factor']:g}x" if "factor" in figure else ""
-        rest = [str(figure.get(key, "")) for key in ("target", "note")]
-        runs = str(len(figure["runs"]))
-        rows.append(
-            (
-                figure["metric"],
-                f"{figure['value']:g}",
-                figure["unit"],
-                runs,
-                figure.get("compared_with", ""),
-                factor,
-                *rest,
-            )
-        )
+        measured = (figure["metric"], f"{figure['value']:g}", figure["unit"], str(len(figure["runs"])))
+        remarks = (figure.get("compared_with", ""), factor, figure.get("target", ""), figure.get("note", ""))
+        rows.append(measured + remarks)
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
     return "\n".join(
         "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows
@@ -147,6 +137,13 @@ def seconds(task: Object, hosts: str = "nodes[0]", **variables: Any) -> float:
     # The ping opens the connection, so that it doesn't count.
     results = play([{"ansible.builtin.ping": {}}, task], hosts, **variables)
     return float(results[-1]["seconds"])
+
+
+def script(name: str, *words: object) -> Any:
+    """Run a program of the folder files on the first node; return the JSON object that it prints."""
+    command = " ".join(map(str, (ROOT / "benchmarks/files" / name, *words)))
+    results = play([{"ansible.builtin.script": {"cmd": command, "executable": "/usr/bin/python3"}}])
+    return json.loads(next(line for line in results[-1]["result"]["stdout"].splitlines() if line.startswith("{")))
 
 
 def install_measure(hosts: str) -> None:

@@ -5,24 +5,13 @@ Needs a converged lab with backup_repository, whose programs this uses with a re
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
-from _bench import Bench, play
-
-PROGRAM = {
-    "ansible.builtin.script": {
-        "cmd": f"{Path(__file__).parent}/files/backup_node.py",
-        "executable": "/usr/bin/python3",
-    }
-}
+from _bench import Bench, script
 
 
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("backup")
-    lines = play([PROGRAM])[-1]["result"]["stdout"].splitlines()
-    found = json.loads(next(line for line in lines if line.startswith("{")))
+    found = script("backup_node.py")
     stdin = bench.add("second backup by restic --stdin", [found["stdin"]], "s")
     export = bench.add("rbd export", [found["export"]], "s")
     bench.add("first backup", found["first"], "s")

@@ -5,10 +5,7 @@ Needs a converged lab. Defines the domains bench-* on the first node, never star
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
-from _bench import Bench, Object, play, process, repeat, seconds
+from _bench import Bench, Object, play, process, repeat, script, seconds
 
 COUNT = 1000
 SAMPLE = 20
@@ -36,12 +33,6 @@ LOOP: Object = {
     "community.libvirt.virt": {"command": "define", "xml": XML},
     "loop": list(range(COUNT, COUNT + SAMPLE)),
 }
-LISTING: Object = {
-    "ansible.builtin.script": {
-        "cmd": str(Path(__file__).parent / "files/list_domains.py"),
-        "executable": "/usr/bin/python3",
-    }
-}
 
 
 def remove() -> float:
@@ -58,7 +49,7 @@ def fresh() -> float:
 
 def listed() -> float:
     """Return the seconds that libvirt itself takes."""
-    return float(json.loads(play([LISTING])[-1]["result"]["stdout"])["seconds"])
+    return float(script("list_domains.py")["seconds"])
 
 
 def measure(bench: Bench) -> None:

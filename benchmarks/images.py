@@ -6,11 +6,9 @@ measured programs, and three copies triple their work. Needs a converged lab. Cr
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
 from typing import Any
 
-from _bench import Bench, Object, play, process, repeat, seconds
+from _bench import Bench, Object, play, process, repeat, script, seconds
 
 COUNT = 500
 SAMPLE = 20
@@ -21,12 +19,6 @@ SHELL = "for i in $(seq {count}); do rbd create --size 1G {pool}/shell-$i || exi
 LOOP: Object = {
     "ansible.builtin.command": f"rbd create --size 1G {POOL}/loop-{{{{ item }}}}",
     "loop": list(range(SAMPLE)),
-}
-LIBRBD: Object = {
-    "ansible.builtin.script": {
-        "cmd": f"{Path(__file__).parent}/files/create_images.py {POOL} {COUNT}",
-        "executable": "/usr/bin/python3",
-    }
 }
 
 
@@ -69,7 +61,7 @@ def fresh(copies: int, task: Object, **variables: Any) -> float:
 def librbd(copies: int) -> float:
     """Return the seconds that librbd itself takes, with as many threads as the module."""
     pool("present", copies)
-    return float(json.loads(play([LIBRBD])[-1]["result"]["stdout"])["seconds"])
+    return float(script("create_images.py", POOL, COUNT)["seconds"])
 
 
 def creation(bench: Bench, copies: int, turns: int) -> None:

@@ -11,7 +11,7 @@ import argparse
 import time
 
 from _bench import INVENTORY, Bench, Object, ansible, play, process, repeat, seconds
-from _harness import HALTING, SEABIOS, lab
+from _harness import HALTING, SEABIOS, lab, wait
 
 MEMBERS = "{{ groups['nodes'] }}"
 # VirtualDomain needs a domain's XML in a file on each node. If it only monitors, the name is enough.
@@ -66,10 +66,8 @@ def usage() -> float:
 
 def wait_idle() -> None:
     """Wait until Pacemaker has nothing to do."""
-    deadline = time.monotonic() + SETTLE_SECONDS
-    while not play([{"cairn.hci.settle": {"timeout": 0}}])[-1]["result"]["settled"]["idle"]:
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"Pacemaker is still busy after {SETTLE_SECONDS:.0f} s")
+    settle = {"cairn.hci.settle": {"timeout": 0}}
+    wait(lambda: [] if play([settle])[-1]["result"]["settled"]["idle"] else ["Pacemaker is busy"], SETTLE_SECONDS)
 
 
 def watched() -> float:
