@@ -2,8 +2,8 @@
 
     PYTHONPATH=tests/faults python tests/acceptance/edits.py INVENTORY [FIRST]
 
-The inventory needs at least three nodes and the bridge lan. The edits concern the VM ``app`` (or $GUEST), which has
-vm_node and a disk of 4GiB; if it is missing, it is created first.
+The inventory needs at least three nodes and the bridge lan. The edits concern the VM ``app``, which has vm_node
+and a disk of 4GiB; if it is missing, it is created first.
 Each entry of EDITS has the new values for the inventory, the tasks that must change something, what the diffs must
 show, and the expected output of commands on the guest and its node. New vcpus are checked with libvirt, because an
 emulated guest only sees them after a restart (Linux hotplugs them only if it detects a hypervisor).
@@ -26,7 +26,7 @@ import yaml
 from _harness import Outcome, play, report
 from host import ssh_command
 
-GUEST, HOME, AWAY = os.environ.get("GUEST", "app"), 1, 2
+GUEST, HOME, AWAY = "app", 1, 2
 BOOT, UUID = "cat /proc/sys/kernel/random/boot_id", 36
 
 
@@ -249,7 +249,7 @@ class Cluster:
 
     def play(self) -> str:
         """Run site.yml and return its output. The manager is left out, because it commits every edit."""
-        return play(self.path, "site", "--diff", "--skip-tags=manager", *sys.argv[3:]).stdout
+        return play(self.path, "site", "--diff", "--skip-tags=manager").stdout
 
 
 def changed(output: str) -> tuple[list[str], list[str]]:

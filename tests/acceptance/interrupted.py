@@ -1,17 +1,16 @@
 """Kill ansible-playbook at random moments of a first run, and check that the result is the same as without kills.
 
-    interrupted.py INVENTORY [--kills 10] [--seed 1] [--power-cut] [--reference FILE]
+    interrupted.py INVENTORY [--kills 10] [--seed 1] [--power-cut]
 
 The lab of INVENTORY is recreated twice. The first run is undisturbed and yields the times of the tasks and the final
-state. With --reference, both are saved in FILE and reused the next time. On the second lab, the whole process group
-gets SIGKILL at random moments, spread evenly over the run; after each kill, site.yml is started again at once.
---power-cut also cuts the power of a node while it unpacks packages. The exit status is 1 if the final states differ.
+state. On the second lab, the whole process group gets SIGKILL at random moments, spread evenly over the run; after each
+kill, site.yml is started again at once. --power-cut also cuts the power of a node while it unpacks packages. The exit
+status is 1 if the final states differ.
 """
 
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import queue
 import random
@@ -168,27 +167,21 @@ def state(inventory: Path) -> dict[str, list[str]]:
     }
 
 
-def reference(inventory: Path, file: Path | None) -> dict[str, Any]:
+def reference(inventory: Path) -> dict[str, Any]:
     """Return the times and the final state of an undisturbed run."""
-    if file and file.exists():
-        kept: dict[str, Any] = json.loads(file.read_text())
-        return kept
     recreate(inventory)
     lines = Run(inventory).end()
     times = [(second, name) for second, line in lines if (name := task_of(line))]
-    found = {"seconds": lines[-1][0], "tasks": times, "state": state(inventory)}
-    if file:
-        file.write_text(json.dumps(found, indent=1))
-    return found
+    return {"seconds": lines[-1][0], "tasks": times, "state": state(inventory)}
 
 
-def moments(times: list[list[Any]], seconds: float, kills: int, draw: random.Random) -> list[tuple[str, float]]:
+def moments(times: list[tuple[float, str]], seconds: float, kills: int, draw: random.Random) -> list[tuple[str, float]]:
     """Return a task and an offset for each kill. The run is divided into equal parts with one kill each."""
     found = []
     for number in range(kills):
         moment = seconds * (number + draw.random()) / kills
         start, task = max((entry for entry in times if entry[0] <= moment), default=times[0])
-        found.append((str(task), max(0.0, moment - float(start))))
+        found.append((task, max(0.0, moment - start)))
     return found
 
 
@@ -245,10 +238,9 @@ def main() -> int:
     top.add_argument("--kills", type=int, default=10)
     top.add_argument("--seed", type=int, default=1)
     top.add_argument("--power-cut", action="store_true")
-    top.add_argument("--reference", type=Path)
     options = top.parse_args()
     inventory = options.inventory.resolve()
-    known = reference(inventory, options.reference)
+    known = reference(inventory)
     disturbed(inventory, options, known)
     same = compare(known["state"], state(inventory))
     print("\nsame final state" if same else "\nDIFFERENT final states")
