@@ -1,12 +1,11 @@
 ---
 - name: Change the domain
-  cairn.hci.domain:
+  cairn.hci.domain: &change
     domains: ["{{ {'name': 'cairn-test'} | combine(domain_change) }}"]
   register: domain_first
 
 - name: Change the domain again
-  cairn.hci.domain:
-    domains: ["{{ {'name': 'cairn-test'} | combine(domain_change) }}"]
+  cairn.hci.domain: *change
   register: domain_second
 
 - name: Check that the domain changed once, without a restart

@@ -1,6 +1,6 @@
 ---
 - name: Define the domain in check mode
-  cairn.hci.domain:
+  cairn.hci.domain: &define
     domains: ["{{ domain_options | combine({'power': 'running'}) }}"]
   check_mode: true
   register: domain_check
@@ -11,13 +11,11 @@
   register: domain_none
 
 - name: Define the domain
-  cairn.hci.domain:
-    domains: ["{{ domain_options | combine({'power': 'running'}) }}"]
+  cairn.hci.domain: *define
   register: domain_new
 
 - name: Define the domain again
-  cairn.hci.domain:
-    domains: ["{{ domain_options | combine({'power': 'running'}) }}"]
+  cairn.hci.domain: *define
   register: domain_again
 
 - name: Check that the domain was defined once and runs

@@ -23,7 +23,7 @@
   changed_when: true
 
 - name: Write the cloud-init seed
-  cairn.hci.cloud_init_seed:
+  cairn.hci.cloud_init_seed: &seed
     name: cairn-test
     file: "{{ domain_directory }}/seed.iso"
     user_data: {hostname: cairn-test}
@@ -31,11 +31,7 @@
   register: domain_seed
 
 - name: Write the cloud-init seed again
-  cairn.hci.cloud_init_seed:
-    name: cairn-test
-    file: "{{ domain_directory }}/seed.iso"
-    user_data: {hostname: cairn-test}
-    network_config: {version: 2, ethernets: {}}
+  cairn.hci.cloud_init_seed: *seed
   register: domain_seed_again
 
 - name: Check that the seed was written once

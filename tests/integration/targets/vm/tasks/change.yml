@@ -1,18 +1,16 @@
 ---
 - name: Change the VM in check mode
-  cairn.hci.vm:
+  cairn.hci.vm: &change
     vms: ["{{ vm_test_options | combine(vm_test_change) }}"]
   check_mode: true
   register: vm_test_check
 
 - name: Change the VM
-  cairn.hci.vm:
-    vms: ["{{ vm_test_options | combine(vm_test_change) }}"]
+  cairn.hci.vm: *change
   register: vm_test_first
 
 - name: Change the VM again
-  cairn.hci.vm:
-    vms: ["{{ vm_test_options | combine(vm_test_change) }}"]
+  cairn.hci.vm: *change
   register: vm_test_second
 
 - name: Check that the VM changed once, as predicted, without a restart

@@ -6,7 +6,7 @@
       - {name: cairn-test.data, pool: "{{ vm_test_pool }}", size: 1GiB}
 
 - name: Create the VM in check mode
-  cairn.hci.vm:
+  cairn.hci.vm: &create
     vms: ["{{ vm_test_options }}"]
   check_mode: true
   register: vm_test_check
@@ -19,13 +19,11 @@
   register: vm_test_none
 
 - name: Create the VM
-  cairn.hci.vm:
-    vms: ["{{ vm_test_options }}"]
+  cairn.hci.vm: *create
   register: vm_test_new
 
 - name: Create the VM again
-  cairn.hci.vm:
-    vms: ["{{ vm_test_options }}"]
+  cairn.hci.vm: *create
   register: vm_test_again
 
 - name: List the transient domains of the VM's node

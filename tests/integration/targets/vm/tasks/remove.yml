@@ -1,21 +1,17 @@
 ---
 - name: Remove the VM in check mode
-  cairn.hci.vm:
+  cairn.hci.vm: &remove
     name: cairn-test
     state: absent
   check_mode: true
   register: vm_test_check
 
 - name: Remove the VM
-  cairn.hci.vm:
-    name: cairn-test
-    state: absent
+  cairn.hci.vm: *remove
   register: vm_test_gone
 
 - name: Remove the VM again
-  cairn.hci.vm:
-    name: cairn-test
-    state: absent
+  cairn.hci.vm: *remove
   register: vm_test_gone_again
 
 - name: List resources, definitions, domains and images
