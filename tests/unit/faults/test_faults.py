@@ -125,7 +125,8 @@ def test_a_lock_does_not_return(clients: list[str], wrong: int) -> None:
 
 
 def test_every_step_is_an_action() -> None:
-    assert {step[0] for scenario in SCENARIOS for step in scenario.fault + scenario.heal} <= ACTIONS.keys()
+    steps = [step for scenario in SCENARIOS for step in scenario.before + scenario.fault + scenario.heal]
+    assert {step[0] for step in steps} <= ACTIONS.keys()
     assert len({scenario.name for scenario in SCENARIOS}) == len(SCENARIOS)
 
 
