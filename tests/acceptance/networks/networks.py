@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
+import os
 import re
 import socket
 import subprocess
@@ -428,12 +429,15 @@ def removed(lab: Networks) -> str:
 
 def unused(lab: Networks) -> str:
     """Without isolated networks, their roles do nothing, and cost no time."""
+    # Our own callback would hide the tasks that run and change nothing.
+    os.environ.update(ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_DISPLAY_SKIPPED_HOSTS="false")
     times: dict[str, list[float]] = {"": [], "ovn,dns": []}
     for skipped in [*times] * 3:
         start = time.monotonic()
         output = lab.site(without_networks, f"--skip-tags={skipped}")
         times[skipped].append(time.monotonic() - start)
-        expect(not re.search(r"TASK \[cairn.hci.(ovn|dns) ", output), "a task of their roles has run")
+        ran = re.findall(r"TASK \[cairn.hci.(?:ovn|dns) : (?!Validating arguments)(.*)\]", output)
+        expect(not ran, f"these tasks of their roles have run: {ran}")
     whole, bare = map(min, times.values())
     figure = f"no task of theirs runs; {whole:.1f} s with their roles, {bare:.1f} s without"
     expect(whole <= 1.1 * bare, figure)
