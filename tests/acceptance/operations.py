@@ -114,7 +114,7 @@ def migration(cluster: Cluster) -> str:
             succeed(cluster.inventory, "vm/migrate", "-e", f"vms={GUEST}", "-e", f"to={node}")
         expect(cluster.where()[GUEST] == node, f"{GUEST} is not on {node}")
         gaps += gap
-    expect(cluster.boot(GUEST) == boot, "the guest was restarted")
+    expect(boot and cluster.boot(GUEST) == boot, f"{GUEST} was restarted, or does not answer")
     cluster.ask(GUEST, "pkill -f dev/shm/x; rm -f /dev/shm/x")
     return "longest interruption per migration: " + ", ".join(f"{gap:.2f} s" for gap in gaps)
 
@@ -197,7 +197,7 @@ def rolling_reboot(cluster: Cluster) -> str:
     expect(all(after[node] != before[node] for node in cluster.nodes), "a node was not rebooted")
     expect(after[cluster.nodes[0]] == middle[cluster.nodes[0]], "the first node was rebooted twice")
     expect(after[second] == middle[second], "the second node was rebooted twice")
-    expect(cluster.boot(GUEST) == guest, f"{GUEST} was restarted")
+    expect(guest and cluster.boot(GUEST) == guest, f"{GUEST} was restarted, or does not answer")
     return f"{time.monotonic() - begin:.0f} s for three nodes, interrupted once"
 
 
