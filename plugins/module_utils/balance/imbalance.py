@@ -8,7 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from math import sqrt
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import NodeSize, VmGroup
@@ -57,6 +57,12 @@ class Usage:
         linear = (self.used[taker] - self.mean) * more - (self.used[giver] - self.mean) * less
         return self.variance, 2 * linear / count, (less**2 + more**2) / count - ((more - less) / count) ** 2
 
+    def lowest(self, source: str, target: str, most: float) -> float:
+        """Return the lowest standard deviation that moving up to this amount between two nodes can lead to."""
+        a, b, c = self.parabola(source, target)
+        amount = min(-b / (2 * c), most) if b < 0 < c else 0.0
+        return sqrt(max(a + amount * (b + amount * c), 0.0))
+
 
 class Imbalance:
     """The sum of four standard deviations, in percentage points.
@@ -82,8 +88,11 @@ class Imbalance:
             self._add(group, group.node, 1)
         self.value = self._update()
 
+    def _amounts(self, group: VmGroup) -> Iterator[tuple[Usage, float]]:
+        return zip(self.parts, (group.memory, group.vcpus, group.load, group.memory), strict=True)
+
     def _add(self, group: VmGroup, node: str, sign: int) -> None:
-        for part, amount in zip(self.parts, (group.memory, group.vcpus, group.load, group.memory), strict=True):
+        for part, amount in self._amounts(group):
             part.add(node, sign * amount)
 
     def _update(self) -> float:
@@ -104,14 +113,17 @@ class Imbalance:
 
     def adding(self, group: VmGroup, node: str) -> float:
         """Return what the imbalance would be if VMs started on a node."""
-        amounts = (group.memory, group.vcpus, group.load, group.memory)
-        return sum(part.adding(node, amount) for part, amount in zip(self.parts, amounts, strict=True))
+        return sum(part.adding(node, amount) for part, amount in self._amounts(group))
 
     def ranking(self, memory: float, vcpus: float, load: float) -> list[str]:
         """Return the nodes, first the one that a VM of this size should leave most."""
         slopes = [part.slopes(amount) for part, amount in zip(self.parts, (memory, vcpus, load, memory), strict=True)]
         ranked = sorted(zip(map(sum, zip(*slopes, strict=True)), self.memory.places, strict=True), reverse=True)
         return [node for _slope, node in ranked]
+
+    def gain_limit(self, source: str, target: str, largest: VmGroup) -> float:
+        """Return what no migration between two nodes can beat, if no VMs exceed `largest` in anything."""
+        return self.value - sum(part.lowest(source, target, amount) for part, amount in self._amounts(largest))
 
     def gains(self, source: str, target: str, sizes: list[tuple[int, int, float, int]]) -> list[float]:
         """Return the gain per migration for groups of VMs, each given as memory, vcpus, load and number of VMs.

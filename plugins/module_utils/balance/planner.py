@@ -36,6 +36,12 @@ DETOURS = 1000
 NOTICEABLE = 1e-5
 
 
+def largest(groups: Sequence[VmGroup]) -> VmGroup:
+    """Return an imaginary VM with the most memory, vcpus and load of any of these."""
+    memory, vcpus, load = map(max, zip(*((group.memory, group.vcpus, group.load) for group in groups), strict=True))
+    return VmGroup((), "", memory, vcpus, load)
+
+
 class Planner:
     """A plan in the making. Groups of VMs are known by their position in the list."""
 
@@ -57,6 +63,7 @@ class Planner:
         for number, group in enumerate(groups):
             self.reserve(group, group.node, 1)
             self.movable[group.node].append(number)
+        self.largest = {node: largest([groups[number] for number in own]) for node, own in self.movable.items() if own}
         # On each node, VMs with this much memory or more would take room that a failover needs.
         self.too_large = dict.fromkeys(self.nodes, inf)
         failover = self.failover()
@@ -128,6 +135,8 @@ class Planner:
         """Return the best migration on these routes that gains more than `least`."""
         found = None
         for source, target in routes:
+            if self.imbalance.gain_limit(source, target, self.largest[source]) < least - NOTICEABLE:
+                continue
             numbers = self.movable[source]
             gains = self.imbalance.gains(source, target, [self.sizes[number] for number in numbers])
             if max(gains) > least:
@@ -182,7 +191,7 @@ class Planner:
         self.barred = numbers[0] if len(numbers) > 1 else None
         self.descend()
         self.barred = None
-        if self.cost() >= cost:
+        if self.cost() >= cost and self.moves != moves:
             self.restore(moves)
 
     def descend(self) -> None:

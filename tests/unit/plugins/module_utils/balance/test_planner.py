@@ -6,6 +6,7 @@ import operator
 import random
 from collections import Counter
 from dataclasses import replace
+from itertools import product
 from typing import Any
 
 import pytest
@@ -18,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import choose_nodes
-from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import NOTICEABLE, balancing_moves, largest
 
 
 def nodes(*memories: int, racks: str = "") -> list[NodeSize]:
@@ -112,6 +113,16 @@ def test_only_vms_that_can_leave_a_domain_must_fit(among: frozenset[str] | None,
     cluster = [NodeSize(name, 8, 8, 8, rack, fails_with_domain=True) for name, rack in zip("abc", "xxy", strict=True)]
     groups = [VmGroup((node,), node, 5, 1, among=among, apart=(ApartLabel("web", strict=strict),)) for node in "ab"]
     assert (frozenset("ab") in failures(cluster, groups)) == planned
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_no_migration_gains_more_than_the_limit_of_its_route(seed: int) -> None:
+    cluster, groups = random_cluster(random.Random(seed))
+    imbalance = Imbalance(cluster, groups)
+    for group, target in product(groups, cluster):
+        after = [replace(one, node=target.name) if one == group else one for one in groups]
+        gain = imbalance.value - Imbalance(cluster, after).value
+        assert gain < imbalance.gain_limit(group.node, target.name, largest(groups)) + NOTICEABLE
 
 
 def stranded(cluster: list[NodeSize], groups: list[VmGroup]) -> list[int]:
