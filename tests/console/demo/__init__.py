@@ -9,45 +9,24 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import Any
 
-from cairn.server.access import Users
-from cairn.server.access.person import People
-from cairn.server.inventory import Changes, Inventory
-from cairn.server.inventory.first import adopt
 from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue
-from cairn.server.settings import Settings
 
-from tests.unit.manager.demo.manager import KEY, USERS
-from tests.unit.manager.demo.parts import DemoNewcomers
+from tests.unit.manager.demo.manager import KEY, assemble, demo_inventory
 
 from .cluster import PlayedCluster
 from .runs import PlayedRuns
 
-HERE = Path(__file__).parent
 NEWCOMER = "192.0.2.14"
 
 
 def create(home: Path) -> Manager:
     """Return a manager that keeps its files in a folder."""
-    share = Path(os.environ.get("CAIRN_SHARE", "/usr/share"))
-    settings = Settings(home=home, users=home / "users.json", collections=HERE.parents[2] / "collections", share=share)
-    settings.waiting = home / "waiting"
-    settings.waiting.mkdir()
+    inventory = demo_inventory(home)
+    settings, cluster = inventory.settings, PlayedCluster(inventory)
+    settings.share = Path(os.environ.get("CAIRN_SHARE", "/usr/share"))
     # A report from the future never gets old.
     (settings.waiting / NEWCOMER).write_text(KEY)
     os.utime(settings.waiting / NEWCOMER, (0, 1 << 32))
-    settings.users.write_text(People(users=USERS).model_dump_json())
-    laptop = home / "laptop"
-    laptop.mkdir()
-    (laptop / "hosts").write_bytes((HERE / "hosts").read_bytes())
-    adopt(settings, laptop)
-    catalogue, inventory = Catalogue(settings), Inventory(settings)
-    cluster = PlayedCluster(inventory)
-    runs = PlayedRuns(catalogue, cluster)
-    played: Any = runs
-    changes = Changes(inventory, played)
-    shown: Any = cluster
-    users, newcomers = Users(settings, inventory, shown), DemoNewcomers(settings, inventory, shown)
-    return Manager(settings, catalogue, inventory, played, changes, shown, users, newcomers)
+    return assemble(inventory, PlayedRuns(Catalogue(settings), cluster), cluster)

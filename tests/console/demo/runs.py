@@ -32,7 +32,7 @@ class PlayedRuns(DemoRuns):
         self._runs = {name: run.model_copy(update={"change": ""}) for name, run in self._runs.items()}
 
     def start(self, verb: str, answers: dict[str, Any], user: User, **more: Any) -> Run:
-        chosen, given = self._catalogue.verb(verb), self._catalogue.answers(verb, answers)
+        chosen, given = self.catalogue.verb(verb), self.catalogue.answers(verb, answers)
         more.pop("tags", None)
         named = [given.get(question.name) for question in chosen.questions if question.type in ("vm", "vms", "node")]
         run = Run(

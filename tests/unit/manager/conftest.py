@@ -1,4 +1,4 @@
-"""An inventory as people bring it to the manager."""
+"""An inventory as people bring it to the manager, and a manager with the demo's cluster."""
 
 from __future__ import annotations
 
@@ -6,12 +6,17 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from cairn.server.app import create_app
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.first import adopt
 from cairn.server.inventory.reader import Reader
+from cairn.server.manager import Manager
 from cairn.server.settings import Settings
+from fastapi.testclient import TestClient
 
-ROOT = Path(__file__).parents[3]
+from .demo.manager import ROOT, demo_manager
+
+Visit = Callable[..., TestClient]
 HOSTS = """\
 nodes:
   hosts:
@@ -67,3 +72,26 @@ def bring(tmp_path: Path, reader: Reader) -> Callable[[dict[str, str]], Inventor
 def inventory(bring: Callable[[dict[str, str]], Inventory]) -> Inventory:
     """The inventory of a small cluster."""
     return bring({"hosts": HOSTS})
+
+
+@pytest.fixture
+def manager(tmp_path: Path, reader: Reader) -> Manager:
+    """Return the parts of the demo's manager."""
+    return demo_manager(tmp_path, reader)
+
+
+@pytest.fixture
+def visit(manager: Manager) -> Iterator[Visit]:
+    """Return a new visitor of the server; with a name, one who uses this user's token."""
+    app = create_app(manager.settings, manager)
+    with TestClient(app, "https://cairn") as first:
+
+        def arrive(name: str = "", address: str = "192.0.2.1") -> TestClient:
+            client = TestClient(app, "https://cairn", client=(address, 1), follow_redirects=False)
+            client.portal = first.portal
+            if name:
+                person = next(person for person in manager.users.people.users if person.name == name)
+                client.headers["Authorization"] = f"Bearer {manager.users.start(person, 'test')}"
+            return client
+
+        yield arrive

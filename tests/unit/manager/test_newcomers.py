@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,33 +13,20 @@ from ansible_collections.cairn.hci.plugins.modules.server_info import discover
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
 from cairn.errors import Conflict
 from cairn.models import NodeState
-from cairn.server.app import create_app
 from cairn.server.manager import Manager
 from cairn.server.newcomers import next_name, offer
 from fastapi.testclient import TestClient
 
+from .conftest import Visit
 from .demo import story
-from .demo.manager import KEY, demo_manager
+from .demo.manager import KEY
 
 NEW, NODE1, NODE2, VM = "192.0.2.14", "192.0.2.11", "192.0.2.12", "192.0.2.101"
 
 
 @pytest.fixture
-def manager(tmp_path: Path) -> Manager:
-    (tmp_path / "waiting").mkdir()
-    return demo_manager(tmp_path, real=True)
-
-
-@pytest.fixture
-def client(manager: Manager) -> Iterator[TestClient]:
-    with TestClient(create_app(manager.settings, manager), "https://cairn", follow_redirects=False) as found:
-        yield act_as(manager, found, "ops1")
-
-
-def act_as(manager: Manager, client: TestClient, name: str) -> TestClient:
-    person = next(person for person in manager.users.people.users if person.name == name)
-    client.headers["Authorization"] = f"Bearer {manager.users.start(person, 'test')}"
-    return client
+def client(visit: Visit) -> TestClient:
+    return visit("ops1")
 
 
 def report(manager: Manager, address: str, key: str = KEY) -> str:
@@ -127,14 +113,15 @@ def test_nobody_passes_for_a_node_that_answers_or_a_vm(manager: Manager, client:
     assert client.post(f"/api/v1/newcomers/{NODE1}/accept", json={"host_key": shown}).status_code == 404
 
 
-def test_only_the_key_that_somebody_has_compared_is_trusted(manager: Manager, client: TestClient) -> None:
+def test_only_the_key_that_somebody_has_compared_is_trusted(manager: Manager, client: TestClient, visit: Visit) -> None:
     shown, known = report(manager, NEW), manager.settings.home / ".ssh/known_hosts"
     assert client.get(f"/newcomers/{NEW}/node").status_code == 409
     for name in ("ops2", "shop1"):
-        assert act_as(manager, client, name).post(f"/newcomers/{NEW}", data={"host_key": shown}).status_code == 403
-        assert client.post(f"/api/v1/newcomers/{NEW}/accept", json={"host_key": shown}).status_code == 403
+        other = visit(name)
+        assert other.post(f"/newcomers/{NEW}", data={"host_key": shown}).status_code == 403
+        assert other.post(f"/api/v1/newcomers/{NEW}/accept", json={"host_key": shown}).status_code == 403
     report(manager, NEW, f"{KEY[:-1]}b")
-    assert act_as(manager, client, "ops1").post(f"/newcomers/{NEW}", data={"host_key": shown}).status_code == 409
+    assert client.post(f"/newcomers/{NEW}", data={"host_key": shown}).status_code == 409
     assert not known.exists()
     known.parent.mkdir()
     known.write_text(f"{NEW} ssh-ed25519 {KEY[:-1]}c\n")
@@ -164,9 +151,9 @@ def test_a_server_is_confirmed(manager: Manager, client: TestClient, address: st
     assert [(run.verb, run.check) for run in manager.runs.list(limit=2)] == [(verb, False), (verb, True)]
 
 
-def test_a_vm_gets_no_new_server(manager: Manager, client: TestClient) -> None:
+def test_a_vm_gets_no_new_server(visit: Visit) -> None:
     edit = {"host": "web1", "settings": {"vm_power": "stopped"}, "replaced": True}
-    answer = act_as(manager, client, "shop1").post("/api/v1/changes", json={"edits": [edit]})
+    answer = visit("shop1").post("/api/v1/changes", json={"edits": [edit]})
     assert (answer.status_code, "can't get a new server" in answer.text) == (422, True)
 
 

@@ -1,4 +1,4 @@
-"""A server with the demo's cluster."""
+"""The demo's manager on a port of this machine."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import os
 import subprocess
 import sys
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,35 +14,9 @@ import pytest
 import uvicorn
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from cairn.server.app import create_app
-from cairn.server.manager import Manager
-from fastapi.testclient import TestClient
+from cairn.server.inventory.reader import Reader
 
 from ..demo.manager import TOKEN, demo_manager
-
-Visit = Callable[..., TestClient]
-
-
-@pytest.fixture
-def manager(tmp_path: Path) -> Manager:
-    """Return the parts of a manager."""
-    return demo_manager(tmp_path)
-
-
-@pytest.fixture
-def visit(manager: Manager) -> Iterator[Visit]:
-    """Return a new visitor of the server; with a name, one who uses this user's token."""
-    app = create_app(manager.settings, manager)
-    with TestClient(app, "https://cairn") as first:
-
-        def arrive(name: str = "", address: str = "192.0.2.1") -> TestClient:
-            client = TestClient(app, "https://cairn", client=(address, 1), follow_redirects=False)
-            client.portal = first.portal
-            if name:
-                person = next(person for person in manager.users.people.users if person.name == name)
-                client.headers["Authorization"] = f"Bearer {manager.users.start(person, 'test')}"
-            return client
-
-        yield arrive
 
 
 @dataclass(frozen=True)
@@ -68,10 +42,10 @@ class Server:
 
 
 @pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    """Serve the demo, with a real inventory."""
+def server(tmp_path_factory: pytest.TempPathFactory, reader: Reader) -> Iterator[Server]:
+    """Serve the demo."""
     home = tmp_path_factory.mktemp("server")
-    manager = demo_manager(home, real=True)
+    manager = demo_manager(home, reader)
     certify(home)
     manager.settings.certificate = home / "chain.pem"
     config = uvicorn.Config(

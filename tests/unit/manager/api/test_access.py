@@ -17,7 +17,7 @@ from fastapi.testclient import TestClient
 from starlette.routing import Route
 from starlette.websockets import WebSocketDisconnect
 
-from .conftest import Visit
+from ..conftest import Visit
 
 ME = "/api/v1/users/me"
 SERIAL = "wss://cairn/api/v1/vms/web1/serial"

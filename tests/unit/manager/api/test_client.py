@@ -39,12 +39,12 @@ def test_events_follow_the_cluster(cairn: Cairn) -> None:
 
 def test_a_change_from_its_proposal_to_the_way_back(cairn: Cairn) -> None:
     change = cairn.propose(Edit(host="mail1", settings={"vm_memory": "12GiB"}))
-    assert "+    mail1: {ansible_host: 192.0.2.102, vm_vcpus: 4, vm_memory: 12GiB}" in change.diff
+    assert "-      vm_memory: 8GiB\n+      vm_memory: 12GiB" in change.diff
     assert cairn.vm("mail1").settings["vm_memory"] == "8GiB"
     cairn.wait(cairn.apply(change.id))
     assert cairn.vm("mail1").settings["vm_memory"] == "12GiB"
     back = cairn.revert(change.id)
-    assert "+    mail1: {ansible_host: 192.0.2.102, vm_vcpus: 4, vm_memory: 8GiB}" in back.diff
+    assert "-      vm_memory: 12GiB\n+      vm_memory: 8GiB" in back.diff
     cairn.discard(back.id)
     with pytest.raises(Conflict):
         cairn.apply(back.id)
@@ -55,7 +55,7 @@ def test_secrets_stay_on_the_server(cairn: Cairn) -> None:
     assert (bmc["user"], bmc["password"]) == ("fence", "secret")
     change = cairn.propose(Edit(host="node2", settings={"ha_failure_domain": "rack2"}))
     assert "ha_failure_domain: rack2" in change.diff
-    assert "power-of-node" not in change.diff
+    assert "Power-of-node" not in change.diff
 
 
 def test_errors_say_which_field(cairn: Cairn) -> None:

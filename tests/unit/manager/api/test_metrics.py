@@ -13,7 +13,7 @@ from cairn.server.manager import Manager
 from cairn.server.monitoring.metrics import of_check
 from cairn.server.monitoring.nightly import TITLE, Nightly, pause
 
-from .conftest import Visit
+from ..conftest import Visit
 
 RECAP = """
 node1                      : ok=50   changed={}    unreachable=0    failed=0    skipped=34   rescued=0    ignored=0

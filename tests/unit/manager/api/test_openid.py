@@ -12,7 +12,7 @@ from cairn.server.access.person import OpenId, People
 from cairn.server.manager import Manager
 from fastapi.testclient import TestClient
 
-from .conftest import Visit
+from ..conftest import Visit
 from .provider import Provider, serve
 
 ME = "/api/v1/users/me"

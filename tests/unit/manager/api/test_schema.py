@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 import schemathesis
 from cairn.server.app import create_app
+from cairn.server.inventory.reader import Reader
 from hypothesis import HealthCheck, given, settings
 from schemathesis.python.asgi import shutdown_lifespans
 from schemathesis.specs.openapi.checks import positive_data_acceptance
@@ -17,10 +18,10 @@ from ..demo.manager import TOKEN, demo_manager
 TWICE = settings(max_examples=2, deadline=None, suppress_health_check=list(HealthCheck), database=None)
 
 
-def test_answers_are_as_described(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+def test_answers_are_as_described(tmp_path: Path, reader: Reader, request: pytest.FixtureRequest) -> None:
     # Schemathesis would keep the manager running beside all later tests.
     request.addfinalizer(shutdown_lifespans)
-    manager = demo_manager(tmp_path, real=True)
+    manager = demo_manager(tmp_path, reader)
     description = schemathesis.openapi.from_asgi("/api/v1/openapi.json", create_app(manager.settings, manager))
 
     def check(case: Any) -> None:

@@ -13,5 +13,5 @@ from .manager import demo_manager
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as folder:
-        manager = demo_manager(Path(folder), real=True)
+        manager = demo_manager(Path(folder))
         uvicorn.run(create_app(manager.settings, manager), port=int(sys.argv[1]) if sys.argv[1:] else 8000)

@@ -1,6 +1,6 @@
 """A manager whose cluster is the one of the console's design: three nodes, 14 VMs, node2 in maintenance.
 
-It is made of small real classes without nodes behind them. To look at it in a browser (ops1, password "cairn"):
+Inventory, changes and users are real, but there are no nodes. To see it in a browser (ops1, password "cairn"):
 
     PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
 """
@@ -16,11 +16,13 @@ from cairn.server.access.person import DeclaredToken, People, Person
 from cairn.server.access.sessions import fingerprint
 from cairn.server.inventory import Changes, Inventory
 from cairn.server.inventory.first import adopt
+from cairn.server.inventory.reader import Reader
 from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
 
-from .parts import DemoChanges, DemoCluster, DemoInventory, DemoNewcomers, DemoRuns
+from . import story
+from .parts import DemoCluster, DemoNewcomers, DemoRuns
 
 ROOT = Path(__file__).parents[4]
 # "cairn"
@@ -38,18 +40,29 @@ USERS = [
 ]
 
 
-def demo_manager(home: Path, *, real: bool = False) -> Manager:
-    """Return a manager that keeps its files in a folder. With a `real` inventory in git, it needs a second more."""
-    (home / "users.json").write_text(People(users=USERS).model_dump_json())
+def demo_inventory(home: Path) -> Inventory:
+    """Return the inventory of a manager that keeps its files in a folder."""
     settings = Settings(
         home=home, users=home / "users.json", waiting=home / "waiting", collections=ROOT / "collections"
     )
-    catalogue = Catalogue(settings)
-    runs: Any = DemoRuns(catalogue)
-    cluster: Any = DemoCluster()
-    if real:
-        adopt(settings, Path(__file__).parent / "inventory")
-    inventory: Any = Inventory(settings) if real else DemoInventory()
-    changes: Any = Changes(inventory, runs) if real else DemoChanges(inventory, runs)
+    settings.users.write_text(People(users=USERS).model_dump_json())
+    settings.waiting.mkdir()
+    adopt(settings, Path(__file__).parent / "inventory")
+    return Inventory(settings)
+
+
+def assemble(inventory: Inventory, runs: Any, cluster: Any) -> Manager:
+    """Return a manager in which only runs and cluster are played."""
+    settings = inventory.settings
     users, newcomers = Users(settings, inventory, cluster), DemoNewcomers(settings, inventory, cluster)
-    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers)
+    return Manager(settings, runs.catalogue, inventory, runs, Changes(inventory, runs), cluster, users, newcomers)
+
+
+def demo_manager(home: Path, reader: Reader | None = None) -> Manager:
+    """Return a manager with the changes of the last days. Tests share a `reader`, which takes a second to start."""
+    inventory = demo_inventory(home)
+    inventory.reader = reader or inventory.reader
+    # This also reads the inventory, so that the first page takes no longer than the others.
+    for record in story.changes(inventory.declared().commit):
+        inventory.history.save(record)
+    return assemble(inventory, DemoRuns(Catalogue(inventory.settings)), DemoCluster())

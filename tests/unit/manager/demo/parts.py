@@ -5,25 +5,17 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta
-from pathlib import Path
 from typing import Any, Self
 
-import yaml
 from cairn.errors import Conflict, Missing
 from cairn.models import (
     Capacity,
-    Change,
-    ChangeState,
-    Edit,
-    Effect,
     Load,
     Loss,
     Place,
-    Problem,
     Run,
     RunState,
     Saved,
-    Setting,
     State,
     Step,
     User,
@@ -33,7 +25,7 @@ from cairn.server.runs import Catalogue
 from cairn.server.runs.catalogue import hosts_in
 
 from . import story
-from .state import GIB, GROUPS, NOW, SAVED, VMS, saved, state
+from .state import GIB, NOW, SAVED, saved, state
 
 
 class _Part:
@@ -127,114 +119,31 @@ class DemoNewcomers(Newcomers):
         return story.server(ata_A=240, ata_B=240, nvme_C=960)
 
 
-ROLE = Path(__file__).parents[4] / "roles/vm/meta/argument_specs.yml"
-OPTIONS = yaml.safe_load(ROLE.read_text(encoding="utf-8"))["argument_specs"]["main"]["options"]
-DEFAULTS = {name: option.get("default") for name, option in OPTIONS.items()}
-# What differs from VM to VM in the design.
-SPECIAL: dict[str, dict[str, Any]] = {
-    "erp1": {
-        "vm_priority": 10,
-        "vm_start_after": ["db1"],
-        "vm_prefer": ["node2"],
-        "vm_disks": [{"size": "40GiB"}, {"size": "400GiB", "iops": 5000}],
-        "vm_nics": [{"network": "lan"}, {"network": "dmz", "vlan": 20}],
-    },
-    "legacy1": {"vm_power": "stopped"},
-}
-
-
-class Declared:
-    """The inventory of the design, resolved."""
-
-    def __init__(self, vms: dict[str, dict[str, Any]]) -> None:
-        self.vms = vms
-        self.nodes: dict[str, dict[str, Any]] = {name: {} for name in GROUPS["nodes"]}
-        self.groups = {**GROUPS, "vms": list(vms)}
-        self.networks = {
-            "lan": {"cidr": "192.0.2.0/24", "nodes": GROUPS["nodes"]},
-            "dmz": {"cidr": "198.51.100.0/24", "nodes": GROUPS["nodes"]},
-        }
-        self.images: dict[str, Any] = {"debian-13": {}}
-        self.problems: list[Problem] = []
-        self.specs: dict[str, Any] = {}
-        self.order = {name: ["vms"] for name in vms}
-
-    def settings(self, host: str) -> list[Setting]:
-        if host not in self.vms | self.nodes:
-            raise Missing(f"The inventory has no host {host}.")
-        return [
-            Setting(name=name, value=value, file="hosts", line=41, default=value == DEFAULTS.get(name))
-            for name, value in (self.vms | self.nodes)[host].items()
-        ]
-
-
-class DemoInventory:
-    """An inventory that forgets everything at the end."""
-
-    def __init__(self) -> None:
-        self.vms = {name: self._new(name, vm[1], vm[2]) for name, vm in VMS.items()}
-        for number, vm in enumerate(self.vms.values(), 101):
-            vm["ansible_host"] = f"192.0.2.{number}"
-
-    def _new(self, name: str, vcpus: int, gib: int) -> dict[str, Any]:
-        common = {"vm_vcpus": vcpus, "vm_memory": f"{gib}GiB", "vm_image": "debian-13"}
-        return (
-            DEFAULTS
-            | common
-            | {"vm_disks": [{"size": "40GiB"}, {"size": "400GiB"}], "vm_nics": [{"network": "lan"}]}
-            | SPECIAL.get(name, {})
-        )
-
-    def log(self, host: str = "", limit: int = 100) -> list[Change]:
-        return [change for change in story.changes().values() if change.commit and host in ("", change.edits[0].host)]
-
-    def declared(self, commit: str | None = None) -> Declared:
-        return Declared(self.vms)
-
-    def preview(self, edits: list[Edit]) -> tuple[str, list[Problem]]:
-        lines, problems = [], []
-        for edit in edits:
-            old = self.vms.get(edit.host)
-            if (old is None) != edit.new:
-                text = f"There is no VM {edit.host}." if old is None else f"{edit.host} exists already."
-                problems.append(Problem(text=text, about=edit.host))
-            for name, value in edit.settings.items():
-                lines += [f"-      {name}: {old[name]}"] if old and name in old else []
-                lines += [f"+      {name}: {value}"]
-        return "\n".join(["--- hosts", "+++ hosts", "@@ -40,3 +40,3 @@", "     mail1:", *lines]), problems
-
-    def write(self, edits: list[Edit]) -> None:
-        for edit in edits:
-            self.vms[edit.host] = self.vms.get(edit.host, {}) | edit.settings
-            if edit.remove:
-                del self.vms[edit.host]
-
-
 class DemoRuns(_Part):
     """Runs that are done when somebody looks at them a second time."""
 
     def __init__(self, catalogue: Catalogue) -> None:
-        self._catalogue = catalogue
+        self.catalogue = catalogue
         self._runs = story.runs()
 
     def start(self, verb: str, answers: dict[str, Any], user: User, **more: Any) -> Run:
-        title = more.pop("title", "") or self._catalogue.verb(verb).title
-        checked = self._catalogue.answers(verb, answers)
+        title = more.pop("title", "") or self.catalogue.verb(verb).title
+        checked = self.catalogue.answers(verb, answers)
         run = Run(
             id=f"r{len(self._runs) + 1}",
             verb=verb,
             author=user.name,
             queued=NOW,
             title=title,
-            about=more.pop("about", []) or hosts_in(self._catalogue.verb(verb), checked),
+            about=more.pop("about", []) or hosts_in(self.catalogue.verb(verb), checked),
             answers=checked,
             **more,
         )
-        changes = self._catalogue.verb(verb).changes
+        changes = self.catalogue.verb(verb).changes
         steps = [Step(title="Look at all 3 nodes", seconds=3, notes=[] if changes else ["Ceph is well."])]
         table = "NODE   STATE\nnode1  online"
         self._runs[run.id] = run.model_copy(
-            update={"state": RunState.DONE, "ended": NOW, "steps": steps, "table": table}
+            update={"state": RunState.DONE, "started": NOW, "ended": NOW, "steps": steps, "table": table}
         )
         return run
 
@@ -256,53 +165,3 @@ class DemoRuns(_Part):
         for run in list(self._runs.values()):
             yield run
         await asyncio.Event().wait()
-
-
-class DemoChanges:
-    """Changes that last as long as the process."""
-
-    def __init__(self, inventory: DemoInventory, runs: DemoRuns) -> None:
-        self._inventory, self._runs = inventory, runs
-        self._changes = story.changes()
-
-    def propose(self, edits: list[Edit], user: User, title: str | None = None) -> Change:
-        diff, problems = self._inventory.preview(edits)
-        change = Change(
-            id=f"c{len(self._changes) + 1}",
-            title=title or ", ".join(f"{edit.host}: {' '.join(edit.settings)}" for edit in edits),
-            author=user.name,
-            at=NOW,
-            state=ChangeState.REFUSED if problems else ChangeState.READY,
-            edits=edits,
-            diff=diff,
-            effects=[Effect(text=f"{edit.host} changes while it runs. No restart.", about=edit.host) for edit in edits],
-            problems=problems,
-        )
-        self._changes[change.id] = change
-        return change
-
-    def get(self, change: str) -> Change:
-        if change not in self._changes:
-            raise Missing(f"There is no change {change}.")
-        return self._changes[change]
-
-    def list(self, limit: int = 100) -> list[Change]:
-        return list(reversed(self._changes.values()))[:limit]
-
-    def apply(self, change: str, user: User, why: str = "") -> Run:
-        found = self.get(change)
-        if found.state != ChangeState.READY:
-            raise Conflict(f"{found.title} can't be applied: it is {found.state}.")
-        self._inventory.write(found.edits)
-        run = self._runs.start(
-            "site", {}, user, change=change, title=found.title, about=[edit.host for edit in found.edits]
-        )
-        self._changes[change] = found.model_copy(update={"state": ChangeState.APPLIED, "run": run.id})
-        return run
-
-    def revert(self, change: str, user: User) -> Change:
-        found = self.get(change)
-        return self.propose([Edit(host=edit.host) for edit in found.edits], user, f"Revert: {found.title}")
-
-    def discard(self, change: str) -> None:
-        self._changes[change] = self.get(change).model_copy(update={"state": ChangeState.DISCARDED})

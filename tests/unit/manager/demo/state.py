@@ -45,7 +45,6 @@ VMS = {
     "legacy1": ("", 1, 4, 0, 0, ""),
 }
 SAVED = ["erp1", "web1", "db1"]  # have snapshots and backups
-GROUPS = {"vms": list(VMS), "shop": ["web1", "web2"], "nodes": ["node1", "node2", "node3"], "manager": ["cairn"]}
 
 
 def _vm(index: int, name: str) -> Vm:

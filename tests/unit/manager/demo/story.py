@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
 
-from cairn.models import Change, ChangeState, Edit, Load, Problem, Run, RunState, Step
+from cairn.models import ChangeState, Edit, Load, Problem, Run, RunState, Step
+from cairn.server.inventory.history import Record
 
 from .state import GIB, NOW, VMS
 
@@ -23,14 +25,21 @@ CHANGES: list[tuple[float, str, str, ChangeState, int, dict[str, Any], str]] = [
     (17, "web2: memory 4 → 6 GiB", "ops2", ChangeState.APPLIED, 18, {"vm_memory": "6GiB"}, "4f1c2ab"),
     (18, "mail1: processor host-model", "ops2", ChangeState.WAITING, 16, {"vm_cpu_model": "host-model"}, "b81d0e7"),
     (23, "stage1: new VM", "dev1", ChangeState.APPLIED, 72, {"vm_memory": "4GiB"}, "2c60f4e"),
-    (25, "ci1: 12 CPUs", "dev1", ChangeState.REVERTED, 20, {"vm_vcpus": 12}, "f03b6d8"),
+    (24, "ci1: 12 CPUs", "dev1", ChangeState.APPLIED, 19, {"vm_vcpus": 12}, "77e09a1"),
+    (25, "ci1: 16 CPUs", "dev1", ChangeState.REVERTED, 20, {"vm_vcpus": 16}, "f03b6d8"),
     (97, "legacy1: off", "ops1", ChangeState.APPLIED, 31, {"vm_power": "stopped"}, "0d94c3b"),
 ]
+REVERTS = {"ci1: 12 CPUs": "change5"}
 REFUSALS = [
     "web3: the address 192.0.2.107 is that of mon1.",
     "web3: 60 GiB of memory fit on no node; the most that is free is 54 GiB on node1.",
 ]
 STEPS = [Step(title="Read the nodes' facts", seconds=3), Step(title="Check the whole inventory", seconds=1)]
+# How the last step differs.
+ENDS: dict[ChangeState, dict[str, Any]] = {
+    ChangeState.REFUSED: {"state": "failed"},
+    ChangeState.WAITING: {"notes": ["mail1: cpu_model will change at the next start."]},
+}
 
 
 def runs() -> dict[str, Run]:
@@ -41,45 +50,41 @@ def runs() -> dict[str, Run]:
         found.append(_run(hours, seconds, id=f"old{number}", check=title.startswith("Checked"), **fields))
     for number, (hours, title, who, result, seconds, _other, commit) in enumerate(CHANGES):
         fields = {"verb": "site", "title": title, "author": who, "about": [title.partition(":")[0]], "commit": commit}
-        refused = result == ChangeState.REFUSED
-        found.append(_run(hours, seconds, id=f"for{number}", change=f"change{number}", refused=refused, **fields))
+        found.append(_run(hours, seconds, result, id=f"for{number}", change=f"change{number}", **fields))
     return {run.id: run for run in sorted(found, key=lambda run: run.queued)}
 
 
-def _run(hours: float, seconds: int, *, refused: bool = False, **fields: Any) -> Run:
-    start = NOW - timedelta(hours=hours)
+def _run(hours: float, seconds: int, result: ChangeState = ChangeState.APPLIED, **fields: Any) -> Run:
+    start, refused = NOW - timedelta(hours=hours), result == ChangeState.REFUSED
     return Run(
         state=RunState.REFUSED if refused else RunState.DONE,
         queued=start,
         started=start,
         ended=start + timedelta(seconds=seconds),
-        steps=[STEPS[0], STEPS[1].model_copy(update={"state": "failed"})] if refused else STEPS,
+        steps=[STEPS[0], STEPS[1].model_copy(update=ENDS.get(result))],
         problems=[Problem(text=text) for text in REFUSALS] if refused else [],
         **fields,
     )
 
 
-def changes() -> dict[str, Change]:
-    """Return the changes of the last days, the oldest first."""
-    found = []
-    for number, (hours, title, who, state, _other, settings, commit) in enumerate(CHANGES):
-        host = title.partition(":")[0]
+def changes(commit: str) -> Iterator[Record]:
+    """Yield the changes of the last days, which have led to a commit."""
+    for number, (hours, title, who, state, _other, settings, _commit) in enumerate(CHANGES):
         lines = [f"+      {name}: {value}" for name, value in settings.items()]
-        found.append(
-            Change(
-                id=f"change{number}",
-                title=title,
-                author=who,
-                at=NOW - timedelta(hours=hours),
-                state=state,
-                edits=[Edit(host=host, settings=settings, new="new" in title)],
-                diff="\n".join(["--- a/hosts", "+++ b/hosts", "@@ -57,3 +57,5 @@", *lines]),
-                problems=[Problem(text=text) for text in REFUSALS] if state == ChangeState.REFUSED else [],
-                commit=commit,
-                run=f"for{number}",
-            )
+        yield Record(
+            id=f"change{number}",
+            title=title,
+            author=who,
+            at=NOW - timedelta(hours=hours),
+            edits=[Edit(host=title.partition(":")[0], settings=settings, new="new" in title)],
+            base=commit,
+            commit=commit,
+            diff="\n".join(["--- a/hosts", "+++ b/hosts", "@@ -57,3 +57,5 @@", *lines]),
+            check=f"for{number}",
+            run="" if state == ChangeState.REFUSED else f"for{number}",
+            merged=state != ChangeState.REFUSED,
+            reverts=REVERTS.get(title, ""),
         )
-    return {change.id: change for change in reversed(found)}
 
 
 def load(name: str, hours: int) -> Load:

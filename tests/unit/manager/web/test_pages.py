@@ -10,7 +10,7 @@ from cairn.models import Role, RunState, User
 from cairn.server.manager import Manager
 from cairn.server.web.picture import MOST
 
-from ..api.conftest import Visit
+from ..conftest import Visit
 
 PAGES = {
     "/": "Everything runs, but until node2 is back, losing another node would leave 2 VMs off.",
@@ -23,7 +23,7 @@ PAGES = {
     "/vms/erp1/items/vm_disks/1": "erp1: disk1",
     "/vms/erp1/power/stopped": "shuts down",
     "/vms/erp1/console/serial": "/api/v1/vms/erp1/serial",
-    "/vms/erp1/console/screen": "erp1 has no screen.",
+    "/vms/db1/console/screen": "db1 has no screen.",
     "/vms/legacy1/console/serial": "legacy1 is off.",
     "/vms/mail1": "Waits for a restart: CPU model.",
     "/nodes/node2": "Drained",

@@ -15,7 +15,7 @@ from cairn.server.web.copies import copy_of, free_name
 from cairn.server.web.pages.saved import days
 from cairn.words import Clock
 
-from ..api.conftest import Visit
+from ..conftest import Visit
 from ..demo.state import NOW, saved
 
 CLOCK = Clock(datetime.now(UTC), UTC)
