@@ -7,26 +7,17 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from cairn.models import Disk, Nic, Node, NodeState, Problem, Vm, VmState
 from cairn.server.inventory import Inventory
-from cairn.words import size_parts
 
 from tests.unit.manager.demo.parts import DemoCluster
 from tests.unit.manager.demo.state import state
 
 from .screen import draw
 
-UNITS = {"MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40}
 POWER = {"stopped": VmState.STOPPED, "paused": VmState.PAUSED}
 POWER |= dict.fromkeys(("running", "restarted", "from_cd"), VmState.RUNNING)
-
-
-def parse(text: str) -> int:
-    """Return the bytes of a size such as 16GiB."""
-    amount, unit = size_parts(text)
-    return int(float(amount) * UNITS[unit])
-
-
 RESERVE = [problem for problem in state().problems if problem.key == "reserve"]
 
 
@@ -58,7 +49,7 @@ class PlayedCluster(DemoCluster):
         """Yield what a run would change, in the words of Ansible's output."""
         there = {vm.name: vm for vm in self.now.vms}
         for name, settings in self.inventory.declared(commit).vms.items():
-            old, memory = there.get(name), parse(settings["vm_memory"])
+            old, memory = there.get(name), parse_size(settings["vm_memory"])
             if settings["vm_state"] == "absent":
                 if old:
                     yield f"{name}: removed"
@@ -79,8 +70,8 @@ class PlayedCluster(DemoCluster):
     def _vm(self, name: str, settings: dict[str, Any], old: Vm | None) -> Vm:
         stopped = settings["vm_power"] == "stopped"
         address = settings.get("ansible_host", "")
-        size = {"vcpus": settings["vm_vcpus"], "memory": parse(settings["vm_memory"]), "address": address}
-        disks = [parse(disk["size"]) for disk in settings["vm_disks"] if disk.get("size")]
+        size = {"vcpus": settings["vm_vcpus"], "memory": parse_size(settings["vm_memory"]), "address": address}
+        disks = [parse_size(disk["size"]) for disk in settings["vm_disks"] if disk.get("size")]
         known = {disk.name: disk for disk in old.disks} if old else {}
         found = [
             known.get(f"disk{number}", Disk(name=f"disk{number}", size=0, used=0, pool="vms")).model_copy(

@@ -11,7 +11,7 @@ from typing import Any
 
 from cairn.models import Run, RunState, Step, User
 from cairn.server.runs import Catalogue
-from cairn.server.runs.catalogue import title_of
+from cairn.server.runs.catalogue import hosts_in, title_of
 
 from tests.unit.manager.demo.parts import DemoRuns
 
@@ -27,21 +27,17 @@ class PlayedRuns(DemoRuns):
     def __init__(self, catalogue: Catalogue, cluster: PlayedCluster) -> None:
         super().__init__(catalogue)
         self.cluster = cluster
-        self.authorize: Any = None
         self._happened = 0
         self._runs = {name: run.model_copy(update={"change": ""}) for name, run in self._runs.items()}
 
     def start(self, verb: str, answers: dict[str, Any], user: User, **more: Any) -> Run:
         chosen, given = self.catalogue.verb(verb), self.catalogue.answers(verb, answers)
-        more.pop("tags", None)
-        named = [given.get(question.name) for question in chosen.questions if question.type in ("vm", "vms", "node")]
         run = Run(
             id=f"r{len(self._runs) + 1}",
             verb=verb,
             title=more.pop("title", "") or title_of(chosen, given),
             author=user.name,
-            about=more.pop("about", [])
-            or [name for each in named if each for name in ([each] if isinstance(each, str) else each)],
+            about=more.pop("about", []) or hosts_in(chosen, given),
             answers=given,
             queued=datetime.now(UTC),
             started=datetime.now(UTC),
