@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from cairn.models import Role, User
 from cairn.server.app import create_app
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.first import adopt
@@ -16,7 +18,10 @@ from fastapi.testclient import TestClient
 
 from .demo.manager import ROOT, demo_manager
 
+Bring = Callable[[dict[str, str]], Inventory]
+FakeSsh = Callable[[str], None]
 Visit = Callable[..., TestClient]
+OPS1 = User(name="ops1", role=Role.CHANGE)
 HOSTS = """\
 nodes:
   hosts:
@@ -51,7 +56,7 @@ def reader(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
 
 
 @pytest.fixture
-def bring(tmp_path: Path, reader: Reader) -> Callable[[dict[str, str]], Inventory]:
+def bring(tmp_path: Path, reader: Reader) -> Bring:
     """Return a function that makes files the manager's inventory."""
 
     def create(files: dict[str, str]) -> Inventory:
@@ -95,3 +100,17 @@ def visit(manager: Manager) -> Iterator[Visit]:
             return client
 
         yield arrive
+
+
+@pytest.fixture
+def fake_ssh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeSsh:
+    """Return a function that puts a script in place of ssh."""
+
+    def install(script: str) -> None:
+        program = tmp_path / "bin/ssh"
+        program.parent.mkdir()
+        program.write_text(script)
+        program.chmod(0o700)
+        monkeypatch.setenv("PATH", f"{program.parent}:{os.environ['PATH']}")
+
+    return install

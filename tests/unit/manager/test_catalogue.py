@@ -12,7 +12,8 @@ from cairn.models import Question, Role, Verb
 from cairn.server.runs.catalogue import TYPES, Catalogue, title_of
 from cairn.server.settings import Settings
 
-ROOT = Path(__file__).resolve().parents[3]
+from tests.unit.programs import ROOT
+
 CATALOGUE = Catalogue(Settings(collections=ROOT / "collections"))
 # Not for operators: the first is part of the others, the second sets up AWX.
 OTHERS = {"awx.yml", "bootstrap.yml"}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
@@ -15,9 +14,9 @@ from cairn.server.cluster import Cluster
 from cairn.server.inventory import Changes, Inventory, Overtaken
 from cairn.server.runs import Runs
 
+from .conftest import OPS1, Bring
 from .demo.parts import DemoCluster
 
-OPS1 = User(name="ops1", role=Role.CHANGE)
 OPS2 = User(name="ops2", role=Role.CHANGE)
 
 
@@ -103,7 +102,7 @@ def test_prometheus_learns_which_vms_to_watch(changes: Changes, runs: Played) ->
     assert reaches_manager(vm_monitoring=None)
 
 
-def test_overtaken(changes: Changes, runs: Played) -> None:
+def test_overtaken(changes: Changes) -> None:
     """The second of two people sees what the first one has changed."""
     mine, other, elsewhere = (
         changes.propose(*args)
@@ -121,7 +120,7 @@ def test_overtaken(changes: Changes, runs: Played) -> None:
     assert (vms["web1"]["vm_memory"], vms["db1"]["vm_memory"]) == ("6GiB", "8GiB")
 
 
-def test_power(changes: Changes, runs: Played) -> None:
+def test_power(changes: Changes) -> None:
     change = changes.propose([Edit(host="web1", settings={"vm_power": "stopped"})], OPS1)
     assert (change.title, change.effects[0].text) == ("web1: stopped", "web1 shuts down.")
     run = changes.apply(change.id, OPS1)
@@ -143,7 +142,7 @@ def test_an_old_stop_is_not_repeated(changes: Changes, runs: Played) -> None:
         changes.apply(stop.change, OPS1)
 
 
-def test_the_manager_does_not_remove_itself(bring: Callable[[dict[str, str]], Inventory], runs: Played) -> None:
+def test_the_manager_does_not_remove_itself(bring: Bring, runs: Played) -> None:
     hosts = "{nodes: {hosts: {node1: }}, vms: {hosts: {console: }}, manager: {hosts: {console: }}}"
     changes = Changes(bring({"hosts": hosts}), cast(Runs, runs))
     for edit in (Edit(host="console", remove=True), Edit(host="console", settings={"vm_state": "absent"})):
@@ -221,7 +220,7 @@ def test_revert(changes: Changes, runs: Played) -> None:
     assert (web1["vm_memory"], web1["vm_vcpus"]) == ("2GiB", 2)
 
 
-def test_remove_and_bring_back(changes: Changes, runs: Played) -> None:
+def test_remove_and_bring_back(changes: Changes) -> None:
     """A VM is removed from the cluster before its lines are, and comes back with them."""
     change = changes.propose([Edit(host="web1", remove=True, settings={"vm_delete_disks": True})], OPS1)
     assert change.title == "web1: removed"
@@ -238,7 +237,7 @@ def test_remove_and_bring_back(changes: Changes, runs: Played) -> None:
         changes.propose(memory("4GiB", "web7"), OPS1)
 
 
-def test_a_late_run_undoes_nothing(changes: Changes, runs: Played) -> None:
+def test_a_late_run_undoes_nothing(changes: Changes) -> None:
     """A run that waited, or is repeated, also knows what was changed since it was asked for."""
     inventory = changes.inventory
     asked = [memory("4GiB"), [Edit(host="web1", remove=True)], [Edit(host="db1", settings={"vm_power": "stopped"})]]
@@ -250,7 +249,7 @@ def test_a_late_run_undoes_nothing(changes: Changes, runs: Played) -> None:
     assert inventory.latest(beside) == beside
 
 
-def test_who_may_not_push_cannot_take_back_a_push(changes: Changes, runs: Played, tmp_path: Path) -> None:
+def test_who_may_not_push_cannot_take_back_a_push(changes: Changes, tmp_path: Path) -> None:
     inventory, head = changes.inventory, changes.inventory.head()
     files = {"group_vars/manager.yml": b"manager_users: []\n"}
     commit = inventory.git.write(head, files, "bob has left", "ops1", tmp_path / "index")
@@ -264,7 +263,7 @@ def test_who_may_not_push_cannot_take_back_a_push(changes: Changes, runs: Played
                 check_change(users, other, change)
 
 
-def test_a_tenant_gets_no_disks_of_others(changes: Changes, runs: Played) -> None:
+def test_a_tenant_gets_no_disks_of_others(changes: Changes) -> None:
     """A new VM takes over the disks that a removed one of the same name has left."""
     tenant = User(name="shop1", role=Role.CHANGE, vms=["web1"], groups=["vms"])
     users = Users(changes.inventory.settings, changes.inventory, cast(Cluster, DemoCluster()))
@@ -277,7 +276,7 @@ def test_a_tenant_gets_no_disks_of_others(changes: Changes, runs: Played) -> Non
             check_edits(users, tenant, [Edit(host=name, new=True)])
 
 
-def test_a_change_keeps_its_secrets(changes: Changes, runs: Played) -> None:
+def test_a_change_keeps_its_secrets(changes: Changes) -> None:
     data = {"chpasswd": {"list": "root:hunter2"}, "users": [{"name": "ops", "passwd": "hunter2", "lock_passwd": False}]}
     change = changes.propose([Edit(host="web1", settings={"vm_user_data": data})], OPS1)
     changes.apply(change.id, OPS1)

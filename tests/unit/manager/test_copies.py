@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from pathlib import Path
 
@@ -14,6 +13,8 @@ from cairn.server.inventory import copies
 from cairn.server.inventory.copies import Copies
 from cairn.server.inventory.first import adopt
 from cairn.server.settings import Settings
+
+from .conftest import FakeSsh
 
 SSH = """#!/bin/sh
 while [ "$1" != -- ]; do shift; done
@@ -39,14 +40,12 @@ class Manager:
 
 
 @pytest.fixture
-def room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def room(tmp_path: Path, fake_ssh: FakeSsh, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The folder with the nodes."""
-    for name in ("a", "b", "bin", "laptop"):
+    for name in ("a", "b", "laptop"):
         (tmp_path / name).mkdir()
     (tmp_path / "nodes").write_text("a\nb\n")
-    (tmp_path / "bin/ssh").write_text(SSH.format(room=tmp_path))
-    (tmp_path / "bin/ssh").chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+    fake_ssh(SSH.format(room=tmp_path))
     monkeypatch.setattr(laptop, "FOLDER", "copies")
     return tmp_path
 

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from difflib import unified_diff
 from typing import Any
 
 import pytest
 from cairn.models import Edit
-from cairn.server.inventory import Inventory
 
-Bring = Callable[[dict[str, str]], Inventory]
+from .conftest import Bring
 
 
 def edit(**settings: Any) -> list[Edit]:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 from cairn.errors import Refused
-from cairn.models import Edit, Role, User
-from cairn.server.inventory import Inventory
+from cairn.models import Edit
 
-Bring = Callable[[dict[str, str]], Inventory]
-OPS1 = User(name="ops1", role=Role.CHANGE)
+from .conftest import OPS1, Bring
+
 # The files, where the new memory of web1 is written, and that file afterwards.
 PLACES: dict[str, tuple[dict[str, str], str, str]] = {
     "host_vars": (

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 from cairn.models import Edit
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.revert import opposite
+
+from .conftest import Bring
 
 
 def test_declared(inventory: Inventory) -> None:
@@ -28,7 +28,7 @@ def test_preview(inventory: Inventory) -> None:
     assert "hunter2" not in diff
 
 
-def test_comments_have_secrets_too(bring: Callable[[dict[str, str]], Inventory]) -> None:
+def test_comments_have_secrets_too(bring: Bring) -> None:
     text = (
         "vms:\n  hosts:\n    # web0: {password: hunter2}\n    web1: {vm_vcpus: 2} # token=hunter2\n    web2: # small\n"
     )
@@ -58,7 +58,7 @@ def test_settings(inventory: Inventory) -> None:
 OLD_NAMES = "nodes:\n  hosts:\n    node1: {ha_domain: east}\n  vars:\n    ha_token: 3000\n"
 
 
-def test_old_names_are_shown_as_new_ones(bring: Callable[[dict[str, str]], Inventory]) -> None:
+def test_old_names_are_shown_as_new_ones(bring: Bring) -> None:
     declared = bring({"hosts": OLD_NAMES}).declared()
     found = {one.name: (one.value, one.line, one.editable) for one in declared.settings("node1") if not one.default}
     assert found == {"ha_failure_domain": ("east", 3, True), "ha_token_ms": (3000, 5, True)}
@@ -76,7 +76,7 @@ def test_old_names_are_shown_as_new_ones(bring: Callable[[dict[str, str]], Inven
         (Edit(host="nodes", whole_group=True, settings={"ha_token_ms": 5000}), "+    ha_token: 5000"),
     ],
 )
-def test_old_names_are_edited_in_place(bring: Callable[[dict[str, str]], Inventory], edit: Edit, line: str) -> None:
+def test_old_names_are_edited_in_place(bring: Bring, edit: Edit, line: str) -> None:
     diff, problems = bring({"hosts": OLD_NAMES}).preview([edit])
     assert problems == []
     assert line in diff.splitlines()

@@ -8,7 +8,6 @@ import json
 import os
 import signal
 import subprocess
-import sys
 import time
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
@@ -18,14 +17,15 @@ from typing import Any, TextIO, cast
 import pytest
 import yaml
 from cairn.errors import Conflict, Refused
-from cairn.models import Problem, Role, Run, RunState, User
+from cairn.models import UNDER_WAY, Problem, Run, RunState
 from cairn.server.runs import Catalogue, Runs
 from cairn.server.runs.folder import Folder, Progress
 from cairn.server.settings import Settings
 
-ROOT = Path(__file__).resolve().parents[3]
-OPS = User(name="ops1", role=Role.CHANGE)
-ENDED = {RunState.DONE, RunState.FAILED, RunState.REFUSED, RunState.CANCELED, RunState.INTERRUPTED}
+from tests.unit.programs import LOCAL, ROOT
+
+from .conftest import OPS1
+
 QUESTIONS = [{"name": name, "title": name, "type": kind} for name, kind in [("text", "text"), ("key", "secret")]]
 PLAYBOOKS: dict[str, list[dict[str, Any]]] = {
     "work": [
@@ -73,8 +73,8 @@ class Here:
 
 
 @pytest.fixture
-def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[], Runs]:
-    """Return a function that starts the manager again."""
+def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Runs:
+    """The runs of a manager whose collection has these playbooks."""
     monkeypatch.setenv("PYTHONPATH", f"{ROOT}/manager:{tmp_path}")  # as in the service's unit
     collection = tmp_path / "ansible_collections/cairn/hci"
     (collection / "playbooks/vars").mkdir(parents=True)
@@ -85,10 +85,9 @@ def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[], Runs]:
     for name, tasks in PLAYBOOKS.items():
         play = {"name": name, "hosts": "nodes", "gather_facts": False, "tasks": tasks}
         (collection / f"playbooks/{name}.yml").write_text(json.dumps([play]))
-    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    (tmp_path / "hosts").write_text(json.dumps({"nodes": {"hosts": {"node1": local}}}))
+    (tmp_path / "hosts").write_text(json.dumps({"nodes": {"hosts": {"node1": LOCAL}}}))
     settings = Settings(home=tmp_path, collections=tmp_path)
-    return lambda: Runs(settings, cast(Any, Here(tmp_path)), Catalogue(settings))
+    return Runs(settings, cast(Any, Here(tmp_path)), Catalogue(settings))
 
 
 @pytest.fixture
@@ -99,7 +98,7 @@ def gate(tmp_path: Path) -> Iterator[TextIO]:
         yield file
 
 
-def await_run(runs: Runs, run: Run, *, until: Callable[[Run], bool] = lambda run: run.state in ENDED) -> Run:
+def await_run(runs: Runs, run: Run, *, until: Callable[[Run], bool] = lambda run: run.state not in UNDER_WAY) -> Run:
     """Wait for a run, as the server does."""
     for _other in range(3000):
         runs.look()
@@ -109,10 +108,9 @@ def await_run(runs: Runs, run: Run, *, until: Callable[[Run], bool] = lambda run
     raise AssertionError(f"{now}\n{runs.output(run.id)}")
 
 
-def test_a_run_tells_what_it_did(runs: Callable[[], Runs], tmp_path: Path) -> None:
-    manager = runs()
-    asked = manager.start("work", {"text": "{{ lookup('pipe', 'id') }}", "key": "hidden"}, OPS, title="web1: new")
-    done = await_run(manager, asked)
+def test_a_run_tells_what_it_did(runs: Runs, tmp_path: Path) -> None:
+    asked = runs.start("work", {"text": "{{ lookup('pipe', 'id') }}", "key": "hidden"}, OPS1, title="web1: new")
+    done = await_run(runs, asked)
     assert (done.state, done.title, done.author, done.commit) == (RunState.DONE, "web1: new", "ops1", "c0ffee")
     assert [(step.title, step.state) for step in done.steps] == [
         ("Write a file", "done"),
@@ -125,29 +123,26 @@ def test_a_run_tells_what_it_did(runs: Callable[[], Runs], tmp_path: Path) -> No
     # An answer is a text, not a template that runs on the manager.
     assert (tmp_path / "file").read_text() == "{{ lookup('pipe', 'id') }}"
     assert not [path for path in (tmp_path / "runs").rglob("*") if path.is_file() and "hidden" in path.read_text()]
-    assert "TASK [Write a file]" in manager.output(done.id)
-    assert manager.list(text="WEB1", who="ops1") == [done]
-    assert manager.list(who="ops2") == []
+    assert "TASK [Write a file]" in runs.output(done.id)
+    assert runs.list(text="WEB1", who="ops1") == [done]
+    assert runs.list(who="ops2") == []
 
 
-def test_a_check_predicts(runs: Callable[[], Runs], tmp_path: Path) -> None:
-    manager = runs()
-    done = await_run(manager, manager.start("work", {"text": "x", "key": "x"}, OPS, check=True))
+def test_a_check_predicts(runs: Runs, tmp_path: Path) -> None:
+    done = await_run(runs, runs.start("work", {"text": "x", "key": "x"}, OPS1, check=True))
     assert done.steps[0].notes == [f"{tmp_path}/file: changed"]
     assert not (tmp_path / "file").exists()
 
 
-def test_many_checks_wait_for_each_other(runs: Callable[[], Runs], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_many_checks_wait_for_each_other(runs: Runs, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cairn.server.runs.runs.MOST", 1)
-    manager = runs()
-    first, second = (manager.start("refuse", {}, OPS, check=True) for _other in range(2))
+    first, second = (runs.start("refuse", {}, OPS1, check=True) for _other in range(2))
     assert (first.state, second.state) == (RunState.RUNNING, RunState.QUEUED)
-    assert await_run(manager, second).state == RunState.REFUSED
+    assert await_run(runs, second).state == RunState.REFUSED
 
 
-def test_a_refusal_is_a_problem_for_each_sentence(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    done = await_run(manager, manager.start("refuse", {}, OPS))
+def test_a_refusal_is_a_problem_for_each_sentence(runs: Runs) -> None:
+    done = await_run(runs, runs.start("refuse", {}, OPS1))
     assert done.state == RunState.REFUSED
     assert done.problems == [
         Problem(text="web1: vm_memory: too much.", about="web1", field="vm_memory"),
@@ -155,47 +150,43 @@ def test_a_refusal_is_a_problem_for_each_sentence(runs: Callable[[], Runs]) -> N
     ]
 
 
-def test_a_failure_is_at_its_step(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    done = await_run(manager, manager.start("fail", {}, OPS))
+def test_a_failure_is_at_its_step(runs: Runs) -> None:
+    done = await_run(runs, runs.start("fail", {}, OPS1))
     assert done.state == RunState.FAILED
     assert [(step.title, step.state) for step in done.steps] == [("Change", "done"), ("Break", "failed")]
     assert "the disk is gone" in " ".join(problem.text for problem in done.problems)
 
 
-def test_one_run_changes_the_cluster_at_a_time(runs: Callable[[], Runs], gate: TextIO) -> None:
-    manager = runs()
-    first, second, check = (manager.start("wait", {}, OPS, check=check) for check in (False, False, True))
+def test_one_run_changes_the_cluster_at_a_time(runs: Runs, gate: TextIO) -> None:
+    first, second, check = (runs.start("wait", {}, OPS1, check=check) for check in (False, False, True))
     assert [run.state for run in (first, second, check)] == [RunState.RUNNING, RunState.QUEUED, RunState.RUNNING]
     assert [problem.text for problem in second.problems] == [
         "Begins when the run has ended that is changing the cluster now."
     ]
-    assert manager.cancel(second.id).state == RunState.CANCELED
-    step = await_run(manager, first, until=lambda run: bool(run.steps))
+    assert runs.cancel(second.id).state == RunState.CANCELED
+    step = await_run(runs, first, until=lambda run: bool(run.steps))
     assert [(step.title, step.state) for step in step.steps] == [("First", "now")]
     # The current step ends, the next one doesn't begin.
-    manager.cancel(first.id)
+    runs.cancel(first.id)
     gate.close()
-    done = await_run(manager, first)
+    done = await_run(runs, first)
     assert done.state == RunState.CANCELED
     assert [(step.title, step.state) for step in done.steps] == [("First", "done")]
     with pytest.raises(Conflict):
-        manager.cancel(first.id)
+        runs.cancel(first.id)
 
 
-def test_the_next_run_begins_when_the_first_has_ended(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    first, second = (manager.start("refuse", {}, OPS) for _other in range(2))
+def test_the_next_run_begins_when_the_first_has_ended(runs: Runs) -> None:
+    first, second = (runs.start("refuse", {}, OPS1) for _other in range(2))
     assert (first.state, second.state) == (RunState.RUNNING, RunState.QUEUED)
-    assert await_run(manager, second).state == RunState.REFUSED
+    assert await_run(runs, second).state == RunState.REFUSED
 
 
-def test_a_step_can_be_interrupted(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    run = manager.start("wait", {}, OPS)
-    await_run(manager, run, until=lambda run: [step.title for step in run.steps] == ["First", "Second"])
-    manager.cancel(run.id, now=True)
-    assert await_run(manager, run).state == RunState.CANCELED
+def test_a_step_can_be_interrupted(runs: Runs) -> None:
+    run = runs.start("wait", {}, OPS1)
+    await_run(runs, run, until=lambda run: [step.title for step in run.steps] == ["First", "Second"])
+    runs.cancel(run.id, now=True)
+    assert await_run(runs, run).state == RunState.CANCELED
 
 
 def test_a_signal_may_come_after_the_playbook_has_ended(tmp_path: Path) -> None:
@@ -209,18 +200,17 @@ def test_a_signal_may_come_after_the_playbook_has_ended(tmp_path: Path) -> None:
         assert folder.progress().state == RunState.RUNNING
 
 
-def test_a_queued_run_needs_an_author_who_still_may(runs: Callable[[], Runs]) -> None:
+def test_a_queued_run_needs_an_author_who_still_may(runs: Runs) -> None:
     def refuse(run: Run) -> None:
         raise Refused(f"{run.author} is not a user any more.")
 
-    manager = runs()
-    manager.authorize = refuse
-    done = manager.start("work", {}, OPS)
+    runs.authorize = refuse
+    done = runs.start("work", {}, OPS1)
     assert done.state == RunState.REFUSED
     assert [problem.text for problem in done.problems] == ["ops1 is not a user any more."]
 
 
-def test_a_full_disk_blocks_nobody_for_ever(runs: Callable[[], Runs], monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_disk_blocks_nobody_for_ever(runs: Runs, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_other: Run) -> Any:
         raise OSError(28, "No space left on device")
 
@@ -228,46 +218,42 @@ def test_a_full_disk_blocks_nobody_for_ever(runs: Callable[[], Runs], monkeypatc
         return next(looks, list)()
 
     async def follow() -> Run:
-        async with manager:
-            return await asyncio.wait_for(anext(manager.updates()), 10)
+        async with runs:
+            return await asyncio.wait_for(anext(runs.updates()), 10)
 
-    manager = runs()
-    manager.authorize = full
-    refused = manager.start("work", {}, OPS)
+    runs.authorize = full
+    refused = runs.start("work", {}, OPS1)
     assert refused.state == RunState.REFUSED
     assert "No space left" in refused.problems[0].text
     looks = iter([full, lambda: [refused]])
-    monkeypatch.setattr(manager, "look", look)
+    monkeypatch.setattr(runs, "look", look)
     assert asyncio.run(follow()) == refused
 
 
-def test_a_late_run_takes_the_latest_inventory(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    run = manager.start("refuse", {}, OPS, commit="0ld")
-    assert await_run(manager, run).commit == "c0ffee"
+def test_a_late_run_takes_the_latest_inventory(runs: Runs) -> None:
+    run = runs.start("refuse", {}, OPS1, commit="0ld")
+    assert await_run(runs, run).commit == "c0ffee"
 
 
-def test_a_run_survives_the_server(runs: Callable[[], Runs], gate: TextIO) -> None:
-    before = runs()
-    first, second = before.start("wait", {}, OPS), before.start("work", {}, OPS)
-    after = runs()
+def test_a_run_survives_the_server(runs: Runs, gate: TextIO) -> None:
+    first, second = runs.start("wait", {}, OPS1), runs.start("work", {}, OPS1)
+    after = Runs(runs.settings, runs.inventory, runs.catalogue)
     after.adopt()
     assert after.get(first.id).state == RunState.RUNNING
     assert after.get(second.id).state == RunState.INTERRUPTED
-    assert after.start("work", {}, OPS).state == RunState.QUEUED
+    assert after.start("work", {}, OPS1).state == RunState.QUEUED
     after.cancel(first.id)
     gate.close()
     assert await_run(after, first).state == RunState.CANCELED
 
 
 @pytest.mark.usefixtures("gate")
-def test_a_killed_run_is_interrupted(runs: Callable[[], Runs]) -> None:
-    manager = runs()
-    run = manager.start("wait", {}, OPS)
-    await_run(manager, run, until=lambda run: bool(run.steps))
+def test_a_killed_run_is_interrupted(runs: Runs) -> None:
+    run = runs.start("wait", {}, OPS1)
+    await_run(runs, run, until=lambda run: bool(run.steps))
     processes = subprocess.run(["pgrep", "-f", run.id], capture_output=True, text=True, check=True).stdout.split()
     for process in processes:
         os.kill(int(process), signal.SIGKILL)
-    done = await_run(manager, run)
+    done = await_run(runs, run)
     assert done.state == RunState.INTERRUPTED
     assert "Run it again" in done.problems[0].text

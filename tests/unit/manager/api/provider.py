@@ -5,10 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
-import threading
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qs, urlencode, urlsplit
@@ -70,14 +67,3 @@ class Handler(BaseHTTPRequestHandler):
 
     def log_message(self, *_other: Any) -> None:
         """Be quiet."""
-
-
-@contextmanager
-def serve() -> Iterator[Provider]:
-    """Run a provider."""
-    with Provider() as provider:
-        threading.Thread(target=provider.serve_forever, daemon=True).start()
-        try:
-            yield provider
-        finally:
-            provider.shutdown()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Iterator
 from hashlib import sha256
 from typing import Any
 
@@ -41,15 +42,18 @@ def redeclare(manager: Manager, user: str, /, **new: Any) -> None:
     manager.settings.users.write_text(People(users=users).model_dump_json())
 
 
+def addresses(client: TestClient, names: dict[str, str], other: str) -> Iterator[tuple[str, str]]:
+    """Yield each method and path of the server, with these names in the paths, or else the other one."""
+    assert isinstance(client.app, FastAPI)
+    for route in client.app.routes:
+        if isinstance(route, Route):
+            path = re.sub(r"{(\w+)(:\w+)?}", lambda match: names.get(match[1], other), route.path)
+            yield from ((method, path) for method in route.methods or ())
+
+
 def test_only_the_login_is_open(visit: Visit) -> None:
     client = visit()
-    assert isinstance(client.app, FastAPI)
-    answers = {
-        (method, route.path): client.request(method, re.sub(r"{\w+}", "x", route.path))
-        for route in client.app.routes
-        if isinstance(route, Route)
-        for method in route.methods or []
-    }
+    answers = {(method, path): client.request(method, path) for method, path in addresses(client, {}, "x")}
     assert len(answers) > 40
     is_open = {path for (_other, path), answer in answers.items() if answer.status_code not in {401, 303, 404}}
     assert {path for path in is_open if not path.startswith(("/login", "/api/v1/login"))} == {"/api/v1/openapi.json"}
@@ -328,12 +332,11 @@ def test_no_page_changes_what_its_user_may_not(visit: Visit, manager: Manager, u
     names |= {"variable": "vm_disks", "place": "0", "change": "change3", "run": "for3", "key": "reserve"}
     form = {"vm_memory": "9", "vm_memory-unit": "GiB", "vms": vm, "node": "node1", "name": "new1", "size": "9"}
     tried = set()
-    for route in client.app.routes if isinstance(client.app, FastAPI) else []:
-        if isinstance(route, Route) and route.methods and not route.methods & {"GET", "HEAD"}:
-            path = re.sub(r"{(\w+)(:\w+)?}", lambda match: names.get(match[1], "drain"), route.path)
+    for method, path in addresses(client, names, "drain"):
+        if method not in {"GET", "HEAD"}:
+            tried.add(path)
             for verb in ("drain", "migrate") if "/do/" in path else ("",):
-                tried.add(path)
-                client.request(next(iter(route.methods)), path.replace("/do/drain", f"/do/{verb}"), data=form)
+                client.request(method, path.replace("/do/drain", f"/do/{verb}"), data=form)
     assert len(tried) > 20
     assert (everything(manager) != before) == may
 
@@ -344,10 +347,8 @@ def test_no_page_names_the_vms_of_others(visit: Visit, manager: Manager) -> None
     names |= {"power": "stopped", "kind": "serial", "variable": "vm_disks", "place": "0"}
     others = re.compile(r"\b(mail1|db1|db2|erp1|git1|ci1|files1|mon1|stage1|legacy1)\b")
     seen = 0
-    for route in client.app.routes if isinstance(client.app, FastAPI) else []:
-        endless = {"/live", "/api/v1/events"}
-        if isinstance(route, Route) and "GET" in (route.methods or ()) and route.path not in endless:
-            path = re.sub(r"{(\w+)(:\w+)?}", lambda match: names.get(match[1], "x"), route.path)
+    for method, path in addresses(client, names, "x"):
+        if method == "GET" and path not in {"/live", "/api/v1/events"}:  # These never end.
             answer = client.get(path)
             seen += answer.status_code == 200
             assert "/handbook" in path or not others.search(answer.text), path

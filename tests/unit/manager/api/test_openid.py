@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from threading import Thread
 from typing import Any
 
 import httpx
@@ -13,7 +14,7 @@ from cairn.server.manager import Manager
 from fastapi.testclient import TestClient
 
 from ..conftest import Visit
-from .provider import Provider, serve
+from .provider import Provider
 
 ME = "/api/v1/users/me"
 
@@ -21,11 +22,13 @@ ME = "/api/v1/users/me"
 @pytest.fixture
 def provider(manager: Manager) -> Iterator[Provider]:
     """Return a provider that the manager trusts."""
-    with serve() as found:
+    with Provider() as found:
+        Thread(target=found.serve_forever, daemon=True).start()
         roles = {"admins": Role.CHANGE, "staff": Role.LOOK}
         oidc = OpenId(issuer=found.issuer, client_id="cairn", client_secret="x", role_claim="groups", roles=roles)
         manager.settings.users.write_text(People(users=manager.users.people.users, oidc=oidc).model_dump_json())
         yield found
+        found.shutdown()
 
 
 def log_in(client: TestClient, to: str = "/vms") -> httpx.Response:

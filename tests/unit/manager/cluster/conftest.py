@@ -13,11 +13,12 @@ import pytest
 from cairn.models import Problem, State
 from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.machine import Machine
-from cairn.server.cluster.news.pacemaker import understand
+from cairn.server.cluster.news.pacemaker import Status, understand
 from cairn.server.cluster.news.watch import Watch
 from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.problems import problems
 
+RECORDING = Path(__file__).with_name("healthy.jsonl")
 NODE = {
     "network_bridges": {"lan": {"ports": ["eno1"]}},
     "network_storage": {"interface": "eno2", "cidr": "10.77.1.0/24"},
@@ -41,16 +42,16 @@ VM = {
 class Recording:
     """What nodes have said, and what the manager makes of it."""
 
-    def __init__(self, file: str, speaker: str) -> None:
+    def __init__(self) -> None:
         nodes = {f"node{number}": NODE | {"ansible_host": f"10.77.0.1{number}"} for number in (1, 2, 3)}
         vms = {
             name: VM | {"ansible_host": f"10.77.0.{place}"} for place, name in enumerate(("web1", "web2", "db1"), 101)
         }
         self.watch = Watch(cast(Any, None), cast(Any, None), lambda _other: None)
         self.watch.known = Known({name: Machine(name) for name in nodes}, nodes, vms)
-        self.watch.speaker = speaker
-        self.known.machines[speaker].answers = self.known.machines[speaker].pacemaker = True
-        for line in Path(__file__).with_name(f"{file}.jsonl").read_text(encoding="utf-8").splitlines():
+        self.watch.speaker = "node1"
+        self.known.machines["node1"].answers = self.known.machines["node1"].pacemaker = True
+        for line in RECORDING.read_text(encoding="utf-8").splitlines():
             self.watch.hear(*json.loads(line))
         self.cib(lambda text: text)
         self.last: State | None = None
@@ -58,6 +59,11 @@ class Recording:
     @property
     def known(self) -> Known:
         return self.watch.known
+
+    @property
+    def pacemaker(self) -> Status:
+        assert self.known.pacemaker
+        return self.known.pacemaker
 
     def know(self, **news: Any) -> None:
         """Replace something that is known."""
@@ -86,10 +92,4 @@ class Recording:
 @pytest.fixture
 def healthy() -> Recording:
     """All is well."""
-    return Recording("healthy", "node1")
-
-
-@pytest.fixture
-def lost() -> Recording:
-    """Node1 has been fenced, and boots."""
-    return Recording("lost", "node2")
+    return Recording()

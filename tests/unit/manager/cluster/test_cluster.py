@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import sys
 from collections.abc import Callable, Coroutine
 from pathlib import Path
@@ -15,6 +14,9 @@ from cairn.models import NodeState
 from cairn.server.cluster import Cluster
 from cairn.server.inventory import Inventory
 from cairn.server.settings import Settings
+
+from ..conftest import FakeSsh
+from .conftest import RECORDING
 
 # Says what the node has said in the recording, and what the cluster has said if it is ordered to. A serial console
 # repeats what it hears.
@@ -43,13 +45,9 @@ Test = Callable[[Cluster], Coroutine[Any, Any, None]]
 
 
 @pytest.fixture
-def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, inventory: Inventory) -> Callable[[Test], None]:
+def run(tmp_path: Path, fake_ssh: FakeSsh, inventory: Inventory) -> Callable[[Test], None]:
     """Return a function that runs a test with a cluster."""
-    program = tmp_path / "bin/ssh"
-    program.parent.mkdir()
-    program.write_text(SSH.format(python=sys.executable, recording=Path(__file__).with_name("healthy.jsonl")))
-    program.chmod(0o700)
-    monkeypatch.setenv("PATH", f"{program.parent}:{os.environ['PATH']}")
+    fake_ssh(SSH.format(python=sys.executable, recording=RECORDING))
     settings = Settings(home=tmp_path / "home", prometheus="http://127.0.0.1:1", alertmanager="http://127.0.0.1:1")
 
     def start(test: Test) -> None:

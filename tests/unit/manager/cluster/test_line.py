@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
-from pathlib import Path
+from collections.abc import Awaitable, Callable
 from types import SimpleNamespace
 from typing import Any
 
@@ -13,52 +13,50 @@ from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.ssh import Ssh, end
 
+from ..conftest import FakeSsh
+
+Heard = asyncio.Queue[News | None]
+Test = Callable[[Line, Heard], Awaitable[None]]
+
 
 @pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let ssh run commands on this machine."""
-    program = tmp_path / "ssh"
-    program.write_text('#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n')
-    program.chmod(0o700)
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+def run(fake_ssh: FakeSsh) -> Callable[[Test], None]:
+    """Return a function that runs a test with a line to this machine, and with what is heard on it."""
+    fake_ssh('#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n')
 
-
-@pytest.mark.usefixtures("here")
-def test_a_node_needs_nothing_but_python() -> None:
-    machine, heard = Machine("node1"), asyncio.Queue[News | None]()
-
-    async def listen() -> None:
-        ssh = Ssh()
+    async def listen(test: Test) -> None:
+        ssh, heard = Ssh(), Heard()
         line = Line(ssh, "node1", "127.0.0.1", lambda _other, news: heard.put_nowait(news))
+        await test(line, heard)
+        await line.close()
+        ssh.close()
+
+    return lambda test: asyncio.run(asyncio.wait_for(listen(test), 60))
+
+
+def test_a_node_needs_nothing_but_python(run: Callable[[Test], None]) -> None:
+    async def test(line: Line, heard: Heard) -> None:
+        machine = Machine("node1")
         line.order({"every": 0.2, "cluster": False})
         while machine.cpu is None:
             machine.hear(await heard.get())
         assert machine.answers
         assert machine.cpus == os.cpu_count()
         assert 0 < (machine.memory_used or 0) < machine.memory
-        await line.close()
-        ssh.close()
 
-    asyncio.run(asyncio.wait_for(listen(), 60))
+    run(test)
 
 
-@pytest.mark.usefixtures("here")
-def test_a_lost_line_is_news_and_comes_back() -> None:
-    heard = asyncio.Queue[News | None]()
-
-    async def listen() -> None:
-        ssh = Ssh()
-        line = Line(ssh, "node1", "127.0.0.1", lambda _other, news: heard.put_nowait(news))
+def test_a_lost_line_is_news_and_comes_back(run: Callable[[Test], None]) -> None:
+    async def test(line: Line, heard: Heard) -> None:
         assert await heard.get()
         assert line.input
         line.input.close()
         while await heard.get():
             pass
         assert await heard.get()
-        await line.close()
-        ssh.close()
 
-    asyncio.run(asyncio.wait_for(listen(), 60))
+    run(test)
 
 
 def test_a_shutdown_is_not_lost_when_a_connection_ends_at_the_same_moment() -> None:

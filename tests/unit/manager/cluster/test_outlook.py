@@ -8,7 +8,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from cairn.models import Loss
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free
 from cairn.server.cluster.outlook.losses import estimate, simulate
@@ -27,31 +26,21 @@ def sized(cluster: Recording, memory: int) -> None:
     cluster.cib(lambda cib: re.sub(r'name="memory" value="5\d\d"', f'name="memory" value="{memory}"', cib))
 
 
-def room(cluster: Recording) -> Room:
-    assert cluster.known.pacemaker
-    return Room(cluster.known.pacemaker)
-
-
-def loss(cluster: Recording, node: str) -> Loss:
-    assert cluster.known.pacemaker
-    return simulate(cluster.known.pacemaker, node)
-
-
 def test_the_vms_of_a_lost_node_restart(healthy: Recording) -> None:
-    found = loss(healthy, "node3")
+    found = simulate(healthy.pacemaker, "node3")
     assert found.restarts.keys() == {"web1", "web2"}
     assert set(found.restarts.values()) <= {"node1", "node2"}
     assert found.off == []
-    assert found.there == 2 * sum(node.memory for node in room(healthy).nodes.values()) // 3
-    assert loss(healthy, "node1").restarts == {}
+    assert found.there == 2 * sum(node.memory for node in Room(healthy.pacemaker).nodes.values()) // 3
+    assert simulate(healthy.pacemaker, "node1").restarts == {}
 
 
 def test_vms_without_room_stay_off(healthy: Recording) -> None:
     # Each node has 21033 MiB, and node3 runs two VMs.
     sized(healthy, 10000)
-    assert loss(healthy, "node2").off == []
+    assert simulate(healthy.pacemaker, "node2").off == []
     healthy.cib(drained("node1"))
-    found = loss(healthy, "node3")
+    found = simulate(healthy.pacemaker, "node3")
     assert (len(found.restarts), len(found.off)) == (1, 1)
     [problem] = problems(healthy.known, healthy.state, [found])
     assert problem.text == "Until node1 is back, losing another node would leave 1 VM off."
@@ -59,21 +48,20 @@ def test_vms_without_room_stay_off(healthy: Recording) -> None:
 
 def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
     healthy.cib(away("node1"))
-    assert loss(healthy, "node3").off == ["web1", "web2"]
-    assert estimate(room(healthy), "node3") == loss(healthy, "node3")
+    assert simulate(healthy.pacemaker, "node3").off == ["web1", "web2"]
+    assert estimate(Room(healthy.pacemaker), "node3") == simulate(healthy.pacemaker, "node3")
 
 
 def test_the_estimate_is_like_pacemaker(healthy: Recording) -> None:
     sized(healthy, 10000)
     for node in ("node1", "node2", "node3"):
-        assert estimate(room(healthy), node).off == loss(healthy, node).off
+        assert estimate(Room(healthy.pacemaker), node).off == simulate(healthy.pacemaker, node).off
 
 
 def places(cluster: Recording, vm: str) -> Iterator[tuple[bool, str]]:
-    assert cluster.known.pacemaker
     [found] = [one for one in cluster.state.vms if one.name == vm]
-    lost = loss(cluster, found.node)
-    for place in Places(cluster.known, cluster.known.pacemaker, found).all(lost):
+    lost = simulate(cluster.pacemaker, found.node)
+    for place in Places(cluster.known, cluster.pacemaker, found).all(lost):
         yield place.possible, place.text
 
 
@@ -119,7 +107,7 @@ def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:
 
 
 def most(cluster: Recording, memory: int, vcpus: int = 1) -> tuple[int, int]:
-    return Free(room(cluster), strict(cluster.known), domains(cluster.known)).most(memory, vcpus)
+    return Free(Room(cluster.pacemaker), strict(cluster.known), domains(cluster.known)).most(memory, vcpus)
 
 
 def test_how_many_more_fit(healthy: Recording) -> None:
@@ -135,5 +123,5 @@ def test_vms_that_must_be_apart_need_more_room(healthy: Recording) -> None:
     apart: dict[str, Any] = {"vm_apart": ["all"], "vm_affinity_strict": True}
     healthy.know(vms={name: {**one, **apart} for name, one in healthy.known.vms.items()})
     assert most(healthy, GIB)[0] == 0
-    healthy.know(pacemaker=replace(healthy.known.pacemaker, nodes={}) if healthy.known.pacemaker else None)
+    healthy.know(pacemaker=replace(healthy.pacemaker, nodes={}))
     assert most(healthy, GIB) == (0, 0)

@@ -106,8 +106,7 @@ def test_a_lost_node(healthy: Recording) -> None:
 
 
 def test_a_node_that_returns_does_not_have_its_old_vms(healthy: Recording) -> None:
-    status = healthy.known.pacemaker
-    assert status
+    status = healthy.pacemaker
     moved = {**status.resources, "vm-db1": {**status.resources["vm-db1"], "nodes": ["node1"]}}
     healthy.know(pacemaker=replace(status, resources=moved))
     healthy.watch.hear("node2", None)

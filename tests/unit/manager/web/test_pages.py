@@ -10,7 +10,7 @@ from cairn.models import Role, RunState, User
 from cairn.server.manager import Manager
 from cairn.server.web.picture import MOST
 
-from ..conftest import Visit
+from ..conftest import OPS1, Visit
 
 PAGES = {
     "/": "Everything runs, but until node2 is back, losing another node would leave 2 VMs off.",
@@ -115,13 +115,13 @@ def test_output_is_text(visit: Visit, manager: Manager) -> None:
 
 @pytest.mark.parametrize("page", ["runs", "history"])
 def test_a_run_shows_its_table(visit: Visit, manager: Manager, page: str) -> None:
-    run = manager.runs.start("report", {}, User(name="ops1", role=Role.CHANGE))
+    run = manager.runs.start("report", {}, OPS1)
     assert "node1  online" in visit("ops1").get(f"/{page}/{run.id}").text
 
 
 def test_a_failed_run_is_offered_again_with_its_answers(visit: Visit, manager: Manager) -> None:
     answers = {"vms": "web1,web2", "cluster_lock": False}
-    run = manager.runs.start("migrate", answers, User(name="ops1", role=Role.CHANGE))
+    run = manager.runs.start("migrate", answers, OPS1)
     manager.runs.get(run.id).state = RunState.FAILED
     [address] = re.findall(r'href="([^"]+)"[^>]*>Run again', visit("ops1").get(f"/runs/{run.id}").text)
     form = visit("ops1").get(address.replace("&amp;", "&")).text

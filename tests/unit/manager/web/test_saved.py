@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any
 
 import pytest
 from cairn.errors import Missing
 from cairn.models import Saved
-from cairn.server.inventory import Inventory
 from cairn.server.web.copies import copy_of, free_name
 from cairn.server.web.pages.saved import days
 from cairn.words import Clock
 
-from ..conftest import Visit
+from ..conftest import Bring, Visit
 from ..demo.state import NOW, saved
 
 CLOCK = Clock(datetime.now(UTC), UTC)
@@ -82,7 +80,7 @@ def test_a_tenant_copies_only_their_own(visit: Visit, source: str, status: int) 
     assert "There is no VM db1" in visit("shop1").get("/new?source=db1@gone").text
 
 
-def test_a_copy_shares_nothing_that_must_be_unique(bring: Callable[[dict[str, str]], Inventory]) -> None:
+def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
     declared = bring({"hosts": HOSTS}).declared()
     copy = copy_of("web1@before-upgrade", declared, there, CLOCK, whole=True)
     assert copy.group == "shop"
