@@ -12,7 +12,7 @@ from .conftest import Bring
 
 def test_declared(inventory: Inventory) -> None:
     declared = inventory.declared()
-    assert declared.problems == []
+    assert declared.findings == []
     assert declared.vms["web1"]["vm_memory"] == "2GiB"
     assert declared.vms["db1"]["vm_memory"] == "4GiB"
     assert declared.vms["web1"]["vm_power"] == "running"

@@ -42,10 +42,10 @@ class Changes:
         self.inventory.notice_pushes()
         return self._show(self.history.get(change))
 
-    def list(self, limit: int = 100, host: str = "") -> list[Change]:
+    def list(self, limit: int = 100) -> list[Change]:
         """Return the latest changes, the last one first."""
         self.inventory.notice_pushes()
-        return [self._show(record) for record in self.history.list(host)[:limit]]
+        return [self._show(record) for record in self.history.list()[:limit]]
 
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))

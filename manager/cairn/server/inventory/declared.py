@@ -10,9 +10,9 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
 from cairn.errors import Missing
-from cairn.models import Edit, Problem, Setting
+from cairn.models import Edit, Setting
 from cairn.server.inventory.files.layout import Layout
-from cairn.server.inventory.findings import Finding, added
+from cairn.server.inventory.findings import Finding
 from cairn.server.inventory.secrets import HIDDEN, Secrets
 
 CONNECTION = ("ansible_host", "ansible_user")
@@ -31,11 +31,6 @@ class Declared:
     given: dict[str, set[str]] = field(repr=False)  # which variables the inventory sets
     order: dict[str, list[str]] = field(repr=False)  # the groups of each host; the last one overrides the others
     specs: Mapping[str, Any] = field(repr=False)
-
-    @cached_property
-    def problems(self) -> list[Problem]:
-        """What preflight would say before it asks the nodes."""
-        return list(added([], self.findings))
 
     @property
     def monitored(self) -> dict[str, str]:

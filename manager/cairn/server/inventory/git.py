@@ -185,12 +185,12 @@ class Git:
         above = [word for parent in parents for word in ("-p", parent)]
         return self.text("commit-tree", tree, *above, "-F", "-", data=message, more=person(author))
 
-    def move(self, new: str, old: str, why: str, who: str, ref: str = MAIN) -> bool:
-        """Move a branch from one commit to another; return False if it has moved meanwhile."""
+    def move(self, new: str, old: str, why: str, who: str) -> bool:
+        """Move the main branch from one commit to another; return False if it has moved meanwhile."""
         try:
-            self.text("update-ref", "--create-reflog", "-m", why, ref, new, old or NOBODY, more=person(who))
+            self.text("update-ref", "--create-reflog", "-m", why, MAIN, new, old or NOBODY, more=person(who))
         except GitError:
-            if self.text("for-each-ref", "--format=%(objectname)", ref) == old:
+            if self.text("for-each-ref", "--format=%(objectname)", MAIN) == old:
                 raise
             return False
         return True

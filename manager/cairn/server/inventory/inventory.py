@@ -177,10 +177,10 @@ class Inventory:
         before = self.declared(base)
         return Draft(edits, files, before, self._read(before.commit, files) if files else before, self.secrets)
 
-    def preview(self, edits: Sequence[Edit], base: str | None = None) -> tuple[str, list[Problem]]:
+    def preview(self, edits: Sequence[Edit]) -> tuple[str, list[Problem]]:
         """Return the diff of edits, and what is wrong with them. Nothing is written."""
         try:
-            draft = self.draft(edits, base)
+            draft = self.draft(edits)
         except Refused as error:
             return "", error.problems
         return self._compare(draft.before.layout, draft.after.layout, draft.files), draft.problems

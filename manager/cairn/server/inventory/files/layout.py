@@ -41,7 +41,6 @@ class Layout:
     members: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
     variables: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
     groups: set[str] = field(default_factory=set)
-    unreadable: dict[str, str] = field(default_factory=dict)  # file -> why
 
     def __post_init__(self) -> None:
         """Find hosts and groups in the inventory's own files."""
@@ -50,8 +49,6 @@ class Layout:
             if document and isinstance(document.root, yaml.MappingNode):
                 for key, value in document.root.value:
                     self._add_group(file, (), key, value)
-            elif document and document.root is not None:
-                self.unreadable[file] = "this is not a YAML inventory."
 
     def sources(self) -> list[str]:
         """Return the inventory's file, or those in its folder."""
@@ -71,8 +68,7 @@ class Layout:
             return None
         try:
             return parse(self.read(file))
-        except CannotEdit as error:
-            self.unreadable[file] = str(error)
+        except CannotEdit:
             return None
 
     def _add_group(self, file: str, above: Path, key: yaml.Node, node: yaml.Node) -> None:
