@@ -12,7 +12,6 @@ from cairn.models import Change, Edit, Networks, Proposal, Run, Setting, User
 from cairn.server.access import CurrentUser, change_for, check_change, check_edits, check_vm
 from cairn.server.api.common import Everything, Limit, VmName
 from cairn.server.cluster.picture.networks import networks
-from cairn.server.inventory.files.edits import lean
 from cairn.server.manager import Manager, Parts
 
 router = APIRouter(tags=["inventory"])
@@ -34,7 +33,7 @@ def settings(host: VmName, parts: Parts, user: CurrentUser) -> list[Setting]:
     check_vm(user, host)
     declared = parts.inventory.declared()
     found = declared.settings(host)
-    return [each.model_copy(update={"value": lean(declared.specs.get(each.name, {}), each.value)}) for each in found]
+    return [each.model_copy(update={"value": declared.lean(each.name, each.value)}) for each in found]
 
 
 @router.get("/networks")

@@ -27,7 +27,6 @@ from cairn.models import (
 )
 from cairn.server.access import CurrentUser, check_role, check_vm, state_for
 from cairn.server.api.common import Everything, NodeName, VmName
-from cairn.server.inventory.files.edits import lean
 from cairn.server.manager import Parts
 
 router = APIRouter(tags=["cluster"])
@@ -89,7 +88,7 @@ def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
     if not live and vm not in declared.vms:
         raise Missing(f"There is no VM {vm}.")
     known = declared.settings(vm) if vm in declared.vms else []
-    settings = {each.name: lean(declared.specs.get(each.name, {}), each.value) for each in known if not each.default}
+    settings = {each.name: declared.lean(each.name, each.value) for each in known if not each.default}
     return VmDetails(
         **dict(live or Vm(name=vm, state=VmState.UNKNOWN)), settings=settings, saved=parts.cluster.saved(vm)
     )

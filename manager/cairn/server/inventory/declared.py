@@ -56,6 +56,10 @@ class Declared:
         values = {new_name(key): value for place in places for key, value in self.layout.values(place).items()}
         return dict(Secrets(self.specs).hide(values))
 
+    def lean(self, name: str, value: Any) -> Any:
+        """Return the value of a variable as people write it."""
+        return _lean(self.specs.get(name, {}), value)
+
     def is_power(self, edit: Edit) -> bool:
         """Whether an edit only starts, stops or pauses a VM."""
         states, there = self.specs.get("vm_power", {}).get("choices", []), self.given.get(edit.host, set())
@@ -115,6 +119,19 @@ class Declared:
         if not setting.default and not setting.file:
             return "It is set in an encrypted or generated part of the inventory; change it there."
         return ""
+
+
+def _lean(spec: Mapping[str, Any], value: Any) -> Any:
+    """Return a value without the suboptions that have their defaults."""
+    options = spec.get("options")
+    if isinstance(value, list):
+        return [_lean({"options": options}, item) for item in value]
+    if isinstance(value, dict) and spec.get("each"):
+        return {name: _lean({"options": spec["each"]}, item) for name, item in value.items()}
+    if isinstance(value, dict) and options:
+        pairs = ((name, options.get(name, {}), item) for name, item in value.items())
+        return {name: _lean(own, item) for name, own, item in pairs if item is not None and item != own.get("default")}
+    return value
 
 
 def understand(

@@ -17,7 +17,7 @@ from cairn.errors import Conflict, Refused
 from cairn.models import Change, Edit, Problem, User
 from cairn.server.inventory.declared import Declared, understand
 from cairn.server.inventory.diff import diff
-from cairn.server.inventory.files.edits import Editor, lean
+from cairn.server.inventory.files.edits import Editor
 from cairn.server.inventory.files.layout import Layout
 from cairn.server.inventory.findings import Finding, added, locate
 from cairn.server.inventory.git import Git
@@ -64,18 +64,16 @@ class Draft:
                 text = f"{edit.host}: the group {edit.group} is not part of vms or nodes; choose another one."
                 problems.append(Problem(text=text, about=edit.host))
             for name, value in self.secrets.hide(edit.settings).items():
-                spec = self.after.specs.get(name, {})
-                if name in now and value is not None and name not in known and differ(spec, now[name], value):
+                if name in now and value is not None and name not in known and self._differ(name, now[name], value):
                     text = (
                         f"{edit.host}: {name} has another value in a part of the inventory that can't be edited here."
                     )
                     problems.append(Problem(text=text, about=edit.host, field=name))
         return problems
 
-
-def differ(spec: Mapping[str, object], one: object, other: object) -> bool:
-    """Whether two values of a setting mean something else; 4 and "4" are the same."""
-    return str(lean(spec, one)) != str(lean(spec, other))
+    def _differ(self, name: str, one: object, other: object) -> bool:
+        """Whether two values of a setting mean something else; 4 and "4" are the same."""
+        return str(self.after.lean(name, one)) != str(self.after.lean(name, other))
 
 
 class Inventory:

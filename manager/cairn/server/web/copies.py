@@ -12,7 +12,7 @@ from cairn.errors import Missing
 from cairn.models import Backup, Saved, Setting, Snapshot
 from cairn.server.access.rights import FROM, TENANTS, VITAL
 from cairn.server.inventory import Declared
-from cairn.server.inventory.files.edits import lean, words_in
+from cairn.server.inventory.files.edits import words_in
 from cairn.server.inventory.secrets import HIDDEN
 from cairn.server.web.fields import label
 from cairn.server.web.suggestions import next_address
@@ -66,7 +66,7 @@ def copy_of(source: str, declared: Declared, saved: Callable[[str], Saved], cloc
         if foreign or DEVICES.fullmatch(each.name) or any(HIDDEN in word for word in words_in(each.value)):
             left_out.append(label(each.name))
         else:
-            settings[each.name] = lean(declared.specs.get(each.name, {}), _value(each))
+            settings[each.name] = declared.lean(each.name, _value(each))
     address = declared.vms[vm].get("ansible_host")
     nics = declared.vms[vm].get("vm_nics") or [{}]
     if whole and address and (new := next_address(declared, nics[0].get("network", ""))):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import yaml
@@ -88,8 +88,8 @@ class Editor:
 
     def set(self, host: str, name: str, value: Any) -> None:
         """Change a setting of a host, or return it to its default."""
-        spec = self.declared.specs.get(new_name(name), {})
-        old, new = lean(spec, self.declared.variables(host).get(new_name(name))), lean(spec, value)
+        there = self.declared.variables(host).get(new_name(name))
+        old, new = (self.declared.lean(new_name(name), one) for one in (there, value))
         holding = [place for place in self.layout.own(host) if name in self.layout.keys(place)]
         if value is None:
             if name in self.declared.given.get(host, ()) and name not in self.layout.settings(
@@ -128,7 +128,7 @@ class Editor:
 
     def add(self, edit: Edit) -> None:
         """Add a host to its group, in the style of its neighbours."""
-        settings = {name: lean(self.declared.specs.get(name, {}), value) for name, value in edit.settings.items()}
+        settings = {name: self.declared.lean(name, value) for name, value in edit.settings.items()}
         settings = {name: value for name, value in settings.items() if value is not None}
         places = sorted(self.layout.members.get(edit.group, []), key=lambda place: len(self.layout.keys(place)))
         place = places[-1] if places else Place(self.layout.sources()[0], (edit.group, "hosts"))
@@ -220,16 +220,3 @@ def check_group(edit: Edit, declared: Declared) -> Iterator[Problem]:
         if name not in declared.specs or name in ("vm_state", "vm_from") or not there:
             text = f"{edit.host}: {name} is not a setting for all of this group."
             yield Problem(text=text, about=edit.host, field=name)
-
-
-def lean(spec: Mapping[str, Any], value: Any) -> Any:
-    """Return a value without the suboptions that have their defaults, as people write it."""
-    options = spec.get("options")
-    if isinstance(value, list):
-        return [lean({"options": options}, item) for item in value]
-    if isinstance(value, dict) and spec.get("each"):
-        return {name: lean({"options": spec["each"]}, item) for name, item in value.items()}
-    if isinstance(value, dict) and options:
-        pairs = ((name, options.get(name, {}), item) for name, item in value.items())
-        return {name: lean(own, item) for name, own, item in pairs if item is not None and item != own.get("default")}
-    return value

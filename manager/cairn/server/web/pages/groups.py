@@ -9,7 +9,6 @@ from fastapi.responses import Response
 
 from cairn.errors import Missing
 from cairn.models import Edit, Role
-from cairn.server.inventory.files.edits import lean
 from cairn.server.web.fields import Field, field_of, label, vm_fields
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vmform import asked
@@ -26,7 +25,7 @@ def _known(view: View, group: str, name: str) -> tuple[dict[str, Any], dict[str,
     if group not in declared.groups or name not in declared.specs:
         raise Missing(f"The inventory has no group {group} with a setting {name}.")
     known, spec = vm_fields(view.parts.settings.collection), declared.specs[name]
-    values = {key: lean(declared.specs.get(key, {}), value) for key, value in (declared.find(group) or {}).items()}
+    values = {key: declared.lean(key, value) for key, value in (declared.find(group) or {}).items()}
     return values, {name: known.get(name) or field_of(name, spec)}
 
 
