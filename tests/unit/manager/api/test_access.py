@@ -327,16 +327,18 @@ def everything(manager: Manager) -> tuple[Any, ...]:
     ("user", "vm", "may"), [("audit1", "web1", False), ("shop1", "mail1", False), ("ops1", "web1", True)]
 )
 def test_no_page_changes_what_its_user_may_not(visit: Visit, manager: Manager, user: str, vm: str, may: bool) -> None:
-    client, before = visit(user), everything(manager)
+    before = everything(manager)
     names = {"node": "node1", "name": vm, "vm": vm, "identity": "change3", "power": "stopped", "names": "vm_memory"}
     names |= {"variable": "vm_disks", "place": "0", "change": "change3", "run": "for3", "key": "reserve"}
-    form = {"vm_memory": "9", "vm_memory-unit": "GiB", "vms": vm, "node": "node1", "name": "new1", "size": "9"}
+    form = {"vm_memory": "9", "vm_memory.unit": "GiB", "vms": vm, "node": "node1", "name": "new1", "size": "9"}
+    form["group"] = "vms"  # In their own group, a tenant may create VMs.
     tried = set()
-    for method, path in addresses(client, names, "drain"):
+    for method, path in addresses(visit(), names, "drain"):
         if method not in {"GET", "HEAD"}:
             tried.add(path)
             for verb in ("drain", "migrate") if "/do/" in path else ("",):
-                client.request(method, path.replace("/do/drain", f"/do/{verb}"), data=form)
+                # Each has its own session, because one of the requests logs out.
+                visit(user).request(method, f"/do/{verb}" if verb else path, data=form)
     assert len(tried) > 20
     assert (everything(manager) != before) == may
 
