@@ -10,6 +10,8 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
+from cairn.server.inventory.files.document import LOADER
+
 HIDDEN = "secret"
 # These say nothing, whatever their names, such as cloud-init's lock_passwd.
 NOTHING: tuple[object, ...] = (None, True, False, [], {})
@@ -49,7 +51,7 @@ class Secrets:
         if text.startswith(VAULT):
             return ["(encrypted)" for _other in text.splitlines()]
         try:
-            root = yaml.compose(text, _LOADER)
+            root = yaml.compose(text, LOADER)
         except yaml.YAMLError:
             root = None
         if not isinstance(root, yaml.MappingNode | yaml.SequenceNode):
@@ -79,9 +81,6 @@ class Secrets:
                     yield item
                 else:
                     yield from self._find(item, seen)
-
-
-_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def _unlogged(options: Mapping[str, Any]) -> Iterator[str]:
