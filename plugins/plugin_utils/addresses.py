@@ -16,11 +16,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
-    attempt,
     cluster_exists,
     known,
+    or_none,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 
 def assign_storage_addresses(inventory: Inventory) -> None:
@@ -32,7 +31,7 @@ def assign_storage_addresses(inventory: Inventory) -> None:
         if not node.get("network_storage"):
             node.storage = hosts.get(node.name) if cluster_exists(inventory) else None
             continue
-        net = attempt(Problems(), "", _network, node)
+        net = or_none(_network, node)
         if net is None or node.get("network_storage_address"):
             continue
         known_here = [hosts[node.name]] if node.name in hosts else []

@@ -160,11 +160,11 @@ def decide_external(inventory: Inventory) -> Object:
 def check_external(inventory: Inventory, problems: Problems) -> None:
     """Check ceph_external, and that no node would change between two clusters."""
     external = external_plan(inventory) if inventory.cluster("ceph_external") else None
-    for sentence in _external_problems(inventory, external) if external else ():
-        problems.add("", sentence)
+    if external:
+        problems.extend("", _external_problems(inventory, external))
     for node in inventory.nodes.values():
-        for sentence in _client_problems(node) if external else ():
-            problems.add(node.name, sentence)
+        if external:
+            problems.extend(node.name, _client_problems(node))
         if node.facts and (change := _storage_change(node.facts["ceph"], external)):
             problems.add(node.name, change)
 

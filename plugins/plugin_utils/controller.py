@@ -159,8 +159,7 @@ def images(
                 problems.add(host.name, f"vm_images.{name} differs between hosts; set it once, for the group all.")
     for name, image in found.items():
         versions = None if there is None else base_versions(name, there) or ([] if needed else None)
-        for sentence in _written(f"vm_images.{name}", image, versions):
-            problems.add("", sentence)
+        problems.extend("", _written(f"vm_images.{name}", image, versions))
     return found
 
 

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, TypeVar
@@ -324,9 +324,13 @@ def attempt(problems: Problems, host: str, check: Callable[..., T], *arguments: 
     try:
         return check(*arguments)
     except ResourceError as error:
-        for line in str(error).splitlines():
-            problems.add(host, line)
+        problems.extend(host, str(error).splitlines())
         return None
+
+
+def or_none(find: Callable[..., T], *arguments: Any) -> T | None:
+    """A function's result; None after a ResourceError, which another check reports."""
+    return attempt(Problems(), "", find, *arguments)
 
 
 def check_names(inventory: Inventory, problems: Problems) -> None:
@@ -353,29 +357,27 @@ def check_names(inventory: Inventory, problems: Problems) -> None:
         problems.add(name, "it is in the group nodes and in the group vms; remove it from one.")
 
 
-def check_node_count(inventory: Inventory, problems: Problems) -> None:
+def check_node_count(inventory: Inventory) -> Iterator[str]:
     """Check the number of nodes and monitors."""
     count = len(inventory.nodes) + len(inventory.absent)
     if count < 3 and not inventory.twice and not inventory.cluster("preflight_allow_few_nodes"):
         who = f"Without {some(sorted(inventory.leaving))}, the" if inventory.leaving else "The"
-        problems.add(
-            "",
+        yield (
             f"{who} group nodes has {count} of the three nodes that a cluster needs to survive the loss of one; add "
-            "nodes, or accept the risk with preflight_allow_few_nodes: true.",
+            "nodes, or accept the risk with preflight_allow_few_nodes: true."
         )
     chosen = monitors(inventory)
     for name in chosen:
         if name not in inventory.nodes:
-            problems.add("", f"ceph_monitors: {inventory.lacks(name)}")
+            yield f"ceph_monitors: {inventory.lacks(name)}"
     away = [name for name, one in inventory.absent.items() if one["monitor"]]
     chosen += away
     if len(set(chosen)) < len(chosen):
-        problems.add("", "ceph_monitors lists a node more than once; list each only once.")
+        yield "ceph_monitors lists a node more than once; list each only once."
     elif chosen and len(chosen) % 2 == 0:
-        problems.add(
-            "",
+        yield (
             f"ceph_monitors has {len(chosen)} monitors ({some(chosen)}), which tolerate no more failures than "
-            f"{len(chosen) - 1}; use an odd number{_give_up(away)}.",
+            f"{len(chosen) - 1}; use an odd number{_give_up(away)}."
         )
 
 
@@ -384,21 +386,18 @@ def _give_up(monitors: list[str]) -> str:
     return f", or remove {monitors[0]} for good with playbooks/remove_node.yml" if monitors else ""
 
 
-def check_cluster_wide(inventory: Inventory, problems: Problems) -> None:
+def check_cluster_wide(inventory: Inventory) -> Iterator[str]:
     """Check that cluster-wide variables have the same value on all nodes."""
     first, *others = inventory.nodes.values()
     for node in others:
         for name in CLUSTER_WIDE:
             if node.get(name) != first.get(name):
-                problems.add(
-                    "", f"{name} differs between {first.name} and {node.name}; set it once, for the group nodes."
-                )
+                yield f"{name} differs between {first.name} and {node.name}; set it once, for the group nodes."
         cidrs = [(one.get("network_storage") or {}).get("cidr") for one in (first, node)]
         if cidrs[0] != cidrs[1]:
-            problems.add(
-                "",
+            yield (
                 f"network_storage.cidr is {cidrs[0]} on {first.name} and {cidrs[1]} on {node.name}; "
-                "set it once, for the group nodes.",
+                "set it once, for the group nodes."
             )
 
 
@@ -413,49 +412,48 @@ def check_once(
             problems.add("", f"{other} and {owner} have the same {what} {value}; change one of them.")
 
 
-def check_vm(vm: Machine, inventory: Inventory, problems: Problems) -> None:
+def check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check a single VM."""
     if vm.get("vm_node") and vm.get("vm_node") not in inventory.nodes:
-        problems.add(vm.name, f"vm_node: {inventory.lacks(vm.get('vm_node'))}")
+        yield f"vm_node: {inventory.lacks(vm.get('vm_node'))}"
     for name in ("vm_memory", "vm_vcpus"):
         least, most = vm.get(name), vm.get(f"{name}_max")
         if most is not None and (parse_size(most) < parse_size(least) if name == "vm_memory" else most < least):
-            problems.add(vm.name, f"{name}_max {most} is less than {name} {least}; raise it or remove it.")
+            yield f"{name}_max {most} is less than {name} {least}; raise it or remove it."
     if vm.address is not None and not ip.is_host(vm.address):
-        problems.add(vm.name, f"ansible_host: {vm.address} can't be the address of a host; correct it.")
+        yield f"ansible_host: {vm.address} can't be the address of a host; correct it."
     for number, nic in enumerate(vm.get("vm_nics")):
         if nic.get("mac") and not _MAC.fullmatch(mac_address(nic["mac"])):
-            problems.add(
-                vm.name,
+            yield (
                 f"vm_nics[{number}].mac: {nic['mac']!r} is not a unicast MAC address; use one such as "
-                "52:54:00:12:34:56, or remove it.",
+                "52:54:00:12:34:56, or remove it."
             )
-    check_disk_options(vm, inventory, problems)
+    yield from check_disk_options(vm, inventory)
 
 
-def check_disk_options(vm: Machine, inventory: Inventory, problems: Problems) -> None:
+def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that each disk of a VM has a unique name, an existing pool, and a size or an image."""
     there, names = pools(inventory), set()
     for number, disk in enumerate(vm.get("vm_disks")):
         where, name = f"vm_disks[{number}]", disk.get("name") or f"disk{number}"
         if name in names or name == "seed":
-            problems.add(vm.name, f"{where}.name: {name!r} is taken; choose another.")
+            yield f"{where}.name: {name!r} is taken; choose another."
         if not _DISK_NAME.fullmatch(name):
-            problems.add(vm.name, f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'.")
+            yield f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'."
         names.add(name)
         image = disk.get("image") or (vm.get("vm_image") if number == 0 else None)
         if not disk.get("size") and not image:
-            problems.add(vm.name, f"{where}.size is missing; set it, or create the disk from an image.")
+            yield f"{where}.size is missing; set it, or create the disk from an image."
         if disk.get("pool") and disk["pool"] not in there:
-            problems.add(vm.name, f"{where}.pool: {disk['pool']} is not in ceph_pools; {nearest(disk['pool'], there)}")
+            yield f"{where}.pool: {disk['pool']} is not in ceph_pools; {nearest(disk['pool'], there)}"
 
 
 def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks that need no facts; those of a single VM only for VMs not in `bad`."""
     check_names(inventory, problems)
-    check_node_count(inventory, problems)
+    problems.extend("", check_node_count(inventory))
     if inventory.nodes:
-        check_cluster_wide(inventory, problems)
+        problems.extend("", check_cluster_wide(inventory))
     for vm in inventory.vms.values():
         if vm.name not in bad:
-            check_vm(vm, inventory, problems)
+            problems.extend(vm.name, check_vm(vm, inventory))

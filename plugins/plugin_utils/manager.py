@@ -30,8 +30,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     for name, manager in inventory.managers.items():
         if name in inventory.nodes:
             problems.add(name, "it is in the groups nodes and manager; use a VM, which survives the loss of a node.")
-        for sentence in (*_check_users(manager), *_check_certificate(manager)):
-            problems.add(name, sentence)
+        problems.extend(name, (*_check_users(manager), *_check_certificate(manager)))
 
 
 def _check_users(manager: Machine) -> Iterator[str]:

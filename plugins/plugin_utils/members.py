@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     cluster_exists,
     known,
     monitor_names,
+    or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
@@ -191,7 +192,7 @@ def _check_double(node: Machine, online: list[str] | None) -> None:
 def _check_address(node: Machine, moves: bool) -> None:
     """Raise ResourceError if the storage address of a cluster node would change, unless it is the one that moves."""
     before = _neighbours(node).get(node.name)
-    now = attempt(Problems(), "", storage_interface, node)
+    now = or_none(storage_interface, node)
     if before and now and ip.address(before) not in now.network:
         raise ResourceError(
             f"its storage address is {before} in the running cluster, and the storage network can't change later; "

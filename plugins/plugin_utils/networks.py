@@ -271,39 +271,34 @@ def _used_link(node: Machine, link: Object) -> Object:
     return link
 
 
-def check_node(node: Machine, problems: Problems) -> None:
+def check_node(node: Machine) -> Iterator[str]:
     """Check the networks of one node as declared."""
     bridges, overlays = node.get("network_bridges"), node.get("network_overlays") or {}
-    _check_link_names(node, problems)
-    _check_ports(node, problems)
-    for sentence in (*_check_bonds(node), *_check_vlans(node)):
-        problems.add(node.name, sentence)
+    yield from _check_link_names(node)
+    yield from _check_ports(node)
+    yield from _check_bonds(node)
+    yield from _check_vlans(node)
     for name, options in bridges.items():
-        for sentence in _check_bridge(name, options):
-            problems.add(node.name, sentence)
+        yield from _check_bridge(name, options)
     most = room_in_tunnel(node, OVERHEAD)
     for name, options in overlays.items():
         if (options.get("mtu") or 0) > most:
-            problems.add(
-                node.name,
+            yield (
                 f"network_overlays.{name}.mtu {options['mtu']} is too large: the storage network has room for {most} "
-                "bytes beside VXLAN's own; lower it, or raise network_storage.mtu.",
+                "bytes beside VXLAN's own; lower it, or raise network_storage.mtu."
             )
 
 
-def _check_link_names(node: Machine, problems: Problems) -> None:
+def _check_link_names(node: Machine) -> Iterator[str]:
     """Check that names are valid, and used only once."""
     seen: dict[str, str] = {}
     for variable, kind in KINDS.items():
         for name in node.get(variable) or {}:
             if len(name) > LONGEST_NAME or not name.isascii() or any(c.isspace() or c == "/" for c in name):
-                problems.add(
-                    node.name,
-                    f"{name!r} is not a valid name for a {kind}; use at most {LONGEST_NAME} letters and digits.",
-                )
+                yield f"{name!r} is not a valid name for a {kind}; use at most {LONGEST_NAME} letters and digits."
             other = seen.setdefault(name, variable)
             if other != variable:
-                problems.add(node.name, f"{name} is in {other} and in {variable}; rename one of them.")
+                yield f"{name} is in {other} and in {variable}; rename one of them."
 
 
 def _check_bonds(node: Machine) -> Iterator[str]:
@@ -350,7 +345,7 @@ def _room(node: Machine, link: str) -> int:
     return mtu_of(node, link) or min(there, default=DEFAULT_MTU)
 
 
-def _check_ports(node: Machine, problems: Problems) -> None:
+def _check_ports(node: Machine) -> Iterator[str]:
     """Check that each link has only one use."""
     users: dict[str, str] = {}
     for variable in ("network_bridges", "network_bonds"):
@@ -358,19 +353,15 @@ def _check_ports(node: Machine, problems: Problems) -> None:
             for port in options.get("ports") or []:
                 other = users.setdefault(port, name)
                 if other != name:
-                    problems.add(
-                        node.name, f"{variable}: {port} is a port of {other} and of {name}; remove it from one."
-                    )
+                    yield f"{variable}: {port} is a port of {other} and of {name}; remove it from one."
     network = node.get("network_storage")
     if network and not network.get("interface"):
-        problems.add(node.name, "network_storage.interface is missing; set it to the interface of the storage network.")
+        yield "network_storage.interface is missing; set it to the interface of the storage network."
     used = {f"network_vlans.{name}": options["interface"] for name, options in vlans(node).items()}
     for where, link in ({"network_storage": (network or {}).get("interface")} | used).items():
         if link in users:
             kind = "bond" if users[link] in bonds(node) else "bridge"
-            problems.add(
-                node.name, f"{where}.interface {link} is a port of the {kind} {users[link]}; use the {kind} instead."
-            )
+            yield f"{where}.interface {link} is a port of the {kind} {users[link]}; use the {kind} instead."
 
 
 def _check_bridge(name: str, options: Object) -> Iterator[str]:
@@ -398,7 +389,7 @@ def _check_bridge(name: str, options: Object) -> Iterator[str]:
 def check(inventory: Inventory, problems: Problems) -> None:
     """Check the networks of all nodes as declared."""
     for node in inventory.nodes.values():
-        check_node(node, problems)
+        problems.extend(node.name, check_node(node))
         vnis = {name: one.get("vni") for name, one in (node.get("network_overlays") or {}).items()}
         check_once(vnis.items(), "vni", problems)
     known = [node for node in inventory.nodes.values() if node.facts or node.get("network_storage")]

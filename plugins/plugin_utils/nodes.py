@@ -200,8 +200,9 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks on the nodes that answered and are not in `bad`."""
     for node in inventory.nodes.values():
         if node.facts and node.name not in bad:
-            for sentence in (*check_system(node, node.facts), *check_space(node.facts), *check_links(node, node.facts)):
-                problems.add(node.name, sentence)
+            problems.extend(node.name, check_system(node, node.facts))
+            problems.extend(node.name, check_space(node.facts))
+            problems.extend(node.name, check_links(node, node.facts))
     check_clocks(inventory, problems)
     check_macs(inventory, problems)
 

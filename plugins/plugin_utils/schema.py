@@ -92,6 +92,11 @@ class Problems:
         if host and host not in hosts:
             hosts.append(host)
 
+    def extend(self, host: str, texts: Iterable[str]) -> None:
+        """Add several problems of `host`."""
+        for text in texts:
+            self.add(host, text)
+
     def take(self, other: Problems) -> None:
         """Add all problems of `other`."""
         for text, hosts in other._hosts.items():

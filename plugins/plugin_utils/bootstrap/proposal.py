@@ -216,8 +216,7 @@ def check_alike(servers: list[NewServer], problems: Problems) -> None:
 def check(servers: list[NewServer], named: list[str], problems: Problems) -> None:
     """Run all checks."""
     for server in servers:
-        for sentence in check_server(server):
-            problems.add(server.name, sentence)
+        problems.extend(server.name, check_server(server))
     if all(server.found["uplink"] for server in servers):
         check_lan(servers, problems)
     check_room_for_ceph(servers, named, problems)

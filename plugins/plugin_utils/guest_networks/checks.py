@@ -49,18 +49,16 @@ OVN_UNIT = "/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf"
 def check(inventory: Inventory, problems: Problems) -> None:
     """Check everything, except VMs that have problems."""
     networks, bad = VmNetworks(inventory), problems.hosts()
-    for sentence in (*_check_names(inventory), *_check_release(inventory), *_check_users(inventory)):
-        problems.add("", sentence)
+    problems.extend("", (*_check_names(inventory), *_check_release(inventory), *_check_users(inventory)))
     attempt(problems, "", parse_groups, inventory, networks)
     outside = {name: _check_router(name, inventory, networks, problems) for name in routers(inventory)}
     ranges = {name: _check_network(name, inventory, networks, problems) for name in inventory.isolated}
-    for sentence in (*_check_overlaps(inventory, ranges, outside), *_check_own_networks(inventory, ranges, outside)):
-        problems.add("", sentence)
+    problems.extend("", _check_overlaps(inventory, ranges, outside))
+    problems.extend("", _check_own_networks(inventory, ranges, outside))
     _check_bgp(inventory, problems)
     vms = [vm for vm in inventory.present() if vm.name not in bad]
     for vm in vms:
-        for sentence in _check_vm(vm, inventory, ranges, outside):
-            problems.add(vm.name, sentence)
+        problems.extend(vm.name, _check_vm(vm, inventory, ranges, outside))
     if problems:
         return
     ports = plan_ports(inventory, networks)
@@ -69,10 +67,8 @@ def check(inventory: Inventory, problems: Problems) -> None:
         _check_leases(leases, ranges[name], problems)
     balanced = {name for one in (inventory.cluster("network_balancers") or {}).values() for name in one["vms"]}
     for vm in vms:
-        for sentence in _check_way(vm, networks, outside, balanced):
-            problems.add(vm.name, sentence)
-    for sentence in _check_sources(inventory, networks):
-        problems.add("", sentence)
+        problems.extend(vm.name, _check_way(vm, networks, outside, balanced))
+    problems.extend("", _check_sources(inventory, networks))
     _check_balancers(inventory, ports, ranges, outside, problems)
 
 
@@ -89,8 +85,7 @@ def _check_balancers(
         if found := attempt(problems, "", plan_balancer, name, inventory, ports):
             inside = [ranges[port["network"]] for port in ports if port["mac"] in found["macs"]]
             where = f"network_balancers.{name}.address"
-            for sentence in _check_place(where, found["address"], found["router"], inside, outside):
-                problems.add("", sentence)
+            problems.extend("", _check_place(where, found["address"], found["router"], inside, outside))
             used.append((f"the balancer {name}", f"{found['protocol']}/{found['port']} of {found['address']}"))
     check_once(used, "port", problems)
 

@@ -26,11 +26,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
     answers,
-    attempt,
     check_once,
     is_remote,
     known,
     monitors,
+    or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
@@ -50,25 +50,19 @@ NO_FENCE = (
 )
 
 
-def check_references(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
-    """Check the nodes, VMs and labels that the VMs' variables name."""
-    for vm in inventory.present():
-        if vm.name in bad:
-            continue
-        for variable in ("vm_nodes", "vm_prefer"):
-            for name in vm.get(variable):
-                if name not in inventory.nodes and name not in inventory.absent:
-                    problems.add(vm.name, f"{variable}: {inventory.lacks(name)}")
-        for variable in ("vm_apart", "vm_together"):
-            for label in vm.get(variable):
-                if not _LABEL.fullmatch(label):
-                    text = (
-                        f"{variable}: the label {label!r} is invalid; use only letters, digits, dots, hyphens and "
-                        "underscores."
-                    )
-                    problems.add(vm.name, text)
-        for sentence in _check_own(vm, inventory):
-            problems.add(vm.name, sentence)
+def _check_references(vm: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check the nodes and labels that a VM's variables name."""
+    for variable in ("vm_nodes", "vm_prefer"):
+        for name in vm.get(variable):
+            if name not in inventory.nodes and name not in inventory.absent:
+                yield f"{variable}: {inventory.lacks(name)}"
+    for variable in ("vm_apart", "vm_together"):
+        for label in vm.get(variable):
+            if not _LABEL.fullmatch(label):
+                yield (
+                    f"{variable}: the label {label!r} is invalid; use only letters, digits, dots, hyphens and "
+                    "underscores."
+                )
 
 
 def _check_own(vm: Machine, inventory: Inventory) -> Iterator[str]:
@@ -123,7 +117,7 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
     """Check that each node can be fenced, and that its BMC is its own and answers."""
     if not inventory.cluster("ha_fencing"):
         return
-    members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
+    members = or_none(node_ids, inventory) or inventory.nodes
     near = monitors(inventory)
     outside = [name for name in near if name in inventory.nodes and name not in members]
     if outside and len(near) - len(outside) < 2:
@@ -140,8 +134,7 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
         if bmc and node.name in errors:
             error = errors[node.name].rstrip(".")
             problems.add(node.name, f"ha_bmc: {_place(bmc)}: {error}; correct ha_bmc, or the settings of the BMC.")
-        for sentence in _check_watchdog(node):
-            problems.add(node.name, sentence)
+        problems.extend(node.name, _check_watchdog(node))
         # The watchdogs of a node that did not answer are unknown.
         remote = node.name not in members
         if not levels(node, inventory, remote) and (node.facts or node.get("ha_watchdog") == "none"):
@@ -202,40 +195,37 @@ def check_room(inventory: Inventory, vms: list[VmNeeds], nodes: list[NodeRoom], 
             problems.add(host, text)
 
 
-def check_majority(inventory: Inventory, problems: Problems) -> None:
+def check_majority(inventory: Inventory) -> Iterator[str]:
     """Check that the other nodes keep a quorum when one is lost. A single node always has one."""
     count = len(inventory.nodes) + len(inventory.absent)
     if count != 2 or inventory.twice or not inventory.cluster("preflight_allow_few_nodes"):
         return
     if managed(inventory):
-        problems.add(
-            "",
+        yield (
             "a cluster with high availability can't shrink to two nodes, which have no quorum when one is lost; add a "
-            "node first, or replace the server with playbooks/replace_node.yml.",
+            "node first, or replace the server with playbooks/replace_node.yml."
         )
     else:
-        problems.add(
-            "",
+        yield (
             "ha_enabled needs three nodes, so that two keep a quorum when one is lost, but the group nodes has "
-            f"{count}; add nodes, or set ha_enabled: false.",
+            f"{count}; add nodes, or set ha_enabled: false."
         )
 
 
-def check_voters(inventory: Inventory, problems: Problems) -> None:
+def check_voters(inventory: Inventory) -> Iterator[str]:
     """Check that the removal of members leaves three of them, if there are remote nodes."""
     before = known(inventory, "nodes").keys()
     voters = [name for name in before if name not in inventory.leaving]
     remotes = any(map(is_remote, inventory.nodes.values()))
     if remotes and len(voters) < 3 and inventory.leaving & before:
-        problems.add(
-            "",
+        yield (
             f"Without {some(sorted(inventory.leaving))}, only {some(voters)} would have a vote, and the loss of one "
             "node would cost the quorum; raise ha_members_max and add a new node first, or replace the server with "
-            "playbooks/replace_node.yml.",
+            "playbooks/replace_node.yml."
         )
 
 
-def check_newcomers(inventory: Inventory, problems: Problems) -> None:
+def check_newcomers(inventory: Inventory) -> Iterator[str]:
     """Check that members with a watchdog keep their quorum: Corosync expects the new votes before they are there."""
     running = [facts["ha"] for facts in answers(inventory) if facts["ha"].get("running")]
     # A single member loses its quorum with any step.
@@ -246,14 +236,13 @@ def check_newcomers(inventory: Inventory, problems: Problems) -> None:
     # One is always allowed, because it may replace a dead member.
     most = max(1, 2 * len(running) - len(before) - 1)
     if len(new) > most:
-        problems.add(
-            "",
+        yield (
             f"Until {some(new)} have joined, the running members would have no quorum, and their watchdogs would reset "
-            f"them; add at most {most} in one run.",
+            f"them; add at most {most} in one run."
         )
 
 
-def check_growth(inventory: Inventory, problems: Problems) -> None:
+def check_growth(inventory: Inventory) -> Iterator[str]:
     """Check that the CIB still fits into the messages of the running members.
 
     A plan that adds nothing always passes, because only site.yml writes a larger size for the next start.
@@ -265,10 +254,9 @@ def check_growth(inventory: Inventory, problems: Problems) -> None:
     most = max(before, min(one["ipc_buffer"] for one in reports) // USUAL_CIB_ENTRY)
     vms, nodes = sum(protected(vm, inventory) for vm in inventory.present()), len(inventory.everyone())
     if vms * nodes > most:
-        problems.add(
-            "",
+        yield (
             f"{vms} VMs on {nodes} nodes exceed the message size that Pacemaker was started with; run site.yml with "
-            f"as many as fit (VMs times nodes up to {most}), then playbooks/rolling_reboot.yml, then add the rest.",
+            f"as many as fit (VMs times nodes up to {most}), then playbooks/rolling_reboot.yml, then add the rest."
         )
 
 
@@ -277,30 +265,31 @@ def managed(inventory: Inventory) -> list[str]:
     return [name for name, node in inventory.nodes.items() if ((node.facts or {}).get("ha") or {}).get("nodes")]
 
 
-def check_given_up(inventory: Inventory, problems: Problems) -> None:
+def check_given_up(inventory: Inventory) -> Iterator[str]:
     """Check that ha_enabled is not turned off while Pacemaker manages VMs."""
     if members := managed(inventory):
-        problems.add(
-            "",
+        yield (
             f"ha_enabled is false, but Pacemaker manages VMs on {some(members)}; set vm_ha: false for the VMs "
-            "instead, which releases them.",
+            "instead, which releases them."
         )
 
 
 def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks that need neither capacity nor networks."""
-    check_references(inventory, problems, bad)
+    for vm in inventory.present():
+        if vm.name not in bad:
+            problems.extend(vm.name, (*_check_references(vm, inventory), *_check_own(vm, inventory)))
     check_order(inventory, problems)
     if not bad & inventory.nodes.keys():
         ups.check(inventory, problems)
         domains.check(inventory, problems)
         schedule.check(inventory, problems)
     if not inventory.cluster("ha_enabled"):
-        check_given_up(inventory, problems)
-    if inventory.cluster("ha_enabled"):
-        check_majority(inventory, problems)
-        check_voters(inventory, problems)
-        check_newcomers(inventory, problems)
-        check_growth(inventory, problems)
+        problems.extend("", check_given_up(inventory))
+    else:
+        problems.extend("", check_majority(inventory))
+        problems.extend("", check_voters(inventory))
+        problems.extend("", check_newcomers(inventory))
+        problems.extend("", check_growth(inventory))
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

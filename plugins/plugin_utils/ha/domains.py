@@ -17,9 +17,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispen
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
-    attempt,
     is_remote,
     monitors,
+    or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
@@ -66,7 +66,7 @@ def lost_majorities(inventory: Inventory) -> Iterator[str]:
     if not inventory.across_domains or inventory.absent or not inventory.answered():
         return
     domains = inventory.domains
-    members = list(attempt(Problems(), "", node_ids, inventory) or ())
+    members = list(or_none(node_ids, inventory) or ())
     more = "add nodes to the other domains"
     if len(set(domains.values())) < 3:
         more = "add a witness (ha_witness) in a third place"
@@ -100,14 +100,12 @@ def check(inventory: Inventory, problems: Problems) -> None:
         problems.add("", "ha_witness and ha_survive need high availability; remove them, or set ha_enabled: true.")
         return
     for name in inventory.witnesses:
-        for text in _check_witness(inventory.nodes[name], inventory):
-            problems.add(name, text)
+        problems.extend(name, _check_witness(inventory.nodes[name], inventory))
     if not inventory.across_domains:
         return
-    members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
+    members = or_none(node_ids, inventory) or inventory.nodes
     for node in inventory.nodes.values():
-        for text in _check_member(node, inventory, node.name not in members):
-            problems.add(node.name, text)
+        problems.extend(node.name, _check_member(node, inventory, node.name not in members))
     if not inventory.cluster("preflight_allow_few_nodes"):
         for text in lost_majorities(inventory):
             problems.add("", f"{text}, or accept the risk with preflight_allow_few_nodes: true.")

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import hours
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, monitors, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
 # The fewest full members of which one can sleep, and another one fail.
@@ -74,7 +74,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     for option in ("most", "tolerance", "measure_seconds"):
         if (balance.get(option) or 0) < 0:
             problems.add("", f"ha_balance.{option} can't be negative; correct it.")
-    members = attempt(Problems(), "", node_ids, inventory) or inventory.nodes
+    members = or_none(node_ids, inventory) or inventory.nodes
     for name, node in sleepers.items():
         for sentence in (*_invalid(node.get("ha_sleep")), *_indispensable(node, inventory, members)):
             problems.add(name, f"ha_sleep: {sentence}")

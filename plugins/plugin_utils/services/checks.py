@@ -153,8 +153,7 @@ def check(inventory: Inventory, problems: Problems, *, upgrading: bool) -> None:
             if services.served(inventory, what):
                 problems.add("", f"services_{what} needs a Ceph of our own, but ceph_external is set; remove it.")
         return
-    for sentence in _sentences(inventory):
-        problems.add("", sentence)
+    problems.extend("", _sentences(inventory))
     exports, clients = services.nfs_exports(inventory), services.served(inventory, "clients")
     for name, share in exports.items():
         for option in ("nfs", "nfs_read_only"):

@@ -207,8 +207,7 @@ class PoolPlan:
                 problems.add("", f"{'services' if pool['name'] in self.served else 'ceph'}_pools.{pool['name']}{text}")
         if problems:
             return
-        for text in self._check_changes():
-            problems.add("", text)
+        problems.extend("", self._check_changes())
         if self.inventory.across_domains or self.inventory.witnesses:
             self._check_layout(problems)
 

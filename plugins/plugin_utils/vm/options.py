@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     check_once,
     first_pool,
     mac_address,
+    or_none,
     pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed, unknown_network
@@ -326,20 +327,20 @@ def check(inventory: Inventory, networks: VmNetworks, problems: Problems, bad: s
         if nodes:
             among[vm.name] = nodes
             used += [(vm.name, nic) for nic in attempt(problems, vm.name, vm_nics, vm, networks) or []]
-        wrong = [] if vm.name in inventory.storage_vms else check_disks(vm, inventory)
-        cpu = _check_cpu(vm, places[vm.name], nodes, inventory)
-        system = guest.check(vm, places[vm.name], nodes, inventory)
-        for sentence in (
-            *_check_origin(vm, inventory),
-            *wrong,
-            *check_home(vm, places[vm.name]),
-            *_check_login(vm, inventory),
-            *cpu,
-            *system,
-        ):
-            problems.add(vm.name, sentence)
+        problems.extend(vm.name, _check_vm(vm, places[vm.name], nodes, inventory))
     _check_addresses(inventory, used, networks, problems)
     return among
+
+
+def _check_vm(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inventory: Inventory) -> Iterator[str]:
+    """Check all but the networks of a VM. `there` are its domains, and `nodes` can run it."""
+    yield from _check_origin(vm, inventory)
+    if vm.name not in inventory.storage_vms:
+        yield from check_disks(vm, inventory)
+    yield from check_home(vm, there)
+    yield from _check_login(vm, inventory)
+    yield from _check_cpu(vm, there, nodes, inventory)
+    yield from guest.check(vm, there, nodes, inventory)
 
 
 def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:
@@ -416,7 +417,7 @@ def _check_addresses(
     if floating := ip.address(inventory.cluster("services_address")):
         taken[floating] = "services_address"
     for node in inventory.nodes.values():
-        own = attempt(Problems(), node.name, storage_interface, node) if node.facts else None
+        own = or_none(storage_interface, node) if node.facts else None
         taken |= {one: node.name for one in (node.address, own and own.ip) if one is not None}
     gateways = [(gateway, nic["network"]) for _vm, nic in used for gateway in nic["gateways"]]
     # OVN must not answer for the gateway of an uplink, which may be a VM.

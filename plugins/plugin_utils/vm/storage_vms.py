@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import links_of, storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 
 # Memory of a storage VM for its own system.
@@ -118,7 +118,7 @@ def bridge(node: Machine) -> str | None:
     network = node.get("network_storage")
     if network:
         return network.get("interface") if network.get("interface") in node.get("network_bridges") else None
-    own = attempt(Problems(), "", storage_interface, node)
+    own = or_none(storage_interface, node)
     links = {link["name"]: link["addresses"] for link in (node.facts or {}).get("interfaces", [])}
     for name in node.get("network_bridges"):
         if own and str(own) in [one for link in links_of(node, name) for one in links.get(link, [])]:
@@ -134,7 +134,7 @@ def complete_storage_vms(inventory: Inventory, problems: Problems, bad: set[str]
         if node is None or not node.facts or not given_away(node) or {vm.name, node.name} & done:
             continue
         done.add(node.name)
-        chosen = attempt(Problems(), "", selected, node) or []
+        chosen = or_none(selected, node) or []
         inventory.osd_disks[vm.name] = chosen
         count = osd_count(vm, node, inventory)
         vm.vars |= {} if "vm_memory" in vm.given else {"vm_memory": memory_for_osds(node, count)}
@@ -171,12 +171,10 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     for vm in inventory.osd_vms():
         other = owners.setdefault(vm.get("vm_node") or "", vm.name)
         if vm.name not in bad:
-            for sentence in _check_vm(vm, inventory, other):
-                problems.add(vm.name, sentence)
+            problems.extend(vm.name, _check_vm(vm, inventory, other))
     for node in inventory.nodes.values():
         if node.name not in bad and given_away(node):
-            for sentence in _check_node(node, owners):
-                problems.add(node.name, sentence)
+            problems.extend(node.name, _check_node(node, owners))
 
 
 def _check_node(node: Machine, owners: dict[str, str]) -> Iterator[str]:
