@@ -70,7 +70,7 @@ def storage_interface(node: Machine) -> ip.Interface:
 
 def node_addresses(node: Machine) -> list[str]:
     """All addresses of a node, with prefixes."""
-    return [one for link in (node.facts or {}).get("interfaces", []) for one in link["addresses"]]
+    return [one for link in node.interfaces for one in link["addresses"]]
 
 
 def own_interface(node: Machine) -> ip.Interface | None:
@@ -83,7 +83,7 @@ def own_interface(node: Machine) -> ip.Interface | None:
 def routed_interface(node: Machine) -> ip.Interface | None:
     """The first address of the link with the node's default route."""
     routes = [route["interface"] for route in (node.facts or {}).get("routes", []) if route["to"] == "default"]
-    links = [link for link in (node.facts or {}).get("interfaces", []) if link["name"] in routes[:1]]
+    links = [link for link in node.interfaces if link["name"] in routes[:1]]
     return next((ipaddress.ip_interface(one) for link in links for one in link["addresses"]), None)
 
 
@@ -92,7 +92,7 @@ def management_address(node: Machine, links: list[str]) -> ip.Address:
 
     Ansible may reach the node by an address that the node does not have itself, for example behind NAT.
     """
-    old, runs = [ipaddress.ip_address(one) for one in links[1:]], (node.facts or {}).get("ha", {}).get("running")
+    old, runs = [ipaddress.ip_address(one) for one in links[1:]], node.ha.get("running")
     # If Corosync has never run with it, ansible_host may have been corrected since: it refuses mixed families.
     kept = [
         ip.own(node_addresses(node), one)
@@ -118,6 +118,12 @@ def links_of(node: Machine, bridge: str) -> list[str]:
     return [bridge, *(link for port in ports for link in (port, *(bonds(node).get(port, {}).get("ports") or [])))]
 
 
+def existing_links(node: Machine, bridge: str) -> list[Object]:
+    """The facts about those of `links_of` that exist already."""
+    names = links_of(node, bridge)
+    return [link for link in node.interfaces if link["name"] in names]
+
+
 def _network(node: Machine) -> ip.Network:
     """The storage network of a node. Raise ResourceError if it is missing or invalid."""
     return ip.network(str((node.get("network_storage") or {}).get("cidr")), "network_storage.cidr")
@@ -127,7 +133,7 @@ def _own(node: Machine, net: ip.Network) -> Iterator[str]:
     """The node's existing addresses in the storage network."""
     link = node.get("network_storage").get("interface")
     links = {*links_of(node, link), *(bonds(node).get(link, {}).get("ports") or [])}
-    for one in (node.facts or {}).get("interfaces", []):
+    for one in node.interfaces:
         for text in one["addresses"] if one["name"] in links else ():
             if (found := ip.interface(text, one["name"])).network == net:
                 yield str(found.ip)
@@ -140,5 +146,5 @@ def _taken(inventory: Inventory, hosts: dict[str, str]) -> Iterator[str]:
         yield from entry["osds"]
     for node in inventory.nodes.values():
         yield str(node.get("network_storage_address")).partition("/")[0]
-        for link in (node.facts or {}).get("interfaces", []):
+        for link in node.interfaces:
             yield from (one.partition("/")[0] for one in link["addresses"])

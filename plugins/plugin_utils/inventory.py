@@ -111,6 +111,16 @@ class Machine:
         """A variable, or its default."""
         return self.vars.get(variable)
 
+    @property
+    def interfaces(self) -> list[Object]:
+        """The links that a node has now; none if it did not answer."""
+        return list((self.facts or {}).get("interfaces", []))
+
+    @property
+    def ha(self) -> Object:
+        """What a node reports about high availability; nothing if it did not answer."""
+        return (self.facts or {}).get("ha") or {}
+
 
 @dataclass
 class Inventory:
@@ -184,8 +194,22 @@ class Inventory:
     @property
     def isolated(self) -> dict[str, Object]:
         """The isolated networks, by name."""
-        found: dict[str, Object] = self.cluster("network_isolated") or {}
-        return found
+        return self.cluster("network_isolated") or {}
+
+    @property
+    def routers(self) -> dict[str, Object]:
+        """The routers of isolated networks, by name."""
+        return self.cluster("network_routers") or {}
+
+    @property
+    def balancers(self) -> dict[str, Object]:
+        """The load balancers, by name."""
+        return self.cluster("network_balancers") or {}
+
+    @property
+    def security_groups(self) -> dict[str, Object]:
+        """The security groups, by name."""
+        return self.cluster("network_security_groups") or {}
 
     def networks(self) -> set[str]:
         """The declared bridges, overlays and isolated networks."""
@@ -245,7 +269,7 @@ def known(inventory: Inventory, kind: str) -> Object:
 
 def is_remote(node: Machine) -> bool:
     """Whether the node is already a remote node; those have other packages than members."""
-    return "pacemaker_remote.service" in (((node.facts or {}).get("ha") or {}).get("services") or ())
+    return "pacemaker_remote.service" in (node.ha.get("services") or ())
 
 
 def monitor_names(report: Object) -> list[str]:

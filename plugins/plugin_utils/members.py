@@ -73,22 +73,20 @@ def absent(inventory: Inventory) -> dict[str, Object]:
 
 def in_use(node: Machine, peers: Object) -> bool:
     """Whether a node is part of the running cluster, so that the others notice when its links go down."""
-    ha, ceph = (node.facts or {})["ha"], (node.facts or {})["ceph"]
+    ha, ceph = node.ha, (node.facts or {})["ceph"]
     works = ha.get("running") or ha.get("remote") or ceph["mon_running"] or (ceph["ours"] and ceph["osds"])
     return bool(works) or left_out(node, peers)
 
 
 def member(node: Machine, peers: Object) -> bool:
     """Whether Pacemaker manages the node already."""
-    ha = (node.facts or {})["ha"]
-    return bool(ha.get("running") or ha.get("remote") or node.name in peers)
+    return bool(node.ha.get("running") or node.ha.get("remote") or node.name in peers)
 
 
 def readdressed(node: Machine, links: dict[str, list[str]], addresses: list[str]) -> bool:
     """Whether a node that is out of the cluster returns with other addresses than Corosync knows (`links`)."""
     before = links.get(node.name)
-    running = (node.facts or {})["ha"].get("running")
-    return bool(before) and not running and before != list(dict.fromkeys(addresses))
+    return bool(before) and not node.ha.get("running") and before != list(dict.fromkeys(addresses))
 
 
 def unused(inventory: Inventory, peers: Object) -> bool:

@@ -17,7 +17,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.network import checks as
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import bonds, links_of, storage_interface, vlans
+from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import (
+    bonds,
+    existing_links,
+    links_of,
+    storage_interface,
+    vlans,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
@@ -134,8 +140,7 @@ def narrowest(inventory: Inventory, name: str) -> tuple[int | None, str]:
         elif mtu := mtu_of(node, name):
             found.append((mtu, f"{name} of {node.name}"))
         else:
-            links = [one for one in (node.facts or {}).get("interfaces", []) if one["name"] in links_of(node, name)]
-            found += [(link["mtu"], f"{link['name']} of {node.name}") for link in links]
+            found += [(link["mtu"], f"{link['name']} of {node.name}") for link in existing_links(node, name)]
     return min(found, key=lambda one: one[0], default=(None, ""))
 
 
@@ -165,7 +170,7 @@ def isolated_network(inventory: Inventory, name: str) -> VmNetwork:
         raise ResourceError(f"{where}: write one address range, or a list with an IPv4 and an IPv6 range.")
     most = min(room_in_tunnel(node, ISOLATED_OVERHEAD) for node in inventory.nodes.values())
     # Larger packets would be lost on their way out.
-    router = (inventory.cluster("network_routers") or {}).get(str(options.get("router"))) or {}
+    router = inventory.routers.get(str(options.get("router"))) or {}
     outside = (narrowest(inventory, router["uplink"])[0] or DEFAULT_MTU) if router else most
     found = VmNetwork(ranges[0], mtu=options.get("mtu") or min(most, outside), most=most, narrow="the storage network")
     found.other = next(iter(ranges[1:]), None)
@@ -177,7 +182,7 @@ def _on_bridge(node: Machine, name: str, bridge: Object) -> VmNetwork:
     facts, links = node.facts or {}, links_of(node, name)
     cidr = ip.network(bridge["cidr"], f"network_bridges.{name}.cidr") if bridge.get("cidr") else None
     written = [one for one in bridge.get("addresses") or [] if "/" in one]
-    there = [one for link in facts.get("interfaces", []) if link["name"] in links for one in link["addresses"]]
+    there = [one for link in existing_links(node, name) for one in link["addresses"]]
     if cidr is None and bridge.get("addresses") != []:
         nets = [ipaddress.ip_interface(one).network for one in written or there]
         storage_cidr = (node.get("network_storage") or {}).get("cidr")
@@ -205,7 +210,7 @@ def former_storage_links(node: Machine, address: str) -> list[str]:
     joined = {port for options in joints for port in options.get("ports") or []}
     return [
         link["name"]
-        for link in (node.facts or {}).get("interfaces", [])
+        for link in node.interfaces
         if address in link["addresses"] and link["kind"] in {"ether", "veth"} and link["name"] not in joined
     ]
 
@@ -341,7 +346,7 @@ def _check_vlans(node: Machine) -> Iterator[str]:
 
 def _room(node: Machine, link: str) -> int:
     """The MTU that a link has or will have."""
-    there = [one["mtu"] for one in (node.facts or {}).get("interfaces", []) if one["name"] in links_of(node, link)]
+    there = [one["mtu"] for one in existing_links(node, link)]
     return mtu_of(node, link) or min(there, default=DEFAULT_MTU)
 
 

@@ -176,7 +176,7 @@ def check_macs(inventory: Inventory, problems: Problems) -> None:
     found = [
         (node.name, link["mac"])
         for node in inventory.nodes.values()
-        for link in (node.facts or {}).get("interfaces", [])
+        for link in node.interfaces
         if link["kind"] in hardware and link["mac"] not in ("", "00:00:00:00:00:00") and not tap(link)
         if link["addresses"] or link["master"] or link["name"] in declared_links(node)
     ]

@@ -27,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan impo
     plan_ports,
     router_addresses,
     router_gateways,
-    routers,
     undeclared,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import protected_interfaces
@@ -51,7 +50,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     networks, bad = VmNetworks(inventory), problems.hosts()
     problems.extend("", (*_check_names(inventory), *_check_release(inventory), *_check_users(inventory)))
     attempt(problems, "", parse_groups, inventory, networks)
-    outside = {name: _check_router(name, inventory, networks, problems) for name in routers(inventory)}
+    outside = {name: _check_router(name, inventory, networks, problems) for name in inventory.routers}
     ranges = {name: _check_network(name, inventory, networks, problems) for name in inventory.isolated}
     problems.extend("", _check_overlaps(inventory, ranges, outside))
     problems.extend("", _check_own_networks(inventory, ranges, outside))
@@ -65,7 +64,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     for name in inventory.isolated:
         leases = [(port["vm"], port["address"]) for port in ports if port["network"] == name and port["address"]]
         _check_leases(leases, ranges[name], problems)
-    balanced = {name for one in (inventory.cluster("network_balancers") or {}).values() for name in one["vms"]}
+    balanced = {name for one in inventory.balancers.values() for name in one["vms"]}
     for vm in vms:
         problems.extend(vm.name, _check_way(vm, networks, outside, balanced))
     problems.extend("", _check_sources(inventory, networks))
@@ -81,7 +80,7 @@ def _check_balancers(
 ) -> None:
     """Check the balancers' addresses, of which each port can belong to one only."""
     used = []
-    for name in inventory.cluster("network_balancers") or {}:
+    for name in inventory.balancers:
         if found := attempt(problems, "", plan_balancer, name, inventory, ports):
             inside = [ranges[port["network"]] for port in ports if port["mac"] in found["macs"]]
             where = f"network_balancers.{name}.address"
@@ -140,7 +139,7 @@ def _check_way(
 def _check_sources(inventory: Inventory, networks: VmNetworks) -> Iterator[str]:
     """Check that security groups on bridges can recognize the VMs behind routers from which they accept packets."""
     nics = protected_interfaces(inventory, networks)
-    for name, group in (inventory.cluster("network_security_groups") or {}).items():
+    for name, group in inventory.security_groups.items():
         places = {nic["isolated"] for nic in nics if name in nic["groups"]}
         for number, rule in enumerate(group["allow"] if False in places else []):
             source = rule.get("from") if isinstance(rule, dict) else None
@@ -160,7 +159,7 @@ def _check_sources(inventory: Inventory, networks: VmNetworks) -> Iterator[str]:
 def _router_of(network: str, networks: VmNetworks, *, hides: bool) -> str | None:
     """The address of an isolated network's router, if it hides the VMs' own addresses, or if it doesn't."""
     inventory = networks.inventory
-    router = routers(inventory).get(str(inventory.isolated.get(network, {}).get("router")))
+    router = inventory.routers.get(str(inventory.isolated.get(network, {}).get("router")))
     if router is None:
         return None
     translated = all(is_translated(router, str(one)) for one in networks[network].cidrs)
@@ -228,7 +227,7 @@ def _check_router(name: str, inventory: Inventory, networks: VmNetworks, problem
     """Check a router; return its networks outside, as far as the nodes' answers tell."""
     if not inventory.answered():
         return []
-    where, uplink = f"network_routers.{name}.uplink", routers(inventory)[name]["uplink"]
+    where, uplink = f"network_routers.{name}.uplink", inventory.routers[name]["uplink"]
     bridges = {bridge for node in inventory.nodes.values() for bridge in node.get("network_bridges")}
     if uplink not in bridges:
         problems.add("", f"{where}: {uplink} is not in network_bridges; {nearest(uplink, bridges)}")
@@ -264,8 +263,8 @@ def _check_network(name: str, inventory: Inventory, networks: VmNetworks, proble
         )
     for server in options.get("dns") or []:
         attempt(problems, "", ip.parse, server, f"{where}.dns")
-    if options["router"] and options["router"] not in routers(inventory):
-        remedy = nearest(options["router"], routers(inventory)) if routers(inventory) else "add it."
+    if options["router"] and options["router"] not in inventory.routers:
+        remedy = nearest(options["router"], inventory.routers) if inventory.routers else "add it."
         problems.add("", f"{where}.router: {options['router']} is not in network_routers; {remedy}")
     return seen.cidrs
 
@@ -276,7 +275,7 @@ def _check_overlaps(
     """Check that a router can tell its networks apart, and that the site can, where it routes to them."""
     places = [(f"the uplink of {router}", router, one) for router, found in outside.items() for one in found]
     places += [(name, inventory.isolated[name]["router"], one) for name, found in ranges.items() for one in found]
-    routed = {name for name, options in routers(inventory).items() if not options["nat"]}
+    routed = {name for name, options in inventory.routers.items() if not options["nat"]}
     for (one, router, first), (other, second_router, second) in combinations(places, 2):
         together = router and (router == second_router or {router, second_router} <= routed)
         if together and other in ranges and first.version == second.version and first.overlaps(second):
@@ -305,7 +304,7 @@ def _check_vm(
     vm: Machine, inventory: Inventory, ranges: dict[str, list[ip.Network]], outside: dict[str, list[ip.Network]]
 ) -> Iterator[str]:
     """Check the security groups and floating addresses of a VM."""
-    groups = inventory.cluster("network_security_groups") or {}
+    groups = inventory.security_groups
     for number, nic in enumerate(vm.get("vm_nics")):
         where, floating = f"vm_nics[{number}]", nic.get("floating")
         for group in nic.get("groups") or []:
@@ -315,7 +314,7 @@ def _check_vm(
         if not floating:
             continue
         router = inventory.isolated.get(nic["network"], {}).get("router")
-        uplink = routers(inventory).get(str(router), {}).get("uplink")
+        uplink = inventory.routers.get(str(router), {}).get("uplink")
         if any(one["network"] == uplink and not one.get("vlan") for one in vm.get("vm_nics")):
             yield (
                 f"{where}.floating: answers would leave by the interface on {uplink}; remove it, and use the address "

@@ -42,7 +42,7 @@ def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks)
         return found
     if not isinstance(source, str):
         raise ResourceError(f"{what}.from: {source!r} is not one source; write a rule for each.")
-    if source in inventory.cluster("network_security_groups"):
+    if source in inventory.security_groups:
         return found | {"group": source}
     if source in inventory.networks():
         cidrs = [str(one) for one in networks[source].cidrs]
@@ -51,7 +51,7 @@ def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks)
         return found | {"cidrs": cidrs}
     if "/" in str(source) or ip.address(source):
         return found | {"cidrs": [str(ip.network(str(source), f"{what}.from"))]}
-    known = [*inventory.cluster("network_security_groups"), *inventory.networks()]
+    known = [*inventory.security_groups, *inventory.networks()]
     raise ResourceError(f"{what}.from: {source} is not a group or network; {nearest(str(source), known)}")
 
 
@@ -59,7 +59,7 @@ def parse_groups(inventory: Inventory, networks: VmNetworks) -> dict[str, list[O
     """The rules of each security group. Raise ResourceError with a line for each mistake."""
     found: dict[str, list[Object]] = {}
     errors = []
-    for name, group in (inventory.cluster("network_security_groups") or {}).items():
+    for name, group in inventory.security_groups.items():
         found[name] = []
         for number, rule in enumerate(group["allow"]):
             try:
@@ -76,4 +76,4 @@ def parse_groups(inventory: Inventory, networks: VmNetworks) -> dict[str, list[O
 def unused_groups(inventory: Inventory) -> list[str]:
     """The security groups that no VM has, which may be a mistake."""
     used = {group for vm in inventory.present() for nic in vm.get("vm_nics") for group in nic.get("groups") or []}
-    return [name for name in inventory.cluster("network_security_groups") or {} if name not in used]
+    return [name for name in inventory.security_groups if name not in used]

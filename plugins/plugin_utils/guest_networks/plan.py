@@ -33,7 +33,7 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import links_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import existing_links, links_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.dns import dns_domain
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import (
@@ -54,12 +54,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_
 GATEWAYS = 5
 
 
-def routers(inventory: Inventory) -> dict[str, Object]:
-    """The declared routers."""
-    found: dict[str, Object] = inventory.cluster("network_routers") or {}
-    return found
-
-
 def plan(inventory: Inventory) -> Object | None:
     """The plan; None without isolated networks."""
     if not inventory.isolated:
@@ -71,11 +65,9 @@ def plan(inventory: Inventory) -> Object | None:
         "mtu": min(networks[name].most or 0 for name in inventory.isolated),
         "domain": dns_domain(inventory),
         "networks": {name: _network(name, inventory, networks) for name in inventory.isolated},
-        "routers": {name: _router(name, inventory, networks) for name in routers(inventory)},
+        "routers": {name: _router(name, inventory, networks) for name in inventory.routers},
         "groups": with_members_outside(parse_groups(inventory, networks), protected_interfaces(inventory, networks)),
-        "balancers": {
-            name: plan_balancer(name, inventory, ports) for name in inventory.cluster("network_balancers") or {}
-        },
+        "balancers": {name: plan_balancer(name, inventory, ports) for name in inventory.balancers},
         "ports": ports,
         "hosts": _host_addresses(inventory),
         "undeclared": undeclared(inventory, [node.facts for node in inventory.nodes.values() if node.facts]),
@@ -92,10 +84,10 @@ def undeclared(inventory: Inventory, answers: list[Object]) -> list[str]:
 def _host_addresses(inventory: Inventory) -> list[str]:
     """The addresses from which the nodes reach VMs: those on the routers' uplinks, or else the one of Ansible."""
     found = {node.address for node in inventory.nodes.values() if node.address is not None}
-    for uplink in {options["uplink"] for options in routers(inventory).values()}:
+    for uplink in {options["uplink"] for options in inventory.routers.values()}:
         for node in inventory.having(uplink):
-            links, bridge = links_of(node, uplink), node.get("network_bridges").get(uplink) or {}
-            there = [link["addresses"] for link in (node.facts or {}).get("interfaces", []) if link["name"] in links]
+            bridge = node.get("network_bridges").get(uplink) or {}
+            there = [link["addresses"] for link in existing_links(node, uplink)]
             written = [one for one in bridge.get("addresses") or [] if "/" in one]
             found |= {ipaddress.ip_interface(one).ip for one in itertools.chain(written, *there)}
     return sorted(str(one) for one in found if not one.is_link_local)
@@ -120,7 +112,7 @@ def plan_ports(inventory: Inventory, networks: VmNetworks) -> list[Object]:
 def _network(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
     """One isolated network."""
     seen, options = networks[name], inventory.isolated[name]
-    router = routers(inventory).get(str(options["router"]))
+    router = inventory.routers.get(str(options["router"]))
     return {
         "cidrs": [str(one) for one in seen.cidrs],
         "router": options.get("router"),
@@ -133,7 +125,7 @@ def _network(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
 
 def _router(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
     """One router. Each node has the same chance of being preferred, and keeps its place when others come and go."""
-    options = routers(inventory)[name]
+    options = inventory.routers[name]
     addresses = list(router_addresses(name, inventory, networks))
     nodes = [node.name for node in inventory.having(options["uplink"]) if not node.get("ha_witness")]
     nodes.sort(key=lambda node: hashlib.sha256(f"{name}/{node}".encode()).digest())
@@ -150,7 +142,7 @@ def _router(name: str, inventory: Inventory, networks: VmNetworks) -> Object:
 
 def router_gateways(name: str, inventory: Inventory, addresses: list[ip.Interface]) -> list[str]:
     """The next router for each family of a router's addresses. Raise ResourceError for a wrong or missing one."""
-    options, where = routers(inventory)[name], f"network_routers.{name}.gateway"
+    options, where = inventory.routers[name], f"network_routers.{name}.gateway"
     given = options.get("gateway") is not None
     declared = [ip.parse(one, where) for one in listed(options.get("gateway"))]
     found: dict[int, str] = {}
@@ -181,13 +173,8 @@ def _gateways(uplink: str, inventory: Inventory) -> Iterator[ip.Address]:
 
 def router_addresses(name: str, inventory: Inventory, networks: VmNetworks) -> Iterator[ip.Interface]:
     """The addresses of a router on its uplink, with their prefixes. Raise ResourceError for one outside it."""
-    options, where = routers(inventory)[name], f"network_routers.{name}.address"
-    links = [
-        link
-        for node in inventory.having(options["uplink"])
-        for link in (node.facts or {}).get("interfaces", [])
-        if link["name"] in links_of(node, options["uplink"])
-    ]
+    options, where = inventory.routers[name], f"network_routers.{name}.address"
+    links = [link for node in inventory.having(options["uplink"]) for link in existing_links(node, options["uplink"])]
     there = [ipaddress.ip_interface(one).network for link in links for one in link["addresses"]]
     seen = networks[options["uplink"]].cidr
     known = [*([seen] if seen else []), *there]
@@ -209,7 +196,7 @@ def router_addresses(name: str, inventory: Inventory, networks: VmNetworks) -> I
 
 def plan_balancer(name: str, inventory: Inventory, ports: list[Object]) -> Object:
     """One load balancer. Raise ResourceError if its VMs aren't behind one router."""
-    options, where = (inventory.cluster("network_balancers") or {})[name], f"network_balancers.{name}"
+    options, where = inventory.balancers[name], f"network_balancers.{name}"
     found = parse_port(options["port"], f"{where}.port")
     if not found["ports"] or found["ports"][0] != found["ports"][1]:
         raise ResourceError(f"{where}.port: {options['port']!r} is not a single port; write one such as tcp/80.")

@@ -95,7 +95,7 @@ def accept_rules(group: list[Object], nics: list[Object]) -> Iterator[str]:
 def plan(inventory: Inventory) -> Object | None:
     """The plan; None if no VM on a bridge has a security group, and no overlay can be protected."""
     overlays = protected_overlays(inventory)
-    if not inventory.cluster("network_security_groups"):
+    if not inventory.security_groups:
         return protection_of([], {}, overlays)
     networks = VmNetworks(inventory)
     return protection_of(protected_interfaces(inventory, networks), parse_groups(inventory, networks), overlays)

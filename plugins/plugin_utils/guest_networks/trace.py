@@ -102,7 +102,7 @@ class Trace:
 
     def balanced(self, address: str, wanted: Object) -> tuple[str, list[End]]:
         """The balancer of an address, and the interfaces among which it shares a port; none if there is no balancer."""
-        declared = self.inventory.cluster("network_balancers") or {}
+        declared = self.inventory.balancers
         there = {name: self.plan["balancers"][name] for name, one in declared.items() if one["address"] == address}
         for name, one in there.items():
             if (one["protocol"], [one["port"]] * 2) == (wanted["protocol"], wanted["ports"]):
@@ -162,7 +162,7 @@ class Trace:
         """Why the target's security groups let the packet through. Raise Stopped if they don't."""
         if not target.groups:
             return f"{target.name} has no security group, so everything reaches it."
-        declared, rules = self.inventory.cluster("network_security_groups"), parse_groups(self.inventory, self.networks)
+        declared, rules = self.inventory.security_groups, parse_groups(self.inventory, self.networks)
         for name in target.groups:
             for written, rule in zip(declared[name]["allow"], rules[name], strict=True):
                 if covers(rule, wanted) and self.matches_source(rule, source, way):

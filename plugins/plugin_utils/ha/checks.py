@@ -127,7 +127,7 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
             f"remote; choose among {some(list(members))}.",
         )
     # Each node has tested the BMC of another one.
-    asked = [((node.facts or {}).get("ha") or {}).get("bmc") or {} for node in inventory.nodes.values()]
+    asked = [node.ha.get("bmc") or {} for node in inventory.nodes.values()]
     errors = {one["name"]: one["error"] for one in asked if one.get("error")}
     for node in inventory.nodes.values():
         bmc = node.get("ha_bmc")
@@ -145,12 +145,11 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
 
 def _check_watchdog(node: Machine) -> Iterator[str]:
     """Check that the node has the watchdog that ha_watchdog names, and that it is a real one."""
-    facts, named = (node.facts or {}).get("ha") or {}, watchdog(node)
-    found = facts.get("watchdogs")
+    found, named = node.ha.get("watchdogs"), watchdog(node)
     if found is None or not named:
         return
     # The name without a number is an old alias of the first device.
-    if facts.get("softdog") == ("/dev/watchdog0" if named == "/dev/watchdog" else named):
+    if node.ha.get("softdog") == ("/dev/watchdog0" if named == "/dev/watchdog" else named):
         yield (
             f"ha_watchdog: {named} is softdog, which can't reset a node whose kernel hangs; use a hardware watchdog "
             f"(the node has {some(found) or 'none'}), or remove ha_watchdog."
@@ -262,7 +261,7 @@ def check_growth(inventory: Inventory) -> Iterator[str]:
 
 def managed(inventory: Inventory) -> list[str]:
     """Return the nodes that Pacemaker has already."""
-    return [name for name, node in inventory.nodes.items() if ((node.facts or {}).get("ha") or {}).get("nodes")]
+    return [name for name, node in inventory.nodes.items() if node.ha.get("nodes")]
 
 
 def check_given_up(inventory: Inventory) -> Iterator[str]:

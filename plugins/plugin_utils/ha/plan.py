@@ -70,7 +70,7 @@ def known_ids(inventory: Inventory) -> dict[str, int]:
     """The IDs in all nodes' corosync.conf. Raise ResourceError if two of them disagree."""
     known: dict[str, tuple[int, str]] = {}
     for node in inventory.nodes.values():
-        for name, number in (((node.facts or {}).get("ha") or {}).get("nodes") or {}).items():
+        for name, number in (node.ha.get("nodes") or {}).items():
             there, teller = known.setdefault(name, (int(number), node.name))
             if there != int(number):
                 raise ResourceError(
@@ -125,7 +125,7 @@ def watchdog(node: Machine) -> str | None:
     if wanted == "auto":
         if node.get("ha_storage_fencing") == "alone":
             return None
-        found = ((node.facts or {}).get("ha") or {}).get("watchdogs")
+        found = node.ha.get("watchdogs")
         return str(found[0]) if found else None
     return None if wanted == "none" else str(wanted)
 
@@ -136,14 +136,13 @@ def feeds(node: Machine) -> bool:
     The daemon that feeds it starts only together with Corosync, or with Pacemaker on a remote node. Pacemaker exits on
     nodes that are configured to have a watchdog but lack this daemon (its daemons/controld/controld_fencing.c).
     """
-    ha = (node.facts or {}).get("ha") or {}
-    runs = ha.get("running") or ha.get("remote")
-    return watchdog(node) is not None and (ha.get("watchdog_timeout") is not None or not runs)
+    runs = node.ha.get("running") or node.ha.get("remote")
+    return watchdog(node) is not None and (node.ha.get("watchdog_timeout") is not None or not runs)
 
 
 def watchdog_timeout(inventory: Inventory) -> int:
     """The longest timeout of all watchdogs: one that is already fed keeps its timeout until its daemon restarts."""
-    reports = [((node.facts or {}).get("ha") or {}).get("watchdog_timeout") or 0 for node in inventory.nodes.values()]
+    reports = [node.ha.get("watchdog_timeout") or 0 for node in inventory.nodes.values()]
     return max([int(inventory.cluster("ha_watchdog_timeout")), *reports])
 
 
@@ -163,7 +162,7 @@ def limited(seconds: int) -> Object:
 
 def cipher(name: str, inventory: Inventory) -> str:
     """The cipher suite of a node's BMC, as found by another node; ipmitool needs 14 s to find it."""
-    reports = (((node.facts or {}).get("ha") or {}).get("bmc") or {} for node in inventory.nodes.values())
+    reports = (node.ha.get("bmc") or {} for node in inventory.nodes.values())
     return str(next((bmc["cipher"] for bmc in reports if bmc.get("name") == name and bmc.get("cipher")), CIPHER))
 
 

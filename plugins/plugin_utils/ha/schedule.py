@@ -51,7 +51,7 @@ def _indispensable(node: Machine, inventory: Inventory, members: Collection[str]
     fixed = [vm for vm in inventory.present() if not protected(vm, inventory)]
     if bound := [vm.name for vm in fixed if vm.get("vm_node") == node.name or vm.name in here]:
         yield f"{some(bound)} can't leave it (vm_node, or vm_ha: false); change that, or remove ha_sleep."
-    for name, router in (inventory.cluster("network_routers") or {}).items():
+    for name, router in inventory.routers.items():
         having = inventory.having((router or {}).get("uplink", ""))
         if node in having and sum(not one.get("ha_sleep") for one in having) < 2:
             yield f"the router {name} needs two nodes with its uplink that stay on; remove ha_sleep from them."

@@ -47,8 +47,7 @@ def nic_names(nics: Iterable[Object]) -> list[str]:
 
 def is_bound(nic: Object, inventory: Inventory) -> bool:
     """Whether a security group keeps a VM from using other addresses on an interface."""
-    groups = inventory.cluster("network_security_groups") or {}
-    return any(groups.get(name, {}).get("antispoofing") for name in nic.get("groups") or [])
+    return any(inventory.security_groups.get(name, {}).get("antispoofing") for name in nic.get("groups") or [])
 
 
 def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
@@ -178,8 +177,7 @@ def _aware(node: Machine, network: str) -> bool:
     """Whether a bridge is or will be VLAN-aware."""
     if network in node.get("network_bridges"):
         return bool(node.get("network_bridges")[network].get("vlan_aware"))
-    links = (node.facts or {}).get("interfaces", [])
-    return any(link["name"] == network and link["vlan_aware"] for link in links)
+    return any(link["name"] == network and link["vlan_aware"] for link in node.interfaces)
 
 
 def written_disks(vm: Machine) -> list[Object]:
@@ -398,10 +396,9 @@ def _check_login(vm: Machine, inventory: Inventory) -> Iterator[str]:
 def _outside_addresses(inventory: Inventory, used: list[tuple[str, Object]]) -> Iterator[tuple[str, ip.Address]]:
     """The addresses that isolated networks have outside: of VMs, routers and balancers, which may share one."""
     written = [(name, nic["floating"]) for name, nic in used if nic["floating"]]
-    for name, options in (inventory.cluster("network_routers") or {}).items():
+    for name, options in inventory.routers.items():
         written += [(f"the router {name}", one) for one in listed(options["address"])]
-    balancers = inventory.cluster("network_balancers") or {}
-    shared = {options["address"]: f"the balancer {name}" for name, options in reversed(balancers.items())}
+    shared = {options["address"]: f"the balancer {name}" for name, options in reversed(inventory.balancers.items())}
     written += [(name, address) for address, name in shared.items()]
     for owner, text in written:
         found = ip.address(text.partition("/")[0])
@@ -422,7 +419,7 @@ def _check_addresses(
     gateways = [(gateway, nic["network"]) for _vm, nic in used for gateway in nic["gateways"]]
     # OVN must not answer for the gateway of an uplink, which may be a VM.
     outside = list(_outside_addresses(inventory, used))
-    uplinks = {options["uplink"] for options in (inventory.cluster("network_routers") or {}).values()}
+    uplinks = {options["uplink"] for options in inventory.routers.values()}
     near = [(gateway, uplink) for uplink in sorted(uplinks) for gateway in networks[uplink].gateways]
     gateways += [
         (gateway, uplink) for gateway, uplink in near if ip.address(gateway) in {one for _name, one in outside}
@@ -433,6 +430,6 @@ def _check_addresses(
     addresses += [(name, ip.interface(nic["address"], name).ip) for name, nic in used if nic["address"]]
     addresses += outside
     check_once(addresses, "address", problems, taken)
-    links = [(node, link) for node in inventory.nodes.values() for link in (node.facts or {}).get("interfaces", [])]
+    links = [(node, link) for node in inventory.nodes.values() for link in node.interfaces]
     macs = {link["mac"]: node.name for node, link in links if link["kind"] == "ether"}
     check_once(((name, nic["mac"]) for name, nic in used), "MAC address", problems, macs)

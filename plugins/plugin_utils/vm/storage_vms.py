@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd import selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import links_of, storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import existing_links, storage_interface
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 
@@ -119,9 +119,8 @@ def bridge(node: Machine) -> str | None:
     if network:
         return network.get("interface") if network.get("interface") in node.get("network_bridges") else None
     own = or_none(storage_interface, node)
-    links = {link["name"]: link["addresses"] for link in (node.facts or {}).get("interfaces", [])}
     for name in node.get("network_bridges"):
-        if own and str(own) in [one for link in links_of(node, name) for one in links.get(link, [])]:
+        if own and str(own) in [one for link in existing_links(node, name) for one in link["addresses"]]:
             return str(name)
     return None
 
