@@ -107,7 +107,7 @@ class ActionModule(ActionBase):
         forget_doubles(inventory)
         members.complete_nodes(inventory)
         hosts = [*inventory.vms.values(), *inventory.nodes.values()]
-        there = (vm_options.known_images(inventory) or {}) if inventory.answered() else None
+        there = vm_options.known_images(inventory) if inventory.answered() else None
         # After a fire, all disks come from backups. The inventory does, too, without its images.
         needed = not inventory.vms or any(vm_options.needs_image(vm, inventory) for vm in inventory.present())
         inventory.images = controller.images(hosts, there, problems, needed=needed)
@@ -165,7 +165,7 @@ class ActionModule(ActionBase):
 
     def examine(self, inventory: Inventory, problems: Problems, variables: dict[str, Any]) -> None:
         """Check the images that are still to be imported: files on the controller, URLs from a node."""
-        there = vm_options.known_images(inventory) or {}
+        there = vm_options.known_images(inventory)
         pool, local = first_pool(inventory), storage_vms.wanted_local_images(inventory)
         urls = {}
         for name in dict.fromkeys([*local, *vm_options.wanted_images(inventory)]):

@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import vm_settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import login_keys
 
 LEAST_SECRET = 16
 
@@ -100,5 +101,4 @@ def plan(inventory: Inventory) -> Object | None:
 def declaration(vm: Machine, inventory: Inventory) -> Object:
     """Return what the other inventory needs to declare a VM; its disks exist, so it needs no image."""
     found = {name: value for name, value in vm_settings(vm)["inventory"].items() if name != "vm_images"}
-    keys = inventory.ssh_keys if vm.get("vm_ssh_keys") is None else vm.get("vm_ssh_keys")
-    return found | given(ansible_user=vm.user, vm_ssh_keys=keys, vm_mirror=True)
+    return found | given(ansible_user=vm.user, vm_ssh_keys=login_keys(vm, inventory), vm_mirror=True)

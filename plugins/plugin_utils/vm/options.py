@@ -199,12 +199,12 @@ def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
     ]
 
 
-def known_images(inventory: Inventory) -> dict[str, int] | None:
-    """The sizes of the existing RBD images; None if no node could list them."""
+def known_images(inventory: Inventory) -> dict[str, int]:
+    """The sizes of the existing RBD images; empty if no node could list them."""
     answers = (
         node.facts["images"] for node in inventory.nodes.values() if node.facts and node.facts.get("images") is not None
     )
-    return next(answers, None)
+    return next(answers, {})
 
 
 def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
@@ -214,7 +214,7 @@ def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
 
 def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:
     """The pools that have an image of a disk. There are two while it is moved."""
-    there = known_images(inventory) or {}
+    there = known_images(inventory)
     return {pool for pool in inventory.image_pools if f"{pool}/{vm.name}.{disk['name']}" in there}
 
 
@@ -245,7 +245,7 @@ def wanted_images(inventory: Inventory) -> list[str]:
 
 def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check a VM's disks against the images and the existing disks."""
-    there = known_images(inventory) or {}
+    there = known_images(inventory)
     for number, disk in enumerate(vm_disks(vm, inventory)):
         where = f"vm_disks[{number}]" if vm.get("vm_disks") else "vm_image"
         size = parse_size(disk["size"]) if disk.get("size") else None
@@ -273,7 +273,7 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
 def check_pools(inventory: Inventory, problems: Problems) -> None:
     """Check that no pool with images is removed, and that VMs have a pool for their disks."""
     for name, pool in (inventory.cluster("ceph_pools") or {}).items():
-        held = [image.partition("/")[2] for image in known_images(inventory) or {} if image.startswith(f"{name}/")]
+        held = [image.partition("/")[2] for image in known_images(inventory) if image.startswith(f"{name}/")]
         if pool.get("state") == "absent" and held and not pool.get("force"):
             problems.add(
                 "",
@@ -350,7 +350,7 @@ def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:
         return
     if source is None or source.kind == BACKUP or not is_copied(vm, inventory) or not inventory.answered():
         return
-    if not any(image.partition("/")[2].startswith(f"{source.vm}.") for image in known_images(inventory) or {}):
+    if not any(image.partition("/")[2].startswith(f"{source.vm}.") for image in known_images(inventory)):
         yield (
             f"vm_from: {source.vm} has no disks in the cluster; correct the name, or add {vm.name} after a run that "
             f"has created {source.vm}."
@@ -384,10 +384,14 @@ def _check_cpu(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inv
         yield f"vm_cpu_model: {some(lacking)} can't provide {model}; {remedy}"
 
 
+def login_keys(vm: Machine, inventory: Inventory) -> list[str]:
+    """The SSH keys that can log in to a VM: its own, or else those of the controller."""
+    return inventory.ssh_keys if vm.get("vm_ssh_keys") is None else list(vm.get("vm_ssh_keys"))
+
+
 def _check_login(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that somebody can log in."""
-    keys = inventory.ssh_keys if vm.get("vm_ssh_keys") is None else vm.get("vm_ssh_keys")
-    if vm.get("vm_image") and not keys and not cloud_init.LOGINS & vm.get("vm_user_data").keys():
+    if vm.get("vm_image") and not login_keys(vm, inventory) and not cloud_init.LOGINS & vm.get("vm_user_data").keys():
         yield (
             "vm_ssh_keys is empty and the controller has no ~/.ssh/id_*.pub, so nobody could log in; add a public key."
         )

@@ -42,6 +42,17 @@ def base_versions(name: str, images: Iterable[str]) -> list[str]:
     return [match[1] for match in map(pattern.fullmatch, images) if match]
 
 
+def _source(name: str, image: Object) -> Object:
+    """Where a node gets an image from."""
+    source = image["url"] or _upload(name, image)["path"]
+    return {"source": source, "checksum": f"sha256:{image['sha256']}", "format": image["format"]}
+
+
+def _upload(name: str, image: Object) -> Object:
+    """An image's file on the controller, and its copy on a node."""
+    return {"source": image["path"], "path": f"{UPLOADS}/{base_name(name, image)}"}
+
+
 class VmPlan:
     """The part of the plan about VMs."""
 
@@ -53,6 +64,7 @@ class VmPlan:
         self.networks = VmNetworks(inventory)
         self.homes = vm_options.homes(inventory)
         self.pool = first_pool(inventory)
+        self.existing = vm_options.known_images(inventory)
 
     def parts(self) -> Object:
         """All parts."""
@@ -93,15 +105,12 @@ class VmPlan:
 
     def source(self, name: str, image: Object) -> Object:
         """Where a base image comes from; nothing if it is already imported."""
-        if f"{self.pool}/{base_name(name, image)}" in (vm_options.known_images(self.inventory) or {}):
-            return {}
-        source = image["url"] or f"{UPLOADS}/{base_name(name, image)}"
-        return {"source": source, "checksum": f"sha256:{image['sha256']}", "format": image["format"]}
+        return {} if f"{self.pool}/{base_name(name, image)}" in self.existing else _source(name, image)
 
     def uploads(self) -> list[Object]:
         """The image files that a node needs from the controller, except those already imported."""
         return [
-            {"source": image["path"], "path": f"{UPLOADS}/{base_name(name, image)}"}
+            _upload(name, image)
             for name, image in self.used_images().items()
             if image["path"] and self.source(name, image)
         ]
@@ -120,11 +129,9 @@ class VmPlan:
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""
-        there = (vm_options.known_images(self.inventory) or {}).keys()
-        new = not any(
-            vm_options.disk_exists(vm, disk, self.inventory) for disk in vm_options.vm_disks(vm, self.inventory)
-        )
-        return guest.state_images(vm, self.inventory, self.pool, there, new)
+        disks = vm_options.vm_disks(vm, self.inventory)
+        new = not any(vm_options.disk_exists(vm, disk, self.inventory) for disk in disks)
+        return guest.state_images(vm, self.inventory, self.pool, self.existing.keys(), new)
 
     def moves(self, vm: Machine) -> list[Object]:
         """A VM with disks that are elsewhere: in another pool, or perhaps in files of the node that has its domain."""
@@ -164,14 +171,12 @@ class VmPlan:
         """The RBD images that are moved to the trash together with their VM."""
         images = {f"{vm.name}.{disk['name']}": disk["pool"] for disk in vm_options.vm_disks(vm, self.inventory)}
         states = {f"{vm.name}.{kind}": self.pool for kind in (guest.NVRAM, guest.TPM)}
-        there = vm_options.known_images(self.inventory) or {}
-        images |= {name: pool for name, pool in states.items() if f"{pool}/{name}" in there}
+        images |= {name: pool for name, pool in states.items() if f"{pool}/{name}" in self.existing}
         return [{"name": name, "pool": pool, "state": "absent", "trash": True} for name, pool in images.items()]
 
     def seed(self, vm: Machine) -> Object:
         """The cloud-init seed of a VM."""
-        keys = vm.get("vm_ssh_keys")
-        user_data = cloud_init.user_data(vm, self.inventory.ssh_keys if keys is None else keys)
+        user_data = cloud_init.user_data(vm, vm_options.login_keys(vm, self.inventory))
         source = origin(vm)
         if source is not None and source.vm != vm.name:
             user_data = cloud_init.merge_documents(user_data, cloud_init.NEW_IDENTITY)
@@ -223,20 +228,13 @@ class VmPlan:
         """The image of a storage VM's disk; nothing if the image is no longer declared."""
         name = vm.get("vm_image")
         image = self.inventory.images.get(name)
-        if image is None or not image["sha256"]:
-            return {}
-        source = image["url"] or f"{UPLOADS}/{base_name(name, image)}"
-        return {"source": source, "checksum": f"sha256:{image['sha256']}", "format": image["format"]}
+        return _source(name, image) if image and image["sha256"] else {}
 
     def local_upload(self, vm: Machine) -> Object | None:
         """The image file that its node needs from the controller."""
         name = vm.get("vm_image")
         image = self.inventory.images.get(name)
-        return (
-            {"source": image["path"], "path": f"{UPLOADS}/{base_name(name, image)}"}
-            if image and image["path"]
-            else None
-        )
+        return _upload(name, image) if image and image["path"] else None
 
     def lost_seed(self, vm: Machine) -> Object:
         """The seed of a VM that is removed; it can always be recreated from the inventory."""
