@@ -38,10 +38,9 @@ def parse(text: object, what: str) -> Address:
 def interface(text: str, what: str) -> Interface:
     """An address with its prefix, such as 192.0.2.11/24."""
     try:
-        found = ipaddress.ip_interface(text)
+        return ipaddress.ip_interface(text)
     except ValueError:
         raise ResourceError(f"{what}: {text!r} is not an address; write one such as 192.0.2.11/24.") from None
-    return found
 
 
 def network(text: str, what: str) -> Network:

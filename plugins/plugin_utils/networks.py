@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     attempt,
     check_once,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 LONGEST_NAME = 15  # Linux's limit for the name of a link (IFNAMSIZ)
 # Bytes of each packet that tunnels between the nodes need over IPv4. Over IPv6, it is 20 more.
@@ -402,9 +402,3 @@ def check(inventory: Inventory, problems: Problems) -> None:
     management = [(node.name, node.address) for node in inventory.nodes.values() if node.address]
     stored = [(name, found.ip) for name, found in used.items() if found is not None]
     check_once([*management, *stored], "address", problems)
-
-
-def unknown_network(inventory: Inventory, name: str) -> str:
-    """The remedy for a network that no node has."""
-    known = inventory.networks()
-    return nearest(name, known) if known else "add it to network_bridges of the nodes."

@@ -127,13 +127,15 @@ def some(names: Iterable[str], most: int = 4) -> str:
     return ", ".join(listed) if rest <= 1 else f"{', '.join(listed[:most])} and {rest} more"
 
 
-def nearest(name: str, known: Iterable[str]) -> str:
+def nearest(name: str, known: Iterable[str], if_none: str = "remove it.") -> str:
     """The remedy for an unknown name: the most similar known one, or all of them if they are few."""
     choices = sorted(known)
+    if not choices:
+        return if_none
     ratios = [difflib.SequenceMatcher(None, name, choice).ratio() for choice in choices]
-    if max(ratios, default=0) >= ALIKE:
+    if max(ratios) >= ALIKE:
         return f"did you mean {choices[ratios.index(max(ratios))]}?"
-    return f"available: {', '.join(choices)}." if 0 < len(choices) <= 12 else "remove it."
+    return f"available: {', '.join(choices)}." if len(choices) <= 12 else "remove it."
 
 
 def _shared(one: str, other: str) -> int:

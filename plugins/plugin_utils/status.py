@@ -69,20 +69,12 @@ def node_row(name: str, facts: Object | None, ceph: Object, ha: Object | None) -
     )
     managers = ceph.get("managers", [])
     manager = "-" if name not in managers else "active" if managers[0] == name else "standby"
+    osds = f"{sum(osd['up'] for osd in own)}/{len(own)} up"
+    state = sleep_state(name, ha) or ("DOES NOT ANSWER" if facts is None else node_state(name, ha))
     if facts is None:
-        state = sleep_state(name, ha) or "DOES NOT ANSWER"
-        return name, state, "-", "-", monitor, manager, f"{sum(o['up'] for o in own)}/{len(own)} up", "-"
-    running = sum(domain["active"] for domain in facts["domains"])
-    return (
-        name,
-        sleep_state(name, ha) or node_state(name, ha),
-        facts["cpus"],
-        human(facts["memory"]),
-        monitor,
-        manager,
-        f"{sum(osd['up'] for osd in own)}/{len(own)} up",
-        f"{running}/{len(facts['domains'])} running",
-    )
+        return name, state, "-", "-", monitor, manager, osds, "-"
+    vms = f"{sum(domain['active'] for domain in facts['domains'])}/{len(facts['domains'])} running"
+    return name, state, facts["cpus"], human(facts["memory"]), monitor, manager, osds, vms
 
 
 def osd_row(osd: Object) -> tuple[object, ...]:

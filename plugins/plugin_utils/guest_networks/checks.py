@@ -264,7 +264,7 @@ def _check_network(name: str, inventory: Inventory, networks: VmNetworks, proble
     for server in options.get("dns") or []:
         attempt(problems, "", ip.parse, server, f"{where}.dns")
     if options["router"] and options["router"] not in inventory.routers:
-        remedy = nearest(options["router"], inventory.routers) if inventory.routers else "add it."
+        remedy = nearest(options["router"], inventory.routers, "add it.")
         problems.add("", f"{where}.router: {options['router']} is not in network_routers; {remedy}")
     return seen.cidrs
 
@@ -309,7 +309,7 @@ def _check_vm(
         where, floating = f"vm_nics[{number}]", nic.get("floating")
         for group in nic.get("groups") or []:
             if group not in groups:
-                remedy = nearest(group, groups) if groups else "add it."
+                remedy = nearest(group, groups, "add it.")
                 yield f"{where}.groups: {group} is not in network_security_groups; {remedy}"
         if not floating:
             continue

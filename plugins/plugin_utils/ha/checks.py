@@ -92,9 +92,7 @@ def check_order(inventory: Inventory, problems: Problems) -> None:
     }
     done: set[str] = set()
     for start in before:
-        way: list[str] = []
-        circle = _circle(start, before, way, done)
-        if circle:
+        if circle := _circle(start, before, [], done):
             problems.add("", f"vm_start_after is circular: {' after '.join(circle)}; remove one of these dependencies.")
             return
 

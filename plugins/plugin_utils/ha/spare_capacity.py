@@ -149,14 +149,11 @@ def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str
         else:
             memory = human(unit.whole.memory)
             why = f"has {memory} of memory and {unit.whole.vcpus} vcpus for it"
-        for name in names:
-            yield (
-                name,
-                (
-                    f"if {where} fails, no other node {why}; let a second node run it, bind it to {where} with "
-                    "vm_node, or accept the risk with ha_spare: false."
-                ),
-            )
+        text = (
+            f"if {where} fails, no other node {why}; let a second node run it, bind it to {where} with vm_node, or "
+            "accept the risk with ha_spare: false."
+        )
+        yield from ((name, text) for name in names)
 
 
 def crowded_out(nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str]) -> list[str]:
@@ -212,11 +209,9 @@ def check(
     for lost in names:
         without = homeless(found, [node for node in nodes if node.name != lost], bonds, domains)
         if without:
-            wrong.append(
-                (
-                    "",
-                    f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                    "add a node, or accept the risk with ha_spare: false.",
-                )
+            text = (
+                f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
+                "add a node, or accept the risk with ha_spare: false."
             )
+            wrong.append(("", text))
     return wrong

@@ -72,7 +72,7 @@ def _pools(inventory: Inventory) -> Iterator[str]:
         if name in {*needed, *busy} and pool["state"] == "absent":
             yield f"services_pools.{name} is absent, but a client or a share uses it; remove that in an earlier run."
         elif name not in needed and not (ours and pool["state"] == "absent"):
-            yield f"services_pools.{name}: nothing uses it; {nearest(name, needed) if needed else 'remove it.'}"
+            yield f"services_pools.{name}: nothing uses it; {nearest(name, needed)}"
 
 
 def _links(node: Machine) -> Iterator[tuple[str, ip.Interface]]:

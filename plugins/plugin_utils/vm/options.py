@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     or_none,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed, unknown_network
+from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
@@ -141,7 +141,8 @@ def _having(vm: Machine, nic: Object, where: str, inventory: Inventory) -> set[s
     if not inventory.answered() and network not in inventory.networks():
         return set(inventory.nodes)
     if not having:
-        raise ResourceError(f"{where}.network: no node has {network}; {unknown_network(inventory, network)}")
+        remedy = nearest(network, inventory.networks(), "add it to network_bridges of the nodes.")
+        raise ResourceError(f"{where}.network: no node has {network}; {remedy}")
     if nic.get("vlan") and network in inventory.isolated:
         raise ResourceError(f"{where}.vlan: {network} is an isolated network, which has no VLANs; remove it.")
     if nic.get("vlan"):
@@ -259,7 +260,7 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
         if is_copied(vm, inventory):
             continue
         if disk["image"] and image is None and now is None and inventory.answered():
-            remedy = nearest(disk["image"], inventory.images) if inventory.images else "add it."
+            remedy = nearest(disk["image"], inventory.images, "add it.")
             what = "vm_image" if disk["image"] == vm.get("vm_image") else f"{where}.image"
             yield f"{what}: {disk['image']} is not in vm_images; {remedy}"
         least = (image or {}).get("size")
