@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import copy
 import json
-from collections.abc import Callable
 from functools import cache
 from ipaddress import ip_address
 from pathlib import Path
@@ -233,6 +232,19 @@ class World:
         plan = plugin.check(inventory, problems, {"inventory_hostname": "node1"})
         return problems.sentences(), plan
 
+    def plan(self) -> dict[str, Any]:
+        """The plan, which must have no problems."""
+        sentences, found = self.judge()
+        assert sentences == []
+        assert found is not None
+        return found
+
+    def errors(self) -> list[str]:
+        """The sentences, which must prevent a plan."""
+        sentences, found = self.judge()
+        assert found is None
+        return sentences
+
 
 @pytest.fixture
 def image(tmp_path: Path) -> Path:
@@ -255,16 +267,3 @@ def cluster(world: World) -> World:
     """The healthy cluster with high availability."""
     world.available()
     return world
-
-
-@pytest.fixture
-def plan(world: World) -> Callable[[], dict[str, Any]]:
-    """The plan of the world in its current state, which must have no problems."""
-
-    def made() -> dict[str, Any]:
-        sentences, found = world.judge()
-        assert sentences == []
-        assert found is not None
-        return found
-
-    return made

@@ -555,9 +555,7 @@ CASES = {
 def test_one_sentence(world: Any, case: str) -> None:
     change, sentence = CASES[case]
     change(world)
-    sentences, plan = world.judge()
-    assert sentences == [sentence]
-    assert plan is None
+    assert world.errors() == [sentence]
 
 
 def test_two_names_for_one_node(world: Any) -> None:
@@ -565,8 +563,7 @@ def test_two_names_for_one_node(world: Any) -> None:
     running = {"name": "web1", "uuid": OTHER, "memory": 2**31, "vcpus": 2, "active": True}
     world.facts["node1"]["domains"] = [running]
     world.facts["node2"] = world.facts["node1"]
-    sentences, _plan = world.judge()
-    assert sentences == ["node1 and node2 have the same address 192.0.2.11; change one of them."]
+    assert world.errors() == ["node1 and node2 have the same address 192.0.2.11; change one of them."]
 
 
 @pytest.mark.parametrize(("paused", "sentences"), [(False, 1), (True, 0)])
@@ -582,8 +579,7 @@ def test_only_a_vm_that_moves_may_be_on_two_nodes(world: Any, paused: bool, sent
 def test_a_node_that_is_also_a_vm_is_one_error(world: Any) -> None:
     world.groups["vms"].append("node1")
     world.answers["node1"] = {"msg": "debian@192.0.2.11: Permission denied (publickey,password)."}
-    sentences, _plan = world.judge()
-    assert sentences == ["node1: it is in the group nodes and in the group vms; remove it from one."]
+    assert world.errors() == ["node1: it is in the group nodes and in the group vms; remove it from one."]
 
 
 def test_a_node_that_is_written_twice_is_not_counted(world: Any, tmp_path: Path) -> None:
@@ -592,7 +588,7 @@ def test_a_node_that_is_written_twice_is_not_counted(world: Any, tmp_path: Path)
     world.groups["nodes"] = ["node1", "node3"]
     world.hosts["node1"]["inventory_file"] = str(file)
     world.nodes["ceph_pools"] = {"vms": {"size": 2}}
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert "node1 is defined twice" in sentence
 
 
@@ -606,9 +602,9 @@ def test_nothing_is_concluded_from_silence(world: Any) -> None:
     assert [sentence.partition(" ")[0] for sentence in sentences] == world.groups["nodes"]
 
 
-def test_a_pool_that_is_to_go_is_not_the_first(world: Any, plan: Callable[[], dict[str, Any]]) -> None:
+def test_a_pool_that_is_to_go_is_not_the_first(world: Any) -> None:
     world.nodes["ceph_pools"] = {"old": {"state": "absent"}, "vms": {}}
-    assert plan()["vm_pool"] == "vms"
+    assert world.plan()["vm_pool"] == "vms"
 
 
 def test_all_errors_at_once(world: Any) -> None:
@@ -624,9 +620,7 @@ def test_all_errors_at_once(world: Any) -> None:
 def test_variables_of_others_may_begin_as_ours(world: Any, name: str) -> None:
     """Nor do they need valid values."""
     world.nodes[name] = world.vms[name] = "someone's"
-    sentences, plan = world.judge()
-    assert sentences == []
-    assert plan is not None
+    assert world.plan()
 
 
 @pytest.mark.parametrize(
@@ -650,12 +644,12 @@ def test_images(world: Any, tmp_path: Path, content: bytes | None, entry: dict[s
     if content is not None:
         path.write_bytes(content)
     world.vms["vm_images"] = {"debian-13": {"path": str(path), **entry}}
-    assert world.judge() == ([sentence.format(path=path)], None)
+    assert world.errors() == [sentence.format(path=path)]
 
 
 def test_wrong_checksum(world: Any, image: Path) -> None:
     world.vms["vm_images"]["debian-13"]["checksum"] = f"sha256:{'0' * 64}"
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert f"vm_images.debian-13.checksum: {image} has sha256:" in sentence
     assert f"not sha256:{'0' * 64}; download the image again, or correct the checksum." in sentence
 
@@ -664,5 +658,5 @@ def test_a_host_that_is_written_twice(world: Any, tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     file.write_text("vms:\n  hosts:\n    web1: {vm_vcpus: 1}\n    web1: {vm_vcpus: 2}\n")
     world.hosts["web1"]["inventory_file"] = str(file)
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert sentence.endswith("web1 is defined twice under hosts (lines 3 and 4); rename or remove one.")

@@ -33,17 +33,13 @@ def declare(world: Any, tree: Any) -> Any:
 
 
 def test_the_example_is_a_cluster_as_it_is(example: Any) -> None:
-    sentences, plan = example.judge()
-    assert sentences == []
-    assert [node["storage_ip"] for node in plan["nodes"].values()] == ["10.10.0.1", "10.10.0.2", "10.10.0.3"]
+    assert [node["storage_ip"] for node in example.plan()["nodes"].values()] == ["10.10.0.1", "10.10.0.2", "10.10.0.3"]
 
 
 def test_the_example_needs_no_bmc(example: Any) -> None:
     for name in example.groups["nodes"]:
         del example.hosts[name]["ha_bmc"]
-    sentences, plan = example.judge()
-    assert sentences == []
-    assert plan["ha"]["levels"]["node1"] == [["fence-storage"]]
+    assert example.plan()["ha"]["levels"]["node1"] == [["fence-storage"]]
 
 
 def options(spec: Any, prefix: str) -> Iterator[str]:

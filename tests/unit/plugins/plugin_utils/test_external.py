@@ -25,7 +25,7 @@ def tenant(cluster: Any) -> Any:
 
 def converge(world: Any) -> None:
     """Let the nodes report what a run has written."""
-    external = world.judge()[1]["ceph"]["external"]
+    external = world.plan()["ceph"]["external"]
     for facts in world.facts.values():
         facts["ceph"] |= {"fsid": FSID, "ours": True, "external": external}
         facts["images"] = {}
@@ -46,8 +46,7 @@ FORMS = {
 @pytest.mark.parametrize(("given", "monitors"), FORMS.values(), ids=FORMS)
 def test_other_peoples_forms(tenant: Any, given: dict[str, Any], monitors: list[str]) -> None:
     tenant.nodes["ceph_external"] = given | {"keyring": KEYRING}
-    sentences, plan = tenant.judge()
-    assert sentences == []
+    plan = tenant.plan()
     assert (plan["fsid"], plan["ceph"]["external"]["monitors"]) == (FSID, monitors)
     assert not any(node["osds"] for node in plan["nodes"].values())
     assert KEY not in json.dumps(plan)
@@ -77,8 +76,7 @@ def test_mistakes(tenant: Any, where: str, change: dict[str, Any], said: str) ->
     facts = tenant.facts["node1"]
     places = {"external": tenant.nodes["ceph_external"], "nodes": tenant.nodes, "node": tenant.hosts["node1"]}
     (places | {"facts": facts, "ceph": facts["ceph"]})[where].update(change)
-    sentences, plan = tenant.judge()
-    assert plan is None
+    sentences = tenant.errors()
     assert said in " ".join(sentences)
     assert KEY not in " ".join(sentences)
 
@@ -89,5 +87,5 @@ def test_new_and_fenced_nodes_do_not_act_for_the_cluster(tenant: Any) -> None:
     tenant.add_node("node0")
     tenant.hosts["node0"]["network_storage_address"] = "10.10.0.10"
     tenant.available()
-    plan = tenant.judge()[1]
+    plan = tenant.plan()
     assert (plan["speaker"], plan["ceph"]["external"]["speakers"]) == ("node2", ["node1", "node2", "node3"])

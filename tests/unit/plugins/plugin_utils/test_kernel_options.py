@@ -11,7 +11,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import system as no
 
 from .conftest import pci_device
 
-Plan = Callable[[], dict[str, Any]]
 WORDS = ["intel_iommu=on", "iommu=pt"]
 RUNNING = {"name": "web2", "uuid": "11111111-1111-4111-8111-111111111111", "memory": 2**30, "vcpus": 1, "active": True}
 
@@ -74,12 +73,12 @@ CASES: dict[str, tuple[Callable[[Any], None], str]] = {
 def test_one_sentence_about_a_node_without_iommu(intel: Any, case: str) -> None:
     change, sentence = CASES[case]
     change(intel)
-    assert intel.judge() == ([sentence], None)
+    assert intel.errors() == [sentence]
 
 
-def test_a_node_that_is_rebooted_has_an_iommu_by_then(intel: Any, plan: Plan) -> None:
+def test_a_node_that_is_rebooted_has_an_iommu_by_then(intel: Any) -> None:
     allow(intel)
-    kernel = plan()["nodes"]["node1"]["kernel"]
+    kernel = intel.plan()["nodes"]["node1"]["kernel"]
     assert kernel == {"options": WORDS, "missing": WORDS, "stale": True, "reboot": True, "sentence": None}
 
 
@@ -94,10 +93,10 @@ def test_a_node_that_is_rebooted_has_an_iommu_by_then(intel: Any, plan: Plan) ->
         ({"base_reboot": "allowed"}, True, None),
     ],
 )
-def test_consent(world: Any, plan: Plan, changes: dict[str, Any], reboot: bool, sentence: str | None) -> None:
+def test_consent(world: Any, changes: dict[str, Any], reboot: bool, sentence: str | None) -> None:
     wish(world)
     world.nodes |= changes
-    kernel = plan()["nodes"]["node2"]["kernel"]
+    kernel = world.plan()["nodes"]["node2"]["kernel"]
     assert (kernel["reboot"], kernel["sentence"]) == (reboot, sentence)
 
 
@@ -108,29 +107,29 @@ def test_consent(world: Any, plan: Plan, changes: dict[str, Any], reboot: bool, 
         ({"ha": {"nodes": {}, "watchdogs": [], "bmc": None, "running": True}}, "it is part of a running cluster"),
     ],
 )
-def test_a_node_in_use_is_not_rebooted(world: Any, plan: Plan, facts: dict[str, Any], reason: str) -> None:
+def test_a_node_in_use_is_not_rebooted(world: Any, facts: dict[str, Any], reason: str) -> None:
     allow(world)
     world.facts["node3"] |= facts
-    nodes = plan()["nodes"]
+    nodes = world.plan()["nodes"]
     assert (nodes["node1"]["kernel"]["reboot"], nodes["node3"]["kernel"]["reboot"]) == (True, False)
     assert nodes["node3"]["kernel"]["sentence"] == (
         f"node3 must be rebooted for intel_iommu=on iommu=pt; {reason}, so use playbooks/rolling_reboot.yml."
     )
 
 
-def test_what_is_there_needs_no_reboot(world: Any, plan: Plan) -> None:
+def test_what_is_there_needs_no_reboot(world: Any) -> None:
     allow(world)
     world.facts["node1"]["boot"]["options"] = ["quiet", *WORDS]
     world.facts["node2"]["boot"]["next_options"] = ["quiet", *WORDS]
-    nodes = plan()["nodes"]
+    nodes = world.plan()["nodes"]
     assert (nodes["node1"]["kernel"]["missing"], nodes["node1"]["kernel"]["reboot"]) == ([], False)
     assert (nodes["node2"]["kernel"]["stale"], nodes["node3"]["kernel"]["stale"]) == (False, True)
 
 
-def test_a_container_has_its_hosts_kernel(world: Any, plan: Plan) -> None:
+def test_a_container_has_its_hosts_kernel(world: Any) -> None:
     allow(world)
     world.facts["node1"] |= {"container": True}
-    assert plan()["nodes"]["node1"]["kernel"]["options"] == []
+    assert world.plan()["nodes"]["node1"]["kernel"]["options"] == []
 
 
 @pytest.mark.parametrize("word", ["iommu=pt quiet", "a'b", "$(reboot)", '"', ""])
@@ -140,7 +139,7 @@ def test_an_option_is_one_word(world: Any, word: str) -> None:
         f"node1, node2, node3: base_kernel_options[0] is {word!r}, which is not a single kernel option; write each "
         "option as a separate list entry."
     )
-    assert world.judge() == ([sentence], None)
+    assert world.errors() == [sentence]
 
 
 def test_a_node_without_grub(world: Any) -> None:
@@ -150,7 +149,7 @@ def test_a_node_without_grub(world: Any) -> None:
         "node2: base_kernel_options: the node has no GRUB, so intel_iommu=on iommu=pt can't be set; install grub-pc "
         "or grub-efi-amd64, or configure its own boot loader."
     )
-    assert world.judge() == ([sentence], None)
+    assert world.errors() == [sentence]
 
 
 def test_the_boot_options_of_a_node(tmp_path: Path) -> None:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 GIB = 1024**3
-Plan = Callable[[], dict[str, Any]]
 HASH = "$6$salt$hash"
 
 
@@ -54,32 +52,31 @@ def manager(world: Any) -> dict[str, Any]:
 )
 def test_mistakes(world: Any, manager: dict[str, Any], changes: dict[str, Any], sentence: str) -> None:
     manager |= changes
-    assert world.judge() == ([f"console: {sentence}"], None)
+    assert world.errors() == [f"console: {sentence}"]
 
 
 def test_there_is_one_manager_and_it_is_no_node(world: Any) -> None:
     world.groups["manager"] = ["node1", "web1"]
-    sentences, _plan = world.judge()
-    assert sentences == [
+    assert world.errors() == [
         "The group manager has node1, web1; keep one, because each would have its own inventory.",
         "node1: it is in the groups nodes and manager; use a VM, which survives the loss of a node.",
     ]
 
 
-def test_a_manager_gets_a_certificate_for_its_name_and_address(manager: dict[str, Any], plan: Plan) -> None:
-    assert plan()["certificates"][-1] == {"name": "console", "dns": ["console"], "addresses": ["192.0.2.10"]}
+def test_a_manager_gets_a_certificate_for_its_name_and_address(manager: dict[str, Any], world: Any) -> None:
+    assert world.plan()["certificates"][-1] == {"name": "console", "dns": ["console"], "addresses": ["192.0.2.10"]}
     manager["ansible_host"] = "console.example.com"
     expected = {"name": "console", "dns": ["console", "console.example.com"], "addresses": []}
-    assert plan()["certificates"][-1] == expected
+    assert world.plan()["certificates"][-1] == expected
     manager |= {"manager_certificate": "mine", "manager_key": "mine"}
-    assert [one["name"] for one in plan()["certificates"]] == ["node1", "node2", "node3"]
+    assert [one["name"] for one in world.plan()["certificates"]] == ["node1", "node2", "node3"]
 
 
-def test_an_imported_image_needs_no_file(world: Any, image: Path, plan: Plan) -> None:
+def test_an_imported_image_needs_no_file(world: Any, image: Path) -> None:
     """The manager has no copy of the file from which the first controller imported it."""
     world.facts["node1"]["images"] = {"vms/web1.disk0": 20 * GIB, "vms/base.debian-13.0badcafe": 2 * GIB}
     image.unlink()
-    made = plan()
+    made = world.plan()
     assert made["uploads"] == []
     assert made["images"] == [
         {"name": "base.debian-13.0badcafe", "pool": "vms", "snapshots": ["base"], "protected": ["base"]}
@@ -93,21 +90,21 @@ def test_silent_nodes_are_no_reason_to_ask_for_an_image(world: Any, image: Path)
     assert [sentence.split()[0] for sentence in world.judge()[0]] == ["node1", "node2", "node3"]
 
 
-def test_nobody_guesses_which_version_of_an_image_is_meant(world: Any, image: Path, plan: Plan) -> None:
+def test_nobody_guesses_which_version_of_an_image_is_meant(world: Any, image: Path) -> None:
     versions = {f"vms/base.debian-13.{version}": 2 * GIB for version in ("0badcafe", "deadbeef")}
     world.facts["node1"]["images"] = versions
     image.unlink()
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert sentence == (
         "vm_images.debian-13: the cluster has other versions of this image, and there is no file "
         f"{image} on the controller; correct its path, or its checksum."
     )
     world.vms["vm_images"]["debian-13"]["checksum"] = f"sha256:deadbeef{'0' * 56}"
-    assert plan()["disks"][0]["clone_of"] == "vms/base.debian-13.deadbeef@base"
+    assert world.plan()["disks"][0]["clone_of"] == "vms/base.debian-13.deadbeef@base"
 
 
 def test_a_vm_accepts_the_keys_with_which_ansible_logs_in(
-    world: Any, plan: Plan, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    world: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / ".ssh").mkdir()
@@ -115,14 +112,14 @@ def test_a_vm_accepts_the_keys_with_which_ansible_logs_in(
     (tmp_path / "work.pub").write_text("ssh-ed25519 BBBB work\n")
     del world.vms["vm_ssh_keys"]
     world.hosts["web1"]["ansible_ssh_private_key_file"] = "~/work"
-    (login,) = plan()["seeds"][0]["user_data"]["users"]
+    (login,) = world.plan()["seeds"][0]["user_data"]["users"]
     assert login["ssh_authorized_keys"] == ["ssh-ed25519 AAAA me", "ssh-ed25519 BBBB work"]
 
 
 @pytest.mark.usefixtures("manager")
-def test_a_vm_that_is_watched_from_inside_answers_only_the_manager(world: Any, plan: Plan) -> None:
+def test_a_vm_that_is_watched_from_inside_answers_only_the_manager(world: Any) -> None:
     world.hosts["web1"]["vm_monitoring"] = True
-    watched, other = (seed["user_data"] for seed in plan()["seeds"])
+    watched, other = (seed["user_data"] for seed in world.plan()["seeds"])
     assert watched["packages"] == ["prometheus-node-exporter"]
     assert "IPAddressAllow=localhost 192.0.2.10\n" in watched["write_files"][-1]["content"]
     assert "packages" not in other

@@ -67,10 +67,9 @@ def join(world: Any, name: str) -> None:
 
 @pytest.mark.parametrize("order", [("node3", "node1", "node2"), ("node3", "node2", "node1")])
 def test_the_order_of_hosts_means_nothing(running: Any, order: tuple[str, ...]) -> None:
-    _sentences, before = copy.deepcopy(running).judge()
+    before = copy.deepcopy(running).plan()
     running.groups["nodes"] = list(order)
     assert running.judge() == ([], before)
-    assert before is not None
     assert {name: node["storage_ip"] for name, node in before["nodes"].items()} == STORAGE
 
 
@@ -83,9 +82,7 @@ def test_a_new_node_needs_a_run_on_all_nodes(running: Any) -> None:
 
 def test_a_running_member_that_is_left_out_is_refused(running: Any) -> None:
     leave_out(running, "node1", alive=True)
-    sentences, plan = running.judge()
-    assert plan is None
-    assert sentences == [
+    assert running.errors() == [
         "node1 is a running node of this cluster, but missing from the inventory; add it to the group nodes again "
         "(in AWX: enable the host), and remove it with playbooks/remove_node.yml if it should leave."
     ]
@@ -96,9 +93,7 @@ def test_two_nodes_with_each_others_address_are_refused(running: Any) -> None:
     hosts, facts = running.hosts, running.facts
     hosts["node1"]["ansible_host"], hosts["node2"]["ansible_host"] = "192.0.2.12", "192.0.2.11"
     facts["node1"], facts["node2"] = facts["node2"], facts["node1"]
-    sentences, plan = running.judge()
-    assert plan is None
-    assert sentences == [
+    assert running.errors() == [
         f"{name}: {address} is {other} in the running cluster; correct ansible_host, or rename the host back to "
         f"{other} (a node keeps its name until it is reinstalled)."
         for name, address, other in (("node1", "192.0.2.12", "node2"), ("node2", "192.0.2.11", "node1"))
@@ -116,22 +111,17 @@ def test_a_node_with_a_new_name_is_refused(running: Any, available: bool) -> Non
         running.facts["node3"]["ceph"] |= {"mon_store": None, "mon_running": False, "mon_names": [], "mon_quorum": []}
     running.groups["nodes"][2] = "rack3"
     running.hosts["rack3"], running.facts["rack3"] = running.hosts.pop("node3"), running.facts.pop("node3")
-    sentences, plan = running.judge()
-    assert plan is None
-    assert sentences == [
+    assert running.errors() == [
         "rack3: 192.0.2.13 is node3 in the running cluster; correct ansible_host, or rename the host back to node3 "
         "(a node keeps its name until it is reinstalled)."
     ]
 
 
 def test_a_dead_member_that_is_left_out_is_kept(running: Any) -> None:
-    _sentences, before = copy.deepcopy(running).judge()
+    before = copy.deepcopy(running).plan()
     leave_out(running, "node1", alive=False)
     running.hosts["db1"]["vm_node"] = "node1"
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
-    assert before is not None
+    plan = running.plan()
     assert list(plan["vms"]) == ["web1"]
     assert plan["addresses"] == before["addresses"]
     assert plan["monitor_addresses"] == before["monitor_addresses"]
@@ -149,12 +139,9 @@ def test_a_dead_member_that_is_left_out_keeps_its_share_of_the_token(running: An
     running.facts["node4"]["ha"] |= {"watchdogs": ["/dev/watchdog0"], "peers": {"node1": {}}}
     for facts in running.facts.values():
         facts["ha"]["nodes"] = {"node1": 1, "node2": 2, "node3": 3, "node4": 4}
-    _sentences, before = copy.deepcopy(running).judge()
+    before = copy.deepcopy(running).plan()
     leave_out(running, "node1", alive=False)
-    _sentences, plan = running.judge()
-    assert plan is not None
-    assert before is not None
-    assert plan["ha"]["token"] == before["ha"]["token"]
+    assert running.plan()["ha"]["token"] == before["ha"]["token"]
 
 
 def test_a_dead_member_that_is_left_out_frees_no_virtual_machine_of_its_nodes(running: Any) -> None:
@@ -162,14 +149,10 @@ def test_a_dead_member_that_is_left_out_frees_no_virtual_machine_of_its_nodes(ru
     leave_out(running, "node1", alive=False)
     running.hosts["db1"] |= {"vm_nodes": ["node1"]}
     running.hosts["web1"] |= {"vm_nodes": ["node2", "node3"], "vm_start_after": ["db1"]}
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert [(vm["name"], vm["nodes"]) for vm in plan["ha_vms"]] == [("web1", ["node2", "node3"])]
     running.hosts["web1"]["vm_nodes"] = ["node1", "node2"]
-    _sentences, plan = running.judge()
-    assert plan is not None
-    assert [(vm["name"], vm["nodes"]) for vm in plan["ha_vms"]] == [("web1", ["node1", "node2"])]
+    assert [(vm["name"], vm["nodes"]) for vm in running.plan()["ha_vms"]] == [("web1", ["node1", "node2"])]
 
 
 def test_a_dead_member_is_kept_while_all_monitors_are_stopped(running: Any) -> None:
@@ -180,9 +163,7 @@ def test_a_dead_member_is_kept_while_all_monitors_are_stopped(running: Any) -> N
     for facts in running.facts.values():
         facts["ha"] |= {"peers": {}, "running": False}
         facts["ceph"] |= {"monitors": list(STORAGE.values()), "mon_names": [], "mon_quorum": [], "mon_running": False}
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert [one["name"] for one in plan["monitors"]] == ["node2", "node3"]
     assert plan["monitor_addresses"] == list(STORAGE.values())
 
@@ -197,10 +178,7 @@ def test_a_server_that_has_left_another_cluster_may_join(running: Any, available
     running.add_node("node4")
     running.facts["node4"] |= {"hostname": "old1", "hosts": {"old1": "10.9.0.1", "old2": "10.9.0.2"}}
     running.facts["node4"]["ha"]["watchdogs"] = ["/dev/watchdog0"]
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
-    assert list(plan["addresses"]) == [*NAMES, "node4"]
+    assert list(running.plan()["addresses"]) == [*NAMES, "node4"]
 
 
 def test_how_a_dead_monitor_is_replaced(running: Any) -> None:
@@ -220,9 +198,7 @@ def test_without_high_availability_a_member_that_is_left_out_keeps_its_address(r
         facts["ha"] = {"nodes": {}, "watchdogs": [], "bmc": None}
         facts["hosts"]["node4"] = "10.10.0.4"
     running.add_node("node5")
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert plan["nodes"]["node5"]["storage_ip"] == "10.10.0.5"
     assert plan["addresses"]["node4"]["storage_ip"] == "10.10.0.4"
 
@@ -230,9 +206,7 @@ def test_without_high_availability_a_member_that_is_left_out_keeps_its_address(r
 def test_a_new_node_gets_an_address_and_an_id_that_nobody_has(running: Any) -> None:
     leave_out(running, "node1", alive=False)
     join(running, "node0")
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert plan["nodes"]["node0"]["storage_ip"] == "10.10.0.4"
     assert {one["name"]: one["id"] for one in plan["ha"]["members"]} == {"node0": 4, "node2": 2, "node3": 3}
     assert [one["name"] for one in plan["monitors"]] == ["node2", "node3"]
@@ -256,8 +230,7 @@ def test_a_new_node_gets_an_address_and_an_id_that_nobody_has(running: Any) -> N
 )
 def test_another_address_is_refused(running: Any, edit: dict[str, Any], host: str, sentence: str) -> None:
     (running.hosts[host] if host else running.nodes).update(edit)
-    sentences, plan = running.judge()
-    assert plan is None
+    sentences = running.errors()
     before = "node2: its storage address is 10.10.0.2 in the running cluster, "
     assert any(one.startswith(before) and one.endswith(sentence) for one in sentences)
 
@@ -266,9 +239,8 @@ def test_another_address_is_refused(running: Any, edit: dict[str, Any], host: st
 def test_another_way_to_a_node_changes_no_address(running: Any, reached: str) -> None:
     """AWX may reach it through its other network, through NAT, or by name."""
     running.facts["node2"]["interfaces"][0]["addresses"].insert(0, "10.99.0.2/24")
-    _sentences, before = copy.deepcopy(running).judge()
+    before = copy.deepcopy(running).plan()
     running.hosts["node2"]["ansible_host"] = reached
-    assert before is not None
     assert running.judge() == ([], before)
 
 
@@ -278,9 +250,7 @@ def test_another_way_to_a_node_without_a_storage_network_changes_no_address(runn
         facts["hosts"] = {one: f"192.0.2.1{one[-1]}" for one in NAMES}
         facts["ha"]["links"] = {one: [f"192.0.2.1{one[-1]}"] for one in NAMES}
         running.hosts[name]["ansible_host"] = STORAGE[name]
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert {name: node["storage_ip"] for name, node in plan["nodes"].items()} == running.facts["node1"]["hosts"]
 
 
@@ -292,9 +262,7 @@ def test_a_reinstalled_node_may_change_its_address(running: Any) -> None:
 
 def test_an_address_that_a_fresh_node_has_is_kept(world: Any) -> None:
     world.facts["node2"]["interfaces"][1]["addresses"] = ["10.10.0.1/24"]
-    _sentences, plan = world.judge()
-    assert plan is not None
-    assert [node["storage_ip"] for node in plan["nodes"].values()] == ["10.10.0.2", "10.10.0.1", "10.10.0.3"]
+    assert [node["storage_ip"] for node in world.plan()["nodes"].values()] == ["10.10.0.2", "10.10.0.1", "10.10.0.3"]
 
 
 def test_a_node_that_is_removed_for_good_is_forgotten(running: Any) -> None:
@@ -304,9 +272,7 @@ def test_a_node_that_is_removed_for_good_is_forgotten(running: Any) -> None:
         del facts["hosts"]["node1"]
         facts["ceph"] |= {"mon_names": ["node2", "node3"], "mon_quorum": ["node2", "node3"]}
     join(running, "node4")
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = running.plan()
     assert plan["absent"] == {}
     assert list(plan["addresses"]) == ["node2", "node3", "node4"]
     assert [one["name"] for one in plan["monitors"]] == ["node2", "node3", "node4"]
@@ -341,9 +307,7 @@ def test_a_node_that_is_being_removed_does_not_exist(
 ) -> None:
     world = larger(*size)
     world.leaving = [leaving]
-    sentences, plan = world.judge()
-    assert sentences == []
-    assert plan is not None
+    plan = world.plan()
     assert [one["name"] for one in plan["monitors"]] == monitors
     assert {key: plan["ceph"][key] for key in ("new_monitors", "old_monitors") if plan["ceph"][key]} == changes
     assert leaving not in plan["addresses"]
@@ -357,13 +321,10 @@ def test_a_dead_node_can_be_removed_after_it_has_left_the_inventory(larger: Any)
     del world.facts["node4"], world.hosts["node4"]
     for facts in world.facts.values():
         facts["ha"]["peers"]["node4"]["online"] = False
-    _sentences, plan = world.judge()
-    assert plan is not None
+    plan = world.plan()
     assert list(plan["absent"]) == ["node4"]
     world.leaving = ["node4"]
-    _sentences, plan = world.judge()
-    assert plan is not None
-    assert "node4" not in str(plan)
+    assert "node4" not in str(world.plan())
 
 
 def need_node2(world: Any) -> None:
@@ -416,18 +377,13 @@ def test_a_stopped_node_may_return_to_corosync_with_another_address(running: Any
     running.hosts["node2"]["network_storage_address"] = "10.10.0.9"
     running.facts["node2"]["hosts"] = {}
     running.facts["node2"]["ha"]["running"] = False
-    _sentences, plan = running.judge()
-    assert plan is not None
-    assert [name for name, node in plan["nodes"].items() if node["moved"]] == ["node2"]
+    assert [name for name, node in running.plan()["nodes"].items() if node["moved"]] == ["node2"]
 
 
 def test_the_fifth_node_brings_two_monitors(running: Any) -> None:
     join(running, "node4")
     join(running, "node5")
-    sentences, plan = running.judge()
-    assert sentences == []
-    assert plan is not None
-    assert plan["ceph"]["new_monitors"] == ["node4", "node5"]
+    assert running.plan()["ceph"]["new_monitors"] == ["node4", "node5"]
 
 
 def test_who_is_in_use(running: Any) -> None:
@@ -435,16 +391,13 @@ def test_who_is_in_use(running: Any) -> None:
     running.facts["node1"]["ha"]["running"] = running.facts["node1"]["ceph"]["mon_running"] = False
     running.facts["node2"]["ha"]["running"] = running.facts["node2"]["ceph"]["mon_running"] = False
     running.facts["node3"]["ha"]["peers"]["node2"]["attributes"] = {"cairn-network": "changes"}
-    _sentences, plan = running.judge()
-    assert plan is not None
+    plan = running.plan()
     found = {name: (node["in_use"], node["left_out"]) for name, node in plan["nodes"].items()}
     assert found == {"node1": (False, False), "node2": (True, True), "node3": (True, False)}
 
 
 def test_a_fresh_node_is_not_in_use(world: Any) -> None:
-    _sentences, plan = world.judge()
-    assert plan is not None
-    assert not any(node["in_use"] for node in plan["nodes"].values())
+    assert not any(node["in_use"] for node in world.plan()["nodes"].values())
 
 
 @pytest.mark.parametrize(("guests", "in_use"), [([], False), ([{"name": "old", "active": True}], True)])
@@ -453,9 +406,7 @@ def test_a_first_run_that_failed_leaves_its_network_free(running: Any, guests: l
     for facts in running.facts.values():
         facts["ha"] = {"nodes": {}, "watchdogs": ["/dev/watchdog0"], "bmc": None, "services": ["corosync.service"]}
         facts["domains"] = [one | {"memory": 0, "vcpus": 1} for one in guests]
-    _sentences, plan = running.judge()
-    assert plan is not None
-    assert {(node["in_use"], node["member"]) for node in plan["nodes"].values()} == {(in_use, False)}
+    assert {(node["in_use"], node["member"]) for node in running.plan()["nodes"].values()} == {(in_use, False)}
 
 
 def reinstall(world: Any, name: str, *, old_one_runs: bool) -> None:
@@ -474,13 +425,13 @@ def test_a_new_server_does_not_join_beside_the_old_one(running: Any) -> None:
 
 def test_the_oldest_release_speaks_for_the_cluster(running: Any) -> None:
     running.facts["node3"]["version"] = "12"
-    assert running.judge()[1]["speaker"] == "node3"
+    assert running.plan()["speaker"] == "node3"
 
 
 def test_a_new_server_does_not_speak_for_the_cluster(running: Any) -> None:
-    assert running.judge()[1]["speaker"] == "node1"
+    assert running.plan()["speaker"] == "node1"
     reinstall(running, "node1", old_one_runs=False)
-    assert running.judge()[1]["speaker"] == "node2"
+    assert running.plan()["speaker"] == "node2"
 
 
 @pytest.mark.parametrize(("missing", "offset", "refused"), [(["chrony"], 30, 0), (["chrony"], 90, 1), ([], 30, 1)])

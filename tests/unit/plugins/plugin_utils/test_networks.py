@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-Plan = Callable[[], dict[str, Any]]
 NODES = "node1, node2, node3: "
 BOND: dict[str, Any] = {"ports": ["eno1", "eno3"]}
 TRUNK = {"eno1.10": 10, "san": 20}
@@ -27,18 +25,18 @@ def bonded(world: Any) -> Any:
     return world
 
 
-def test_a_bond_below_a_bridge(bonded: Any, plan: Plan) -> None:
-    node = plan()["nodes"]["node2"]
+def test_a_bond_below_a_bridge(bonded: Any) -> None:
+    node = bonded.plan()["nodes"]["node2"]
     given = {"mode": "active-backup", "miimon": 100}
     assert node["bonds"] == [{"name": "bond0", "type": "bond", "ports": ["eno1", "eno3"], "bond": given}]
     assert node["bridges"] == [{"name": "lan", "ports": ["bond0"], "vlan_aware": False}]
 
 
-def test_a_bond_for_storage(bonded: Any, plan: Plan) -> None:
+def test_a_bond_for_storage(bonded: Any) -> None:
     bonded.nodes["network_bridges"] = {"lan": {"ports": ["eno1"]}}
     bonded.nodes["network_bonds"] = {"fast": {"ports": ["eno2", "eno3"], "mode": "802.3ad", "lacp_rate": "fast"}}
     bonded.nodes["network_storage"] |= {"interface": "fast", "mtu": 9000}
-    node = plan()["nodes"]["node1"]
+    node = bonded.plan()["nodes"]["node1"]
     (bond,) = node["bonds"]
     assert (bond["addresses"], bond["mtu"]) == (["keep", "10.10.0.1/24"], 9000)
     assert bond["bond"] == {"mode": "802.3ad", "miimon": 100, "lacp_rate": "fast"}
@@ -46,46 +44,46 @@ def test_a_bond_for_storage(bonded: Any, plan: Plan) -> None:
 
 
 @pytest.mark.parametrize("place", ["network_bonds.bond0", "network_bridges.lan"])
-def test_a_bond_and_its_bridge_have_one_mtu(bonded: Any, plan: Plan, place: str) -> None:
+def test_a_bond_and_its_bridge_have_one_mtu(bonded: Any, place: str) -> None:
     variable, name = place.split(".")
     bonded.nodes[variable][name]["mtu"] = 9000
-    node = plan()["nodes"]["node1"]
+    node = bonded.plan()["nodes"]["node1"]
     assert (node["bonds"][0]["mtu"], node["bridges"][0]["mtu"]) == (9000, 9000)
 
 
-def test_the_guests_of_a_bridge_on_a_bond_have_the_addresses_of_its_interface(bonded: Any, plan: Plan) -> None:
+def test_the_guests_of_a_bridge_on_a_bond_have_the_addresses_of_its_interface(bonded: Any) -> None:
     bonded.nodes["network_bonds"]["bond0"]["ports"] = ["eno3", "eno1"]
-    assert plan()["vms"]["web1"]["address"] == "192.0.2.101"
+    assert bonded.plan()["vms"]["web1"]["address"] == "192.0.2.101"
 
 
-def test_storage_in_a_vlan_of_the_only_interface(world: Any, plan: Plan) -> None:
+def test_storage_in_a_vlan_of_the_only_interface(world: Any) -> None:
     world.nodes["network_bridges"] = {"lan": {"ports": ["eno1"], "vlan_aware": True}}
     world.nodes["network_vlans"] = {"san": {"interface": "lan", "vlan": 20}}
     world.nodes["network_storage"]["interface"] = "san"
-    node = plan()["nodes"]["node2"]
+    node = world.plan()["nodes"]["node2"]
     vlan = {"id": 20, "interface": "lan"}
     assert node["vlans"] == [{"name": "san", "type": "vlan", "vlan": vlan, "addresses": ["keep", "10.10.0.2/24"]}]
     assert node["interfaces"] == []
 
 
-def test_the_old_interface_of_storage_is_in_the_plan(world: Any, plan: Plan) -> None:
+def test_the_old_interface_of_storage_is_in_the_plan(world: Any) -> None:
     world.facts["node2"]["interfaces"].append(
         {**world.facts["node2"]["interfaces"][1], "name": "eno3", "mac": "52:54:00:00:03:02"}
     )
     world.facts["node2"]["interfaces"][2]["addresses"] = ["10.10.0.2/24"]
     world.hosts["node2"]["network_storage_address"] = "10.10.0.2"
-    assert [link["name"] for link in plan()["nodes"]["node2"]["interfaces"]] == ["eno2", "eno3"]
+    assert [link["name"] for link in world.plan()["nodes"]["node2"]["interfaces"]] == ["eno2", "eno3"]
 
 
-def test_a_port_gives_its_storage_address_to_its_bridge(world: Any, plan: Plan) -> None:
+def test_a_port_gives_its_storage_address_to_its_bridge(world: Any) -> None:
     world.nodes["network_storage"] = {"interface": "lan", "cidr": "192.0.2.0/24"}
     world.nodes["network_bridges"] = {"lan": {"ports": ["eno1"], "cidr": "192.0.2.0/24"}}
-    node = plan()["nodes"]["node2"]
+    node = world.plan()["nodes"]["node2"]
     assert node["storage_ip"] == "192.0.2.12"
     assert ([link["name"] for link in node["bridges"]], node["interfaces"]) == (["lan"], [])
 
 
-def test_an_interface_has_room_for_its_vlans(world: Any, plan: Plan) -> None:
+def test_an_interface_has_room_for_its_vlans(world: Any) -> None:
     for one in world.facts.values():
         management = one["interfaces"][0]
         one["interfaces"] += [management | {"name": "eno1.10", "kind": "vlan"}]
@@ -94,7 +92,7 @@ def test_an_interface_has_room_for_its_vlans(world: Any, plan: Plan) -> None:
     world.nodes["network_bridges"] = {"lan": {"ports": ["eno1.10"]}}
     world.nodes["network_vlans"] = {name: {"interface": "eno1", "vlan": tag} for name, tag in TRUNK.items()}
     world.nodes["network_storage"] |= {"interface": "san", "mtu": 9000}
-    node = plan()["nodes"]["node1"]
+    node = world.plan()["nodes"]["node1"]
     assert node["interfaces"] == [{"name": "eno1", "type": "interface", "mtu": 9000}]
     assert {one["name"]: one.get("mtu") for one in node["vlans"]} == {"eno1.10": None, "san": 9000}
 
@@ -217,12 +215,12 @@ CASES: dict[str, tuple[dict[str, Any], str]] = {
 def test_one_sentence(bonded: Any, case: str) -> None:
     changes, sentence = CASES[case]
     bonded.nodes |= changes
-    assert bonded.judge() == ([NODES + sentence], None)
+    assert bonded.errors() == [NODES + sentence]
 
 
 def test_a_vlan_out_of_range(world: Any) -> None:
     world.hosts["web1"]["vm_nics"] = [{"network": "lan", "vlan": 4095}]
-    assert world.judge() == (["web1: vm_nics[0].vlan is 4095; it must be from 1 to 4094."], None)
+    assert world.errors() == ["web1: vm_nics[0].vlan is 4095; it must be from 1 to 4094."]
 
 
 def test_the_narrowest_node_counts(world: Any) -> None:
@@ -233,4 +231,4 @@ def test_the_narrowest_node_counts(world: Any) -> None:
         "web1: vm_nics[0].mtu 9000 is too large: lan supports at most 4000 (lan of node2); lower it, or raise the "
         "mtu of the network."
     )
-    assert world.judge() == ([sentence], None)
+    assert world.errors() == [sentence]

@@ -10,7 +10,6 @@ import pytest
 from .conftest import pci_device
 
 ID = "/dev/disk/by-id/nvme-x"
-Plan = Callable[[], dict[str, Any]]
 
 
 @pytest.fixture
@@ -30,25 +29,25 @@ def node1(world: Any) -> Any:
 
 
 @pytest.mark.parametrize("selector", ["0000:03:00.0", "03:00.0", ID, "/dev/nvme0n1"])
-def test_the_plan(node1: Any, plan: Plan, selector: str) -> None:
+def test_the_plan(node1: Any, selector: str) -> None:
     node1.hosts["db1"]["vm_pci_devices"] = [selector]
-    made = plan()
+    made = node1.plan()
     assert made["nodes"]["node1"]["pci_devices"] == [{"device": selector}]
     assert made["nodes"]["node2"]["pci_devices"] == []
     (domain,) = made["domains"]["node1"]
     assert domain["pci_devices"] == ["0000:03:00.0"]
 
 
-def test_a_device_that_is_kept_is_known_without_its_disk(node1: Any, plan: Plan) -> None:
+def test_a_device_that_is_kept_is_known_without_its_disk(node1: Any) -> None:
     node1.hosts["db1"]["vm_pci_devices"] = [ID]
     node1.facts["node1"]["disks"] = []
     node1.facts["node1"]["pci_devices"][0] |= {"kept": True, "kept_for": ID, "driver": "vfio-pci", "disks": []}
-    assert plan()["domains"]["node1"][0]["pci_devices"] == ["0000:03:00.0"]
+    assert node1.plan()["domains"]["node1"][0]["pci_devices"] == ["0000:03:00.0"]
 
 
-def test_a_group_is_given_as_a_whole(node1: Any, plan: Plan) -> None:
+def test_a_group_is_given_as_a_whole(node1: Any) -> None:
     node1.hosts["db1"]["vm_pci_devices"] = ["0000:06:00.0", "0000:06:00.1"]
-    assert plan()["domains"]["node1"][0]["pci_devices"] == ["0000:06:00.0", "0000:06:00.1"]
+    assert node1.plan()["domains"]["node1"][0]["pci_devices"] == ["0000:06:00.0", "0000:06:00.1"]
 
 
 def nothing(_world: Any) -> None:
@@ -127,7 +126,7 @@ def taken(world: Any) -> None:
 def test_one_sentence(node1: Any, selector: str, change: Callable[[Any], None], sentence: str) -> None:
     node1.hosts["db1"]["vm_pci_devices"] = [selector]
     change(node1)
-    assert node1.judge() == ([sentence], None)
+    assert node1.errors() == [sentence]
 
 
 def test_a_group_has_one_owner(node1: Any) -> None:

@@ -35,7 +35,7 @@ def test_both_names_must_agree(world: Any) -> None:
     assert world.judge()[0] == []
     world.nodes["ha_token"] = 5000
     sentence = "ha_token_ms and its old name ha_token have different values; use only ha_token_ms."
-    assert world.judge() == ([f"node1, node2, node3: {sentence}"], None)
+    assert world.errors() == [f"node1, node2, node3: {sentence}"]
 
 
 def test_a_typo_of_an_old_name_leads_to_the_new_one(world: Any) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -32,40 +31,37 @@ def lose_monitors(world: Any) -> None:
 def test_an_old_entry_never_erases_the_osds_of_a_cluster_that_lost_its_monitors(world: Any, stale: str) -> None:
     world.nodes["ceph_osd_wipe"] = [stale]
     lose_monitors(world)
-    sentences, plan = world.judge()
-    assert plan is None
+    sentences = world.errors()
     assert [sentence.partition(";")[0] for sentence in sentences] == [
         f"node{n}: no node has a monitor store for osd.{n} of the cluster {FSID} on /dev/nvme0n1" for n in (1, 2, 3)
     ]
 
 
-def test_the_entries_that_the_error_suggests_allow_erasing(world: Any, plan: Callable[[], Any]) -> None:
+def test_the_entries_that_the_error_suggests_allow_erasing(world: Any) -> None:
     lose_monitors(world)
     for sentence in world.judge()[0]:
         word = sentence.partition("ceph_osd_wipe: [")[2].rstrip("].")
         world.hosts[sentence.partition(":")[0]]["ceph_osd_wipe"] = [word]
-    made = plan()
+    made = world.plan()
     assert made["fsid"] != FSID
     assert [osd["plan"] for node in made["nodes"].values() for osd in node["osds"]] == ["erase"] * 3
 
 
-def test_a_cluster_is_not_replaced_while_a_configuration_still_names_it(world: Any, plan: Callable[[], Any]) -> None:
+def test_a_cluster_is_not_replaced_while_a_configuration_still_names_it(world: Any) -> None:
     lose_monitors(world)
     for name, one in world.facts.items():
         one["ceph"] |= {"fsid": FSID, "ours": True}
         world.hosts[name]["ceph_osd_wipe"] = [f"nvme-{one['osd_devices'][0]['path'][-5:]}@c0ffee"]
-    assert [osd["plan"] for osd in plan()["nodes"]["node1"]["osds"]] == ["erase"], "not reported as kept"
+    assert [osd["plan"] for osd in world.plan()["nodes"]["node1"]["osds"]] == ["erase"], "not reported as kept"
 
 
 def test_a_pattern_of_earlier_versions_is_refused(world: Any) -> None:
     world.nodes["ceph_osd_wipe"] = ["/dev/sd*"]
-    sentences, plan = world.judge()
-    assert plan is None
-    (sentence,) = sentences
+    (sentence,) = world.errors()
     assert sentence.startswith("node1, node2, node3: ceph_osd_wipe: /dev/sd* names a disk, not its content, ")
 
 
-def test_one_line_allows_erasing_several_disks(world: Any, plan: Callable[[], Any]) -> None:
+def test_one_line_allows_erasing_several_disks(world: Any) -> None:
     first = world.facts["node1"]["osd_devices"][0]
     world.facts["node1"]["osd_devices"] = [
         first | {"path": f"/dev/sd{n}", "aliases": [f"/dev/sd{n}"], "signatures": ["ext4"]} for n in "abc"
@@ -76,7 +72,7 @@ def test_one_line_allows_erasing_several_disks(world: Any, plan: Callable[[], An
     line = sentences[-1].partition("[")[2].partition("]")[0]
     assert line == "sda@c0ffee, sdb@c0ffee, sdc@c0ffee"
     world.hosts["node1"]["ceph_osd_wipe"] = line.split(", ")
-    assert len(plan()["nodes"]["node1"]["osds"]) == 3
+    assert len(world.plan()["nodes"]["node1"]["osds"]) == 3
 
 
 def test_an_osd_of_the_cluster_may_not_be_erased(world: Any) -> None:

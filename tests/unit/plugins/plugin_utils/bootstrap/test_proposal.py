@@ -101,9 +101,7 @@ def test_preflight_accepts_the_proposal(world: Any, count: int) -> None:
     world.groups = {group: list(tree[group]["hosts"]) for group in ("nodes", "vms", "manager")}
     world.hosts = tree["nodes"]["hosts"] | tree["vms"]["hosts"]
     world.nodes, world.vms = tree["nodes"]["vars"], tree["vms"]["vars"] | {"vm_ssh_keys": ["ssh-ed25519 AAAA me"]}
-    sentences, plan = world.judge()
-    assert sentences == []
-    assert len(plan["nodes"]) == count
+    assert len(world.plan()["nodes"]) == count
 
 
 def test_three_servers_take_about_twenty_lines(room: Room) -> None:

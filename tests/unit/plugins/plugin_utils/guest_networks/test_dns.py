@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-Plan = Callable[[], dict[str, Any]]
+
+def test_without_a_zone_there_is_nothing_to_serve(world: Any) -> None:
+    assert world.plan()["dns"] is None
 
 
-def test_without_a_zone_there_is_nothing_to_serve(plan: Plan) -> None:
-    assert plan()["dns"] is None
-
-
-def test_every_host_has_a_name(world: Any, plan: Plan) -> None:
+def test_every_host_has_a_name(world: Any) -> None:
     """VMs have the address at which others reach them. Those whose address only DHCP knows are left out."""
     world.nodes |= {
         "network_dns": {"zone": "Example.com", "secondaries": ["192.0.2.53"]},
@@ -24,7 +21,7 @@ def test_every_host_has_a_name(world: Any, plan: Plan) -> None:
     world.hosts["web1"] |= {"ansible_host": "192.0.2.60", "vm_nics": [{"network": "blue", "floating": "192.0.2.60"}]}
     del world.hosts["db1"]["ansible_host"]
     world.hosts["db1"]["vm_nics"] = [{"network": "lan"}, {"network": "blue", "address": "10.1.0.9"}]
-    assert plan()["dns"] == {
+    assert world.plan()["dns"] == {
         "zone": "example.com",
         "servers": ["node1", "node2", "node3"],
         "secondaries": ["192.0.2.53"],
@@ -37,7 +34,7 @@ def test_every_host_has_a_name(world: Any, plan: Plan) -> None:
     }
 
 
-def test_a_name_does_not_lead_to_another_vm(world: Any, plan: Plan) -> None:
+def test_a_name_does_not_lead_to_another_vm(world: Any) -> None:
     world.nodes |= {
         "network_dns": {"zone": "example.com"},
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}, "alone": {"cidr": "10.1.0.0/24"}},
@@ -47,7 +44,7 @@ def test_a_name_does_not_lead_to_another_vm(world: Any, plan: Plan) -> None:
         world.hosts[name] |= {"ansible_host": "10.1.0.9", "vm_nics": [{"network": network}]}
     del world.hosts["db1"]["ansible_host"]
     world.hosts["db1"]["vm_nics"][0]["address"] = "10.1.0.9"
-    assert [name for name, found in plan()["dns"]["records"].items() if found == ["10.1.0.9"]] == ["web1"]
+    assert [name for name, found in world.plan()["dns"]["records"].items() if found == ["10.1.0.9"]] == ["web1"]
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,6 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan_text import plan_lines
 
-Plan = Callable[[], dict[str, Any]]
-
 
 @pytest.fixture
 def isolated(world: Any) -> Any:
@@ -33,8 +31,8 @@ def isolated(world: Any) -> Any:
     return world
 
 
-def test_without_isolated_networks_there_is_nothing_to_do(world: Any, plan: Plan) -> None:
-    assert plan()["ovn"] is None
+def test_without_isolated_networks_there_is_nothing_to_do(world: Any) -> None:
+    assert world.plan()["ovn"] is None
 
 
 def test_ovn_stays_while_an_undeclared_vm_uses_it(world: Any) -> None:
@@ -44,8 +42,7 @@ def test_ovn_stays_while_an_undeclared_vm_uses_it(world: Any) -> None:
     # The server's own Open vSwitch may have a bridge with the same name.
     assert world.judge()[0] == []
     world.facts["node1"]["files"] = {"/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf": {}}
-    problems, _plan = world.judge()
-    assert problems == [
+    assert world.errors() == [
         "network_isolated can't be removed, because it is used by forgotten; declare it again, or remove what isn't in "
         "the inventory first."
     ]
@@ -58,19 +55,19 @@ def test_ovn_stays_for_an_undeclared_vm_that_is_off(world: Any) -> None:
     assert "it is used by forgotten;" in world.judge()[0][0]
 
 
-def test_an_undeclared_vm_that_is_off_keeps_its_port(isolated: Any, plan: Plan) -> None:
+def test_an_undeclared_vm_that_is_off_keeps_its_port(isolated: Any) -> None:
     isolated.facts["node1"]["isolated_vms"] = ["web1", "forgotten"]
-    assert plan()["ovn"]["undeclared"] == ["forgotten"]
+    assert isolated.plan()["ovn"]["undeclared"] == ["forgotten"]
 
 
-def test_bgp_without_isolated_networks_does_nothing(world: Any, plan: Plan) -> None:
+def test_bgp_without_isolated_networks_does_nothing(world: Any) -> None:
     world.nodes["network_bgp"] = {"asn": 65010, "neighbors": [{"address": "192.0.2.1", "asn": 65000}]}
     world.facts["node1"]["files"] = {"/etc/frr/frr.conf": {}}
-    assert plan()["ovn"] is None
+    assert world.plan()["ovn"] is None
 
 
-def test_the_plan_is_complete(isolated: Any, plan: Plan) -> None:
-    ovn = plan()["ovn"]
+def test_the_plan_is_complete(isolated: Any) -> None:
+    ovn = isolated.plan()["ovn"]
     macs = [port.pop("mac") for port in ovn["ports"]]
     nodes = ovn["routers"]["main"].pop("nodes")
     hosts = ovn.pop("hosts")
@@ -113,20 +110,20 @@ def test_the_plan_is_complete(isolated: Any, plan: Plan) -> None:
     }
 
 
-def test_ovn_survives_what_ceph_survives(isolated: Any, plan: Plan) -> None:
+def test_ovn_survives_what_ceph_survives(isolated: Any) -> None:
     """Its databases follow the monitors, also where earlier runs made three of them."""
     for name in ("node1", "node2", "node3"):
         isolated.facts[name]["ovn_databases"] = True
     for name in ("node4", "node5", "node6"):
         isolated.add_node(name)
-    found = plan()
+    found = isolated.plan()
     assert found["ovn"]["central"] == [one["name"] for one in found["monitors"]]
     assert len(found["ovn"]["central"]) == 5
 
 
-def test_vms_are_connected_to_their_ports(isolated: Any, plan: Plan) -> None:
+def test_vms_are_connected_to_their_ports(isolated: Any) -> None:
     """They get their addresses by DHCP, so their seeds have none."""
-    found = plan()
+    found = isolated.plan()
     domain = next(one for home in found["domains"].values() for one in home if one["name"] == "web1")
     (nic,) = domain["nics"]
     (port,) = (one for one in found["ovn"]["ports"] if one["vm"] == "web1")
@@ -398,14 +395,14 @@ def test_a_mistake_is_one_sentence(isolated: Any, mistake: str) -> None:
     assert isolated.judge()[0] == [sentence]
 
 
-def test_a_router_without_a_way_out(isolated: Any, plan: Plan) -> None:
+def test_a_router_without_a_way_out(isolated: Any) -> None:
     put(isolated, "routers", "main", gateway=[])
-    assert plan()["ovn"]["routers"]["main"]["gateways"] == []
+    assert isolated.plan()["ovn"]["routers"]["main"]["gateways"] == []
 
 
-def test_a_router_with_a_way_out_for_one_family(isolated: Any, plan: Plan) -> None:
+def test_a_router_with_a_way_out_for_one_family(isolated: Any) -> None:
     put(isolated, "routers", "main", address=["192.0.2.50", "2001:db8::50/64"], gateway="192.0.2.1")
-    assert plan()["ovn"]["routers"]["main"]["gateways"] == ["192.0.2.1"]
+    assert isolated.plan()["ovn"]["routers"]["main"]["gateways"] == ["192.0.2.1"]
 
 
 def test_balancers_share_an_address(isolated: Any) -> None:
@@ -413,12 +410,12 @@ def test_balancers_share_an_address(isolated: Any) -> None:
     assert isolated.judge()[0] == []
 
 
-def test_nodes_reach_one_of_two_equal_ranges(isolated: Any, plan: Plan) -> None:
+def test_nodes_reach_one_of_two_equal_ranges(isolated: Any) -> None:
     """They have one route only, so Ansible must not take the VM of one network for that of the other."""
     put(isolated, "routers", "second", uplink="lan", address="192.0.2.51")
     put(isolated, "isolated", "copy", cidr="10.1.0.0/24", router="second")
     put(isolated, "isolated", "lonely", cidr="10.4.0.0/24")
-    assert {name: one["reached"] for name, one in plan()["ovn"]["networks"].items()} == {
+    assert {name: one["reached"] for name, one in isolated.plan()["ovn"]["networks"].items()} == {
         "blue": True,
         "green": True,
         "copy": False,
@@ -426,11 +423,11 @@ def test_nodes_reach_one_of_two_equal_ranges(isolated: Any, plan: Plan) -> None:
     }
 
 
-def test_large_packets_stay_inside(isolated: Any, plan: Plan) -> None:
+def test_large_packets_stay_inside(isolated: Any) -> None:
     """A network with a way out has no larger packets than that; Geneve over IPv6 needs 20 bytes more."""
     isolated.nodes["network_storage"] = {"interface": "eno2", "cidr": "fd00:99::/64", "mtu": 9000}
     put(isolated, "isolated", "lonely", cidr="10.4.0.0/24")
-    assert {name: one["mtu"] for name, one in plan()["ovn"]["networks"].items()} == {
+    assert {name: one["mtu"] for name, one in isolated.plan()["ovn"]["networks"].items()} == {
         "blue": 1500,
         "green": 1500,
         "lonely": 8922,
@@ -460,10 +457,10 @@ def test_an_address_is_used_twice(isolated: Any) -> None:
     assert isolated.judge()[0] == ["web1 and db1 have the same address 10.2.0.11; change one of them."]
 
 
-def test_the_plan_mentions_groups_that_nobody_has(isolated: Any, plan: Plan) -> None:
-    assert "network_security_groups: no VM has db." not in plan_lines(plan())
+def test_the_plan_mentions_groups_that_nobody_has(isolated: Any) -> None:
+    assert "network_security_groups: no VM has db." not in plan_lines(isolated.plan())
     put(isolated, "security_groups", "db", allow=["icmp"])
-    assert "network_security_groups: no VM has db." in plan_lines(plan())
+    assert "network_security_groups: no VM has db." in plan_lines(isolated.plan())
 
 
 def test_silent_nodes_are_the_only_problem(isolated: Any) -> None:
@@ -472,14 +469,14 @@ def test_silent_nodes_are_the_only_problem(isolated: Any) -> None:
     assert [one for one in isolated.judge()[0] if "does not answer" not in one] == []
 
 
-def test_a_balancer_does_without_absent_vms(isolated: Any, plan: Plan) -> None:
+def test_a_balancer_does_without_absent_vms(isolated: Any) -> None:
     put(isolated, "balancers", "www", vms=["web1", "db1"])
     isolated.hosts["db1"]["vm_state"] = "absent"
-    assert len(plan()["ovn"]["balancers"]["www"]["macs"]) == 1
+    assert len(isolated.plan()["ovn"]["balancers"]["www"]["macs"]) == 1
     isolated.hosts["web1"]["vm_state"] = "absent"
     assert isolated.judge()[0] == ["network_balancers.www.vms: all of them are absent; remove the balancer."]
 
 
-def test_a_vm_needs_no_address(isolated: Any, plan: Plan) -> None:
+def test_a_vm_needs_no_address(isolated: Any) -> None:
     del isolated.hosts["db1"]["ansible_host"]
-    assert plan()["ovn"]["ports"][1]["address"] is None
+    assert isolated.plan()["ovn"]["ports"][1]["address"] is None

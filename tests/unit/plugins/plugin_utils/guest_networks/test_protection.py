@@ -2,29 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
-Plan = Callable[[], dict[str, Any]]
 
-
-def test_without_groups_there_is_nothing_to_do(world: Any, plan: Plan) -> None:
+def test_without_groups_there_is_nothing_to_do(world: Any) -> None:
     """Neither on the nodes nor in the definitions of the VMs."""
-    before = plan()
+    before = world.plan()
     assert before["protection"] is None
     world.nodes["network_security_groups"] = {"web": {"allow": ["tcp/80"], "antispoofing": True}}
-    changed = plan()
+    changed = world.plan()
     assert (changed["protection"], changed["domains"]) == (None, before["domains"])
 
 
-def test_rules(world: Any, plan: Plan) -> None:
+def test_rules(world: Any) -> None:
     world.nodes["network_security_groups"] = {
         "web": {"allow": ["tcp/80-90", "icmp"]},
         "db": {"allow": [{"port": "tcp/5432", "from": "web"}, {"from": "198.51.100.0/24"}], "antispoofing": True},
     }
     world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["web"]}]
     world.hosts["db1"]["vm_nics"] = [{"network": "lan", "groups": ["db"], "mac": "52:54:00:AA:BB:CC"}]
-    made = plan()
+    made = world.plan()
     found = made["protection"]
     (web,) = set(found["members"]) - {"52:54:00:aa:bb:cc"}
     assert found["groups"]["web"] == {
@@ -40,7 +37,7 @@ def test_rules(world: Any, plan: Plan) -> None:
     assert found["bound"]["taps"] == ['"vm-525400aabbcc" . 52:54:00:aa:bb:cc']
 
 
-def test_groups_span_bridges_and_isolated_networks(world: Any, plan: Plan) -> None:
+def test_groups_span_bridges_and_isolated_networks(world: Any) -> None:
     """A group as a source means all of its members, wherever they are."""
     world.nodes |= {
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24"}},
@@ -48,12 +45,12 @@ def test_groups_span_bridges_and_isolated_networks(world: Any, plan: Plan) -> No
     }
     world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["web"]}]
     world.hosts["db1"] |= {"ansible_host": "db1", "vm_nics": [{"network": "blue", "groups": ["db"]}]}
-    rule = plan()["ovn"]["groups"]["db"][0]
+    rule = world.plan()["ovn"]["groups"]["db"][0]
     assert (rule["group"], rule["cidrs"]) == ("web", [world.hosts["web1"]["ansible_host"]])
 
 
-def test_overlays_are_protected_if_there_is_a_storage_network(world: Any, plan: Plan) -> None:
+def test_overlays_are_protected_if_there_is_a_storage_network(world: Any) -> None:
     world.nodes["network_overlays"] = {"blue": {"vni": 7}}
-    assert plan()["protection"]["overlays"] == {"peers": "ip saddr { 10.10.0.0/24 }", "vnis": [7]}
+    assert world.plan()["protection"]["overlays"] == {"peers": "ip saddr { 10.10.0.0/24 }", "vnis": [7]}
     del world.nodes["network_storage"]
-    assert plan()["protection"] is None
+    assert world.plan()["protection"] is None

@@ -24,7 +24,7 @@ PACKETS = [
 ]
 
 
-def test_ovn_agrees(world: Any, plan: Any, northbound: dict[str, str]) -> None:
+def test_ovn_agrees(world: Any, northbound: dict[str, str]) -> None:
     world.nodes |= {
         "network_isolated": {
             "blue": {"cidr": "10.1.0.0/24", "router": "main"},
@@ -42,7 +42,7 @@ def test_ovn_agrees(world: Any, plan: Any, northbound: dict[str, str]) -> None:
     world.hosts["web1"]["vm_nics"] = [{"network": "blue", "floating": "192.0.2.60", "groups": ["web"]}]
     del world.hosts["web1"]["ansible_host"], world.hosts["db1"]["ansible_host"]
     world.hosts["db1"]["vm_nics"] = [{"network": "green", "groups": ["db"]}]
-    networks = IsolatedNetworks({"plan": plan()["ovn"]})
+    networks = IsolatedNetworks({"plan": world.plan()["ovn"]})
     converge(networks, [], check_mode=False)
     networks.close()
     subprocess.run(["ovn-nbctl", "--wait=sb", "--timeout=60", "sync"], env=northbound, check=True)

@@ -272,11 +272,8 @@ CASES = {
 def test_one_sentence(cluster: Any, case: str) -> None:
     change, sentence = CASES[case]
     change(cluster)
-    sentences, plan = cluster.judge()
-    assert [text for text in sentences if not text.startswith("ha_token_ms differs between node1 and node3")] == [
-        sentence
-    ]
-    assert plan is None
+    again = "ha_token_ms differs between node1 and node3"
+    assert [text for text in cluster.errors() if not text.startswith(again)] == [sentence]
 
 
 # Accepted, because the inventory asks for it explicitly.
@@ -311,6 +308,4 @@ ACCEPTED = {
 @pytest.mark.parametrize("case", ACCEPTED)
 def test_accepted(cluster: Any, case: str) -> None:
     ACCEPTED[case](cluster)
-    sentences, plan = cluster.judge()
-    assert sentences == []
-    assert plan is not None
+    assert cluster.plan()

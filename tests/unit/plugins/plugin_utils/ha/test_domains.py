@@ -47,9 +47,9 @@ def bulk(**options: Any) -> dict[str, Any]:
     return {"ceph_pools": {"vms": {}, "bulk": options}}
 
 
-def test_a_witness_only_votes(world: Any, plan: Any) -> None:
+def test_a_witness_only_votes(world: Any) -> None:
     arrange(world, "Wab", ceph_copies=2)
-    found = plan()
+    found = world.plan()
     assert (monitors(found), found["speaker"]) == ("123", "node2")
     assert found["ha"]["capacity"]["node1"] == {"memory": 0, "vcpus": 0}
     assert found["vms"]["web1"]["nodes"] == ["node2", "node3"]
@@ -71,12 +71,12 @@ def test_a_witness_only_votes(world: Any, plan: Any) -> None:
 def test_monitors(world: Any, layout: str, variables: Any, before: str, after: str) -> None:
     arrange(world, layout, **variables)
     running(world, before)
-    assert monitors(world.judge()[1]) == after
+    assert monitors(world.plan()) == after
 
 
-def test_votes_are_dealt_out_evenly(world: Any, plan: Any) -> None:
+def test_votes_are_dealt_out_evenly(world: Any) -> None:
     arrange(world, "a" * 10 + "b" * 9 + "W", **ROOMS)
-    found = plan()
+    found = world.plan()
     voters = {one["name"] for one in found["ha"]["members"] if not one["remote"]}
     assert Counter(found["ha"]["domains"][name] for name in voters) == {"a": 7, "b": 7, "node20": 1}
     assert {one["name"] for one in found["monitors"]} <= voters
@@ -97,7 +97,7 @@ def test_votes_are_dealt_out_evenly(world: Any, plan: Any) -> None:
 def test_data_moves_only_as_announced(world: Any, variables: Any, zones: str, rule: str, notes: Any) -> None:
     arrange(world, "abc", **variables)
     running(world, "123", zones, rule)
-    found = world.judge()[1]["ceph"]
+    found = world.plan()["ceph"]
     assert all(part in note for part, note in zip(notes, found["notes"], strict=True))
     assert bool(found["locations"]) == bool(variables)
     assert ("failure_domain" in found["pools"][0]) == (rule != "by_hand")
@@ -128,11 +128,11 @@ def test_data_moves_only_as_announced(world: Any, variables: Any, zones: str, ru
 def test_refused(world: Any, layout: str, variables: Any, vm: Any, text: str) -> None:
     arrange(world, layout, **variables)
     world.hosts["web1"] |= vm
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert text in sentence
 
 
-def test_vms_must_fit_into_the_other_room(world: Any, plan: Any) -> None:
+def test_vms_must_fit_into_the_other_room(world: Any) -> None:
     arrange(world, "aabbW", **ROOMS)
     world.groups["vms"].append("db2")
     world.hosts["db2"] = {"ansible_host": "192.0.2.103"}
@@ -140,12 +140,12 @@ def test_vms_must_fit_into_the_other_room(world: Any, plan: Any) -> None:
         world.hosts[name]["vm_memory"] = "20GiB"
     assert [one[:17] for one in world.judge()[0]] == ["If all of a fails", "If all of b fails"]
     world.hosts["web1"]["vm_nodes"], world.hosts["db1"]["vm_nodes"] = ["node1", "node2"], ["node3", "node4"]
-    assert plan()
+    assert world.plan()
 
 
-def test_guests_keep_their_access_to_erasure_coded_data(world: Any, plan: Any) -> None:
+def test_guests_keep_their_access_to_erasure_coded_data(world: Any) -> None:
     arrange(world, "abc", **bulk(erasure="2+1"))
-    assert plan()["ceph"]["rbd_pools"] == ["vms", "bulk.data", "bulk"]
+    assert world.plan()["ceph"]["rbd_pools"] == ["vms", "bulk.data", "bulk"]
     pools: dict[str, Any] = {"bulk.data": {"erasure": "2+1"}}
     running(world, "123", **pools)
     world.nodes |= bulk()
@@ -161,13 +161,13 @@ def test_a_fourth_copy_must_fit(world: Any, gibibytes: int, texts: list[str]) ->
 
 
 @pytest.mark.parametrize("change", [{"ha_survive": "node"}, {"ceph_copies": 2}])
-def test_copies_stay_while_a_rack_is_lost(world: Any, plan: Any, change: Any) -> None:
+def test_copies_stay_while_a_rack_is_lost(world: Any, change: Any) -> None:
     arrange(world, "abc", **RACKS)
     running(world, "123", "abc", "replicated_zones")
     world.groups["nodes"].remove("node3")
     for facts in world.facts.values():
         facts["hosts"] = {f"node{number}": f"10.10.0.{number}" for number in (1, 2, 3)}
-    assert plan()["ceph"]["notes"] == []
+    assert world.plan()["ceph"]["notes"] == []
     world.nodes |= change
     assert "would move or drop copies of the pool vms" in world.judge()[0][0]
 

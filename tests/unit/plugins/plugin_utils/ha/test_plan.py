@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -15,7 +14,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Invento
 
 from ..conftest import GIB
 
-Plan = Callable[[], dict[str, Any]]
 EXTRA = {
     "apart",
     "apart_by",
@@ -34,14 +32,13 @@ def domain(name: str, *, active: bool = True, memory: int = GIB) -> dict[str, An
     return {"name": name, "uuid": "", "memory": memory, "vcpus": 2, "active": active}
 
 
-def test_without_it_there_is_no_plan(plan: Plan) -> None:
-    made = plan()
+def test_without_it_there_is_no_plan(world: Any) -> None:
+    made = world.plan()
     assert (made["ha"], made["ha_vms"], made["ha_released"]) == (None, [], ["web1", "db1"])
 
 
-@pytest.mark.usefixtures("cluster")
-def test_members_and_room(plan: Plan) -> None:
-    ha = plan()["ha"]
+def test_members_and_room(cluster: Any) -> None:
+    ha = cluster.plan()["ha"]
     assert ha["members"] == [
         {"name": f"node{n}", "id": n, "addresses": [f"10.10.0.{n}", f"192.0.2.1{n}"], "remote": False}
         for n in (1, 2, 3)
@@ -53,26 +50,25 @@ def test_members_and_room(plan: Plan) -> None:
     assert (ha["token"], ha["migrations"], ha["migration_network"], ha["ipc_limit"]) == (1000, 2, "storage", 500)
 
 
-def test_one_network_is_one_link_and_one_warning(cluster: Any, plan: Plan) -> None:
-    assert "share one network" not in "\n".join(plan_text.plan_lines(plan()))
+def test_one_network_is_one_link_and_one_warning(cluster: Any) -> None:
+    assert "share one network" not in "\n".join(plan_text.plan_lines(cluster.plan()))
     del cluster.nodes["network_storage"]
-    made = plan()
+    made = cluster.plan()
     assert made["ha"]["members"][0]["addresses"] == ["192.0.2.11"]
     assert "\n".join(plan_text.plan_lines(made)).count("share one network") == 1
 
 
-@pytest.mark.usefixtures("cluster")
-def test_a_password_is_nowhere_in_the_plan(plan: Plan) -> None:
-    made = plan()
+def test_a_password_is_nowhere_in_the_plan(cluster: Any) -> None:
+    made = cluster.plan()
     assert "S3cret" not in json.dumps(made)
     bmc = next(one for one in made["ha"]["devices"] if one["id"] == "fence-bmc-node2")
     assert bmc["agent"] == "fence_cairn_bmc"
     assert bmc["parameters"]["password_script"] == "/etc/pacemaker/cairn/bmc-node2"
 
 
-def test_a_fence_device_has_a_privilege_only_if_it_is_not_the_default(cluster: Any, plan: Plan) -> None:
+def test_a_fence_device_has_a_privilege_only_if_it_is_not_the_default(cluster: Any) -> None:
     cluster.hosts["node2"]["ha_bmc"]["privilege"] = "administrator"
-    levels = {one["id"]: one["parameters"].get("privlvl") for one in plan()["ha"]["devices"]}
+    levels = {one["id"]: one["parameters"].get("privlvl") for one in cluster.plan()["ha"]["devices"]}
     assert (levels["fence-bmc-node1"], levels["fence-bmc-node2"]) == (None, "administrator")
 
 
@@ -88,13 +84,13 @@ def test_a_fence_device_has_a_privilege_only_if_it_is_not_the_default(cluster: A
         ("", "alone", [["fence-storage"]]),
     ],
 )
-def test_levels(cluster: Any, plan: Plan, having: str, storage: str, levels: list[list[str]]) -> None:
+def test_levels(cluster: Any, having: str, storage: str, levels: list[list[str]]) -> None:
     cluster.nodes["ha_storage_fencing"] = storage
     if "bmc" not in having:
         del cluster.hosts["node1"]["ha_bmc"]
     if "watchdog" not in having:
         cluster.facts["node1"]["ha"]["watchdogs"] = []
-    ha = plan()["ha"]
+    ha = cluster.plan()["ha"]
     assert ha["levels"]["node1"] == levels
     watched = [one["parameters"]["pcmk_host_list"].split() for one in ha["devices"] if one["id"] == "watchdog"]
     assert watched == ([[*(["node1"] if "watchdog" in having else []), "node2", "node3"]] if storage == "with" else [])
@@ -112,22 +108,22 @@ def test_levels(cluster: Any, plan: Plan, having: str, storage: str, levels: lis
     ],
 )
 def test_vms_wait_for_a_slow_bmc_only_where_it_is_the_only_fence(
-    cluster: Any, plan: Plan, levels: int, bmc: dict[str, Any], limits: tuple[str, str]
+    cluster: Any, levels: int, bmc: dict[str, Any], limits: tuple[str, str]
 ) -> None:
     cluster.hosts["node1"]["ha_bmc"] |= bmc
     cluster.nodes["ha_storage_fencing"] = "with"
     if levels == 1:
         cluster.facts["node1"]["ha"]["watchdogs"] = []
-    ha = plan()["ha"]
+    ha = cluster.plan()["ha"]
     assert len(ha["levels"]["node1"]) == levels
     found = next(one["parameters"] for one in ha["devices"] if one["id"] == "fence-bmc-node1")
     assert (found["pcmk_off_timeout"], found["patience"]) == limits
 
 
-def test_each_ups_has_a_server(cluster: Any, plan: Plan) -> None:
+def test_each_ups_has_a_server(cluster: Any) -> None:
     cluster.nodes["ha_ups"] = [{"server": "node1", "options": {"community": "S3cret"}}]
     cluster.hosts["node3"]["ha_ups"] = [{"name": "nas", "server": "2001:db8::9", "user": "me", "password": "S3cret"}]
-    made = plan()
+    made = cluster.plan()
     assert "S3cret" not in json.dumps(made)
     found = {node: [(ups["address"], ups["own"]) for ups in upses] for node, upses in made["ha"]["ups"].items()}
     assert found == {
@@ -137,9 +133,8 @@ def test_each_ups_has_a_server(cluster: Any, plan: Plan) -> None:
     }
 
 
-@pytest.mark.usefixtures("cluster")
-def test_without_a_ups_nothing_is_monitored(plan: Plan) -> None:
-    assert set(plan()["ha"]["ups"].values()) == {None}
+def test_without_a_ups_nothing_is_monitored(cluster: Any) -> None:
+    assert set(cluster.plan()["ha"]["ups"].values()) == {None}
 
 
 @pytest.mark.parametrize(("members", "token"), [(1, 1000), (3, 1000), (4, 1200), (16, 3600)])
@@ -161,16 +156,16 @@ def test_a_full_node_has_time_to_give_its_vms_away(memory: int, vms: int, migrat
     assert ha_plan.shutdown_minutes(memory * GIB, vms, migrations) == 60 * hours
 
 
-def test_only_nodes_with_a_monitor_fence_at_the_storage(cluster: Any, plan: Plan) -> None:
+def test_only_nodes_with_a_monitor_fence_at_the_storage(cluster: Any) -> None:
     cluster.add_node("node4")
     cluster.available()
-    away = {device["id"]: device["away"] for device in plan()["ha"]["devices"]}
+    away = {device["id"]: device["away"] for device in cluster.plan()["ha"]["devices"]}
     assert (away["fence-storage"], away["fence-bmc-node1"]) == (["node4"], ["node1"])
 
 
-def test_without_fencing_there_are_no_devices(cluster: Any, plan: Plan) -> None:
+def test_without_fencing_there_are_no_devices(cluster: Any) -> None:
     cluster.nodes["ha_fencing"] = False
-    ha = plan()["ha"]
+    ha = cluster.plan()["ha"]
     assert (ha["devices"], ha["levels"]["node1"]) == ([], [])
 
 
@@ -218,13 +213,12 @@ def test_who_is_a_remote_node_stays_one(cluster: Any) -> None:
     assert ha_plan.node_ids(_inventory(cluster, 3)) == {"node1": 1, "node3": 2}
 
 
-@pytest.mark.usefixtures("cluster")
-def test_a_remote_node_is_not_fenced_by_the_storage_alone(plan: Plan, cluster: Any) -> None:
+def test_a_remote_node_is_not_fenced_by_the_storage_alone(cluster: Any) -> None:
     cluster.nodes["ha_storage_fencing"] = "alone"
     for name in ("node1", "node2", "node3"):
         cluster.facts[name]["ha"]["watchdogs"] = []
     cluster.facts["node3"]["ha"]["services"] = ["pacemaker_remote.service"]
-    levels = plan()["ha"]["levels"]
+    levels = cluster.plan()["ha"]["levels"]
     assert levels["node1"] == [["fence-storage", "fence-bmc-node1"], ["fence-storage"]]
     assert levels["node3"] == [["fence-storage", "fence-bmc-node3"]]
 
@@ -238,22 +232,20 @@ def test_a_remote_node_is_not_fenced_by_the_storage_alone(plan: Plan, cluster: A
         (True, None, None),  # Its daemon would start only with Corosync.
     ],
 )
-def test_a_watchdog_counts_when_it_is_fed(
-    plan: Plan, cluster: Any, running: bool, fed: int | None, timeout: int | None
-) -> None:
+def test_a_watchdog_counts_when_it_is_fed(cluster: Any, running: bool, fed: int | None, timeout: int | None) -> None:
     for name in ("node1", "node2", "node3"):
         cluster.facts[name]["ha"] |= {"running": running, "watchdogs": ["/dev/watchdog0"], "watchdog_timeout": fed}
-    ha = plan()["ha"]
+    ha = cluster.plan()["ha"]
     assert ha["watchdog"]["node1"] == "/dev/watchdog0", "it is prepared in any case"
     assert ha["watchdog_timeout"] == timeout
     assert (["fence-storage", "watchdog"] in ha["levels"]["node1"]) == bool(timeout)
     assert ("watchdog" in [device["id"] for device in ha["devices"]]) == bool(timeout)
 
 
-def test_vms(cluster: Any, plan: Plan) -> None:
+def test_vms(cluster: Any) -> None:
     cluster.hosts["web1"] |= {"vm_prefer": ["node2"], "vm_nodes": ["node2", "node3"], "vm_apart": ["web"]}
     cluster.hosts["db1"]["vm_node"] = "node1"
-    made = plan()
+    made = cluster.plan()
     (web1,) = made["ha_vms"]
     assert (web1["name"], web1["state"], web1["nodes"], web1["prefer"]) == (
         "web1",
@@ -279,51 +271,52 @@ def test_vms(cluster: Any, plan: Plan) -> None:
     assert made["ha"]["capacity"]["node1"] == {"memory": 25 * 1024 - 96 - 2 * 32, "vcpus": 31}
 
 
-def test_all_nodes_are_no_restriction(cluster: Any, plan: Plan) -> None:
+def test_all_nodes_are_no_restriction(cluster: Any) -> None:
     cluster.hosts["web1"]["vm_nodes"] = ["node3", "node2", "node1"]
-    assert plan()["ha_vms"][0]["nodes"] is None
+    assert cluster.plan()["ha_vms"][0]["nodes"] is None
 
 
 @pytest.mark.parametrize(
     ("state", "active", "absent"), [("present", True, []), ("present", False, ["web1"]), ("absent", True, [])]
 )
-def test_only_an_old_definition_is_removed(
-    cluster: Any, plan: Plan, state: str, active: bool, absent: list[str]
-) -> None:
+def test_only_an_old_definition_is_removed(cluster: Any, state: str, active: bool, absent: list[str]) -> None:
     cluster.facts["node3"]["domains"] = [domain("web1", active=active, memory=2 * GIB)]
     cluster.hosts["web1"]["vm_state"] = state
-    made = plan()
+    made = cluster.plan()
     assert [item["name"] for item in made["domains"]["node3"]] == absent
     assert [(one["name"], one["state"]) for one in made["ha_vms"] if one["name"] == "web1"] == [("web1", state)]
 
 
-def test_a_cpu_model_that_only_some_nodes_have(cluster: Any, plan: Plan) -> None:
+def test_a_cpu_model_that_only_some_nodes_have(cluster: Any) -> None:
     for name, models in {"node1": ["EPYC-Rome"], "node2": ["EPYC-Rome"], "node3": ["EPYC"]}.items():
         cluster.facts[name]["cpu_models"] = models
     cluster.hosts["web1"] |= {"vm_cpu_model": "EPYC-Rome", "vm_nodes": ["node1", "node2"]}
-    assert [plan()["ha_vms"][0][option] for option in ("cpu_model", "nodes")] == ["EPYC-Rome", ["node1", "node2"]]
+    assert [cluster.plan()["ha_vms"][0][option] for option in ("cpu_model", "nodes")] == [
+        "EPYC-Rome",
+        ["node1", "node2"],
+    ]
 
 
-def test_a_vm_that_stays_on_its_node_needs_its_cpu_model_only_there(world: Any, plan: Plan) -> None:
+def test_a_vm_that_stays_on_its_node_needs_its_cpu_model_only_there(world: Any) -> None:
     for name, models in {"node1": ["EPYC-Rome"], "node2": ["EPYC-Rome"], "node3": ["EPYC"]}.items():
         world.facts[name]["cpu_models"] = models
     world.facts["node2"]["domains"] = [domain("web1", memory=2 * GIB)]
     world.hosts["web1"]["vm_cpu_model"] = "EPYC-Rome"
-    assert plan()["vms"]["web1"]["node"] == "node2"
+    assert world.plan()["vms"]["web1"]["node"] == "node2"
 
 
-def test_processors_of_different_vendors_are_mentioned(cluster: Any, plan: Plan) -> None:
-    assert "processors" not in "\n".join(plan_text.plan_lines(plan()))
+def test_processors_of_different_vendors_are_mentioned(cluster: Any) -> None:
+    assert "processors" not in "\n".join(plan_text.plan_lines(cluster.plan()))
     cluster.facts["node3"]["boot"]["vendor"] = "GenuineIntel"
     assert (
         "Running VMs can't move between the processors of AMD (node1, node2) and Intel (node3); after a failure, they "
         "start on any node."
-    ) in plan_text.plan_lines(plan())
+    ) in plan_text.plan_lines(cluster.plan())
 
 
-def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any, plan: Plan) -> None:
+def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any) -> None:
     cluster.facts["node3"]["domains"] = [domain("web1", memory=GIB)]
-    text = [" ".join(line.split()) for line in plan_text.plan_lines(plan())]
+    text = [" ".join(line.split()) for line in plan_text.plan_lines(cluster.plan())]
     assert "web1 node3 changes memory 2 2GiB 192.0.2.101" in text
     assert any(line.startswith("db1 - new ") for line in text)
 
@@ -333,7 +326,7 @@ def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
         world.add_node(name)
     world.available()
     world.nodes |= {"ha_members_max": 3, "ceph_monitors": ["node1", "node4", "node5"]}
-    (sentence,), _plan = world.judge()
+    (sentence,) = world.errors()
     assert "fencing needs monitors on two full members" in sentence
 
 

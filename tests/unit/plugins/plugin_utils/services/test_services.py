@@ -46,7 +46,7 @@ GOOD = {
 )
 def test_mistakes_are_explained(cluster: Any, changes: dict[str, Any], sentence: str) -> None:
     cluster.nodes |= GOOD | changes
-    (found,), _plan = cluster.judge()
+    (found,) = cluster.errors()
     assert sentence in found
 
 
@@ -67,10 +67,10 @@ def test_the_daemons_stay_off_while_the_releases_are_mixed(cluster: Any, running
     assert ["until all nodes run Debian 13" in sentence for sentence in cluster.judge()[0]] == [True] * running
 
 
-def test_the_plan(cluster: Any, plan: Any) -> None:
-    before = plan()
+def test_the_plan(cluster: Any) -> None:
+    before = cluster.plan()
     cluster.nodes |= GOOD
-    after = plan()
+    after = cluster.plan()
     assert before["services"] is None
     assert after["ha"]["capacity"]["node1"] != before["ha"]["capacity"]["node1"]
     assert after["services"]["exports"]["media"]["access"] == [["192.0.2.7/32", "RW"], ["192.0.2.0/24", "RO"]]
@@ -82,11 +82,11 @@ def test_the_plan(cluster: Any, plan: Any) -> None:
     assert [one["name"] for one in new if one not in old] == ["service-nfs"]
 
 
-def test_deleted_variables_remove_the_daemons(cluster: Any, plan: Any) -> None:
+def test_deleted_variables_remove_the_daemons(cluster: Any) -> None:
     cluster.facts["node2"]["files"] = dict.fromkeys(UNITS.values())
     assert "may have shares mounted" in cluster.judge()[0][0]
     cluster.nodes["services_running"] = False
-    services = plan()["services"]
+    services = cluster.plan()["services"]
     assert services["nodes"]["node2"]["old"] == ["mds", "s3", "nfs"]
     assert {one["state"] for one in service_elements(services, {})} == {"absent"}
 

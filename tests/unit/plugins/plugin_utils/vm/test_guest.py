@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-Plan = Callable[[], dict[str, Any]]
 UUID = "11111111-1111-4111-8111-111111111111"
 
 
@@ -29,8 +27,8 @@ def domain(plan: dict[str, Any]) -> dict[str, Any]:
     return found
 
 
-def test_one_variable_chooses_all_that_windows_needs(windows: dict[str, Any], plan: Plan) -> None:
-    made = plan()
+def test_one_variable_chooses_all_that_windows_needs(windows: dict[str, Any], world: Any) -> None:
+    made = world.plan()
     wanted = {"firmware": "uefi", "secure_boot": True, "tpm": True, "hyperv": True, "clock": "localtime"}
     assert wanted.items() <= domain(made).items()
     assert domain(made)["nvram"] == {"pool": "vms", "image": "web1.nvram"}
@@ -43,35 +41,35 @@ def test_one_variable_chooses_all_that_windows_needs(windows: dict[str, Any], pl
     assert not [seed for seed in made["seeds"] if seed["name"] == "web1.seed"]
 
 
-def test_each_part_can_be_chosen_alone(windows: dict[str, Any], plan: Plan) -> None:
+def test_each_part_can_be_chosen_alone(windows: dict[str, Any], world: Any) -> None:
     windows |= {"vm_firmware": "bios", "vm_tpm": False}
-    found = domain(plan())
+    found = domain(world.plan())
     assert (found["firmware"], found["secure_boot"], found["tpm"], found["hyperv"]) == ("bios", False, False, True)
     assert "nvram" not in found
 
 
-def test_answers_for_the_installer_are_on_a_cd(windows: dict[str, Any], plan: Plan) -> None:
+def test_answers_for_the_installer_are_on_a_cd(windows: dict[str, Any], world: Any) -> None:
     windows["vm_answer_files"] = {"autounattend.xml": "<secret/>"}
-    made = plan()
+    made = world.plan()
     assert domain(made)["cdroms"][2] == {"pool": "vms", "image": "web1.seed"}
     assert {"name": "web1.seed", "pool": "vms"} in made["seeds"]
     assert "<secret/>" not in str(made)
 
 
-def test_existing_vms_keep_the_variables_on_their_node(world: Any, plan: Plan) -> None:
+def test_existing_vms_keep_the_variables_on_their_node(world: Any) -> None:
     world.hosts["web1"]["vm_firmware"] = "uefi"
     world.facts["node1"]["images"] = {"vms/web1.disk0": 20 * 1024**3}
-    assert "nvram" not in domain(plan())
+    assert "nvram" not in domain(world.plan())
     world.facts["node1"]["images"]["vms/web1.nvram"] = 540672
-    assert domain(plan())["nvram"] == {"pool": "vms", "image": "web1.nvram"}
+    assert domain(world.plan())["nvram"] == {"pool": "vms", "image": "web1.nvram"}
 
 
-def test_the_tpm_of_a_removed_vm_is_only_moved_with_its_disks(windows: dict[str, Any], world: Any, plan: Plan) -> None:
+def test_the_tpm_of_a_removed_vm_is_only_moved_with_its_disks(windows: dict[str, Any], world: Any) -> None:
     windows["vm_state"] = "absent"
     world.facts["node1"]["images"] = {"vms/web1.disk0": 20 * 1024**3, "vms/web1.tpm": 1024**2}
-    assert plan()["disks_absent"] == []
+    assert world.plan()["disks_absent"] == []
     windows["vm_delete_disks"] = True
-    assert {"name": "web1.tpm", "pool": "vms", "state": "absent", "trash": True} in plan()["disks_absent"]
+    assert {"name": "web1.tpm", "pool": "vms", "state": "absent", "trash": True} in world.plan()["disks_absent"]
 
 
 @pytest.mark.parametrize(

@@ -33,13 +33,12 @@ def seen(world: Any, here: Any, there: Any) -> None:
 
 def planned(world: Any) -> tuple[Any, list[str]]:
     """The VM in the plan, and the disks that site.yml creates or changes."""
-    problems, plan = world.judge()
-    assert problems == []
+    plan = world.plan()
     return plan["vms"]["web1"], [one["name"] for one in plan["disks"] if one["name"].startswith("web1")]
 
 
 def test_a_cluster_recognizes_itself(east: Any) -> None:
-    _problems, plan = east.judge()
+    plan = east.plan()
     assert {name: plan["mirror"][name] for name in ("site", "peer", "monitors")} == {
         "site": "east",
         "peer": "west",

@@ -41,8 +41,8 @@ def test_a_lost_vm_needs_its_backup_and_no_image(world: Any, image: Path) -> Non
     """A backup of the inventory has no images."""
     world.vms["vm_from"] = "backup"
     image.unlink()
-    sentences, plan = world.judge()
-    assert (sentences, plan["images"], plan["uploads"]) == ([], [], [])
+    plan = world.plan()
+    assert (plan["images"], plan["uploads"]) == ([], [])
     assert [(one["name"], one["vm"], [disk["name"] for disk in one["disks"]]) for one in plan["restores"]] == [
         ("web1", "web1", ["disk0"]),
         ("db1", "db1", ["disk0", "disk1"]),
@@ -53,15 +53,14 @@ def test_a_vm_with_disks_is_left_alone(world: Any) -> None:
     world.vms["vm_from"] = "backup"
     for node in world.facts.values():
         node["images"] = {f"vms/{name}": 20 << 30 for name in ("web1.disk0", "db1.disk0")}
-    assert world.judge()[1]["restores"] == []
+    assert world.plan()["restores"] == []
 
 
 def test_vms_that_were_restored_need_no_image_later(world: Any, image: Path) -> None:
     image.unlink()
     for node in world.facts.values():
         node["images"] = {f"vms/{name}": 20 << 30 for name in ("web1.disk0", "db1.disk0", "db1.disk1")}
-    sentences, plan = world.judge()
-    assert (sentences, plan["images"]) == ([], [])
+    assert world.plan()["images"] == []
 
 
 @pytest.mark.parametrize("there", [True, False])
@@ -80,5 +79,5 @@ def test_a_clone_needs_its_origin(world: Any, there: bool) -> None:
 def test_only_a_copy_of_another_vm_gets_a_new_machine_id(world: Any) -> None:
     """Otherwise, DHCP would give it the address of that VM."""
     world.vms["vm_from"] = "backup:web1"
-    seeds = {seed["name"]: "machine-id" in str(seed["user_data"]) for seed in world.judge()[1]["seeds"]}
+    seeds = {seed["name"]: "machine-id" in str(seed["user_data"]) for seed in world.plan()["seeds"]}
     assert seeds == {"web1.seed": False, "db1.seed": True}

@@ -15,7 +15,6 @@ from ..conftest import GIB, REPORT, device
 from ..conftest import pci_device as controller
 from ..test_bad_input import both, put
 
-Plan = Callable[[], dict[str, Any]]
 Change = Callable[[Any], None]
 DISK1 = "/dev/disk/by-id/nvme-disk1"
 FSID = "5d3b7e8e-0f5c-4f3a-9a52-0f1a1d5ec9f5"
@@ -53,14 +52,14 @@ def give_away(world: Any, place: int = 1) -> None:
     facts |= {"osd_devices": [], "disks": []}
 
 
-def test_the_storage_vm_of_a_node_that_is_being_removed_goes_with_it(storage: Any, plan: Plan) -> None:
+def test_the_storage_vm_of_a_node_that_is_being_removed_goes_with_it(storage: Any) -> None:
     storage.nodes |= {"preflight_allow_few_nodes": True, "ceph_pools": {"vms": {"size": 2}}}
     storage.leaving = ["node3"]
-    assert list(plan()["storage_vms"]) == ["store1", "store2"]
+    assert list(storage.plan()["storage_vms"]) == ["store1", "store2"]
 
 
-def test_the_plan(storage: Any, plan: Plan) -> None:
-    made = plan()
+def test_the_plan(storage: Any) -> None:
+    made = storage.plan()
     assert made["nodes"]["node1"]["storage_vm"] == "store1"
     assert made["nodes"]["node1"]["pci_devices"] == [{"device": DISK1}]
     store = made["storage_vms"]["store1"]
@@ -74,8 +73,8 @@ def test_the_plan(storage: Any, plan: Plan) -> None:
     assert store["seed"]["network_config"]["ethernets"]["nic1"]["addresses"] == ["10.10.0.101/24"]
 
 
-def test_what_the_cluster_keeps_is_not_for_a_storage_vm(storage: Any, plan: Plan) -> None:
-    made = plan()
+def test_what_the_cluster_keeps_is_not_for_a_storage_vm(storage: Any) -> None:
+    made = storage.plan()
     for kind in ("disks", "seeds", "ha_vms"):
         assert not [item for item in made[kind] if item["name"].startswith("store")]
     assert not [item for items in made["domains"].values() for item in items if item["name"].startswith("store")]
@@ -83,26 +82,26 @@ def test_what_the_cluster_keeps_is_not_for_a_storage_vm(storage: Any, plan: Plan
     assert "nvme-disk1 100 GiB new in store1" in "\n".join(plan_text.plan_lines(made))
 
 
-def test_what_the_modules_are_given_is_what_they_take(storage: Any, plan: Plan) -> None:
-    for store in plan()["storage_vms"].values():
+def test_what_the_modules_are_given_is_what_they_take(storage: Any) -> None:
+    for store in storage.plan()["storage_vms"].values():
         for module, item in (("domain", "domain"), ("cloud_init_seed", "seed"), ("image_file", "image")):
             options = importlib.import_module(f"ansible_collections.cairn.hci.plugins.modules.{module}").OPTIONS
             assert ArgumentSpecValidator(options).validate(store[item]).error_messages == [], module
 
 
 @pytest.mark.parametrize("patterns", [["/dev/disk/by-id/nvme-*"], [DISK1], ["/dev/nvme*"], []])
-def test_a_disk_of_a_storage_vm_is_recognized(storage: Any, plan: Plan, patterns: list[str]) -> None:
+def test_a_disk_of_a_storage_vm_is_recognized(storage: Any, patterns: list[str]) -> None:
     storage.nodes["ceph_osd_filter"] = {"type": "nvme", "count": 1}
     storage.hosts["node1"]["ceph_osd_devices"] = patterns
-    before = plan()["storage_vms"]["store1"]
+    before = storage.plan()["storage_vms"]["store1"]
     give_away(storage)
-    made = plan()
+    made = storage.plan()
     assert made["storage_vms"]["store1"] == before
     assert made["nodes"]["node1"]["osds"] == [{"path": DISK1, "size": 100 * GIB, "plan": "keep", "osds": 1, "new": 0}]
     assert made["nodes"]["node1"]["pci_devices"] == [{"device": DISK1}]
 
 
-def test_a_disk_that_is_excluded_is_not_taken(storage: Any, plan: Plan) -> None:
+def test_a_disk_that_is_excluded_is_not_taken(storage: Any) -> None:
     storage.facts["node1"]["osd_devices"].append(device("spare", kernel="nvme1n1"))
     storage.facts["node1"]["pci_devices"].append(controller("0000:04:00.0", disks=["nvme1n1"]))
     give = storage.facts["node1"]["osd_devices"].pop()
@@ -110,14 +109,14 @@ def test_a_disk_that_is_excluded_is_not_taken(storage: Any, plan: Plan) -> None:
     noted = [{key: give[key] for key in ("aliases", "size", "type")}]
     storage.facts["node1"]["pci_devices"][1] |= {"kept": True, "kept_for": give["path"], "kept_disks": noted}
     storage.hosts["node1"]["ceph_osd_devices"] = ["/dev/disk/by-id/nvme-*", "!/dev/disk/by-id/nvme-spare"]
-    assert plan()["storage_vms"]["store1"]["devices"] == [DISK1]
+    assert storage.plan()["storage_vms"]["store1"]["devices"] == [DISK1]
 
 
-def test_two_disks_behind_one_controller(storage: Any, plan: Plan) -> None:
+def test_two_disks_behind_one_controller(storage: Any) -> None:
     names = ["/dev/disk/by-id/nvme-other", "/dev/nvme0n2"]
     storage.facts["node1"]["osd_devices"].append(device("other", kernel="nvme0n2", aliases=names))
     storage.facts["node1"]["pci_devices"][0]["disks"].append("nvme0n2")
-    store = plan()["storage_vms"]["store1"]
+    store = storage.plan()["storage_vms"]["store1"]
     assert store["devices"] == [DISK1, "/dev/disk/by-id/nvme-other"]
     assert (store["domain"]["pci_devices"], store["domain"]["vcpus"]) == (["0000:03:00.0"], 3)
 
@@ -125,48 +124,47 @@ def test_two_disks_behind_one_controller(storage: Any, plan: Plan) -> None:
 def test_no_cluster_is_created_over_the_disks_of_a_storage_vm(storage: Any) -> None:
     give_away(storage)
     storage.facts["node1"]["ceph"] = copy.deepcopy(REPORT)
-    (sentence,), plan = storage.judge()
-    assert plan is None
+    (sentence,) = storage.errors()
     assert sentence.startswith("node1: a storage VM has the disks, but no node has a monitor store")
 
 
-def test_sizes_that_are_given(storage: Any, plan: Plan) -> None:
+def test_sizes_that_are_given(storage: Any) -> None:
     storage.vms["vm_memory"] = "384MiB"
     storage.hosts["store1"] |= {"vm_memory": "6GiB", "vm_vcpus": 4}
     storage.hosts["store2"]["vm_memory"] = storage.hosts["store3"]["vm_memory"] = None
-    made = plan()["storage_vms"]
+    made = storage.plan()["storage_vms"]
     assert [made[name]["domain"]["memory"] for name in ("store1", "store2")] == ["6GiB", "5952MiB"]
 
 
-def test_the_memory_of_the_osds_is_counted_once(storage: Any, plan: Plan) -> None:
+def test_the_memory_of_the_osds_is_counted_once(storage: Any) -> None:
     storage.available()
-    made = plan()
+    made = storage.plan()
     # 32 GiB less 2 for the node, 5952 MiB for the storage VM and 128 MiB for its QEMU.
     assert made["ha"]["capacity"]["node1"]["memory"] == (32 - 2) * 1024 - 5952 - 128
 
 
-def test_a_storage_vm_that_is_there(storage: Any, plan: Plan) -> None:
+def test_a_storage_vm_that_is_there(storage: Any) -> None:
     storage.hosts["store1"]["vm_disks"] = [{"size": "10GiB"}]
-    assert plan()["storage_vms"]["store1"]["image"]["size"] == "10GiB"
+    assert storage.plan()["storage_vms"]["store1"]["image"]["size"] == "10GiB"
     give_away(storage)
     running = {"name": "store1", "uuid": "1", "memory": 5952 * 1024**2, "vcpus": 2, "active": True}
     storage.facts["node1"]["domains"] = [running]
-    store = plan()["storage_vms"]["store1"]
+    store = storage.plan()["storage_vms"]["store1"]
     assert store["upload"] is None
     assert "size" not in store["image"]
     assert store["domain"]["disks"][0]["size"] == "10GiB", "a running one is enlarged through its domain"
 
 
-def test_one_network_for_all(storage: Any, plan: Plan) -> None:
+def test_one_network_for_all(storage: Any) -> None:
     del storage.nodes["network_storage"]
     storage.nodes["network_bridges"] = {"lan": {"ports": ["eno1"]}}
     for name in ("store1", "store2", "store3"):
         del storage.hosts[name]["vm_nics"]
-    assert plan()["storage_vms"]["store1"]["address"] == "192.0.2.51"
+    assert storage.plan()["storage_vms"]["store1"]["address"] == "192.0.2.51"
 
 
-def test_without_storage_vms_nothing_is_different(world: Any, plan: Plan) -> None:
-    made = plan()
+def test_without_storage_vms_nothing_is_different(world: Any) -> None:
+    made = world.plan()
     assert made["storage_vms"] == {}
     assert made["nodes"]["node1"]["storage_vm"] is None
 
@@ -325,4 +323,4 @@ CASES: dict[str, tuple[Change, str]] = {
 @pytest.mark.parametrize(("change", "sentence"), CASES.values(), ids=CASES)
 def test_one_sentence(storage: Any, change: Change, sentence: str) -> None:
     change(storage)
-    assert storage.judge() == ([sentence], None)
+    assert storage.errors() == [sentence]
