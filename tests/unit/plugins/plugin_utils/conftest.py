@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import json
+from collections.abc import Callable
 from functools import cache
 from ipaddress import ip_address
 from pathlib import Path
@@ -18,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 BMCS = ip_address("192.0.2.200")
 GIB = 1024**3
+Change = Callable[[Any], None]
 REPORT: dict[str, Any] = {
     "fsid": None,
     "ours": False,
@@ -126,6 +128,41 @@ def facts(place: int) -> dict[str, Any]:
     }
 
 
+def domain(name: str, **changes: Any) -> dict[str, Any]:
+    """A running domain, as node_info reports it."""
+    return {"name": name, "uuid": "", "memory": GIB, "vcpus": 2, "active": True} | changes
+
+
+def write_files(root: Path, texts: dict[str, str]) -> None:
+    """Create files of a node below a folder."""
+    for name, text in texts.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+
+
+def put(*path: Any) -> Change:
+    """Set the value at the end of a path of keys."""
+    *way, last, value = path
+
+    def change(world: Any) -> None:
+        place = getattr(world, way[0])
+        for key in way[1:]:
+            place = place[key]
+        place[last] = value
+
+    return change
+
+
+def both(*changes: Change) -> Change:
+    """Several changes at once."""
+
+    def change(world: Any) -> None:
+        for one in changes:
+            one(world)
+
+    return change
+
+
 @cache
 def as_json(path: str) -> str:
     """The content of a YAML file."""
@@ -188,6 +225,11 @@ class World:
         self.groups["nodes"].append(name)
         self.hosts[name] = {"ansible_host": f"192.0.2.{10 + place}"}
         self.facts[name] = facts(place)
+
+    def grow(self, count: int) -> None:
+        """Add nodes until there are so many."""
+        for place in range(len(self.groups["nodes"]) + 1, count + 1):
+            self.add_node(f"node{place}")
 
     def available(self) -> None:
         """Enable high availability, with a BMC and a watchdog for each node."""

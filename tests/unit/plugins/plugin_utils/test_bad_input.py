@@ -3,42 +3,19 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
 
-Change = Callable[[Any], None]
+from .conftest import GIB, Change, both, device, domain, put
+
 OTHER = "11111111-1111-4111-8111-111111111111"
 
 
-FAST: dict[str, Any] = {"path": "/dev/fast", "kernel": "fast", "aliases": ["/dev/fast"], "size": 2**30, "type": "nvme"}
-FAST |= {"partitions": [], "holders": [], "mounts": [], "busy": False, "label": None, "lvm": None, "signatures": []}
-
-
-def put(*path: Any) -> Change:
-    """Set the value at the end of a path of keys."""
-    *way, last, value = path
-
-    def change(world: Any) -> None:
-        place = getattr(world, way[0])
-        for key in way[1:]:
-            place = place[key]
-        place[last] = value
-
-    return change
-
-
-def both(*changes: Change) -> Change:
-    """Several changes at once."""
-
-    def change(world: Any) -> None:
-        for one in changes:
-            one(world)
-
-    return change
+FAST = device("fast", path="/dev/fast", kernel="fast", aliases=["/dev/fast"], size=GIB)
+WEB1 = domain("web1", uuid=OTHER, memory=2 * GIB)
 
 
 def add(group: str, name: str, **variables: Any) -> Change:
@@ -53,11 +30,6 @@ def add(group: str, name: str, **variables: Any) -> Change:
     return change
 
 
-def keep(group: str, *names: str) -> Change:
-    """Leave only these hosts in the group."""
-    return put("groups", group, list(names))
-
-
 def disk(**changes: Any) -> Change:
     """Change the only disk of node2."""
 
@@ -65,11 +37,6 @@ def disk(**changes: Any) -> Change:
         world.facts["node2"]["osd_devices"][0] |= changes
 
     return change
-
-
-def osd(fsid: str) -> dict[str, Any]:
-    """The label of an OSD."""
-    return {"ceph_fsid": fsid, "osd_uuid": OTHER, "id": 7, "ready": True}
 
 
 WEB = ("hosts", "web1")
@@ -351,9 +318,7 @@ CASES = {
         "for VMs; make the VM smaller.",
     ),
     "larger than the cluster": (
-        both(
-            *(add("vms", f"big{n}", ansible_host=f"192.0.2.{200 + n}", vm_memory="24GiB") for n in range(4)),
-        ),
+        both(*(add("vms", f"big{n}", ansible_host=f"192.0.2.{200 + n}", vm_memory="24GiB") for n in range(4))),
         "All VMs together need 99.8 GiB of memory, but the cluster has only 78 GiB for VMs; make VMs smaller, or "
         "add a node.",
     ),
@@ -371,15 +336,7 @@ CASES = {
         "web1: vm_node: node4 is not in the group nodes; did you mean node1?",
     ),
     "runs elsewhere": (
-        both(
-            put(*WEB, "vm_node", "node1"),
-            put(
-                "facts",
-                "node2",
-                "domains",
-                [{"name": "web1", "uuid": OTHER, "memory": 2**31, "vcpus": 2, "active": True}],
-            ),
-        ),
+        both(put(*WEB, "vm_node", "node1"), put("facts", "node2", "domains", [WEB1])),
         "web1: it runs on node2, but vm_node is node1; stop it, and the next run moves it.",
     ),
     # Disks of the nodes.
@@ -393,7 +350,7 @@ CASES = {
         f"node2: {DISK2} has partitions (nvme0n1p1); to erase it, add nvme-disk2@c0ffee to ceph_osd_wipe.",
     ),
     "another cluster's": (
-        disk(label=osd(OTHER)),
+        disk(label={"ceph_fsid": OTHER, "osd_uuid": OTHER, "id": 7, "ready": True}),
         f"node2: {DISK2} holds osd.7 of another Ceph cluster ({OTHER}); to erase it, add nvme-disk2@c0ffee to "
         "ceph_osd_wipe.",
     ),
@@ -455,7 +412,7 @@ CASES = {
     ),
     # Nodes.
     "two nodes": (
-        keep("nodes", "node1", "node2"),
+        put("groups", "nodes", ["node1", "node2"]),
         "The group nodes has 2 of the three nodes that a cluster needs to survive the loss of one; add nodes, or "
         "accept the risk with preflight_allow_few_nodes: true.",
     ),
@@ -560,17 +517,15 @@ def test_one_sentence(world: Any, case: str) -> None:
 
 def test_two_names_for_one_node(world: Any) -> None:
     world.hosts["node2"]["ansible_host"] = "192.0.2.11"
-    running = {"name": "web1", "uuid": OTHER, "memory": 2**31, "vcpus": 2, "active": True}
-    world.facts["node1"]["domains"] = [running]
+    world.facts["node1"]["domains"] = [WEB1]
     world.facts["node2"] = world.facts["node1"]
     assert world.errors() == ["node1 and node2 have the same address 192.0.2.11; change one of them."]
 
 
 @pytest.mark.parametrize(("paused", "sentences"), [(False, 1), (True, 0)])
 def test_only_a_vm_that_moves_may_be_on_two_nodes(world: Any, paused: bool, sentences: int) -> None:
-    web1 = {"name": "web1", "uuid": OTHER, "memory": 2**31, "vcpus": 2, "active": True}
-    world.facts["node1"]["domains"] = [web1 | {"paused": False}]
-    world.facts["node2"]["domains"] = [web1 | {"paused": paused}]
+    world.facts["node1"]["domains"] = [WEB1 | {"paused": False}]
+    world.facts["node2"]["domains"] = [WEB1 | {"paused": paused}]
     found, _plan = world.judge()
     assert [one for one in found if "web1: it runs on node1, node2 at once" in one] == found
     assert len(found) == sentences

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
 
-from .conftest import pci_device
+from .conftest import Change, both, domain, pci_device, put, write_files
 
 WORDS = ["intel_iommu=on", "iommu=pt"]
-RUNNING = {"name": "web2", "uuid": "11111111-1111-4111-8111-111111111111", "memory": 2**30, "vcpus": 1, "active": True}
+RUNNING = domain("web2", vcpus=1)
+wish = put("nodes", "base_kernel_options", WORDS)
+allow = both(wish, put("nodes", "base_reboot", "allowed"))
 
 
 @pytest.fixture
@@ -25,44 +26,21 @@ def intel(world: Any) -> Any:
     return world
 
 
-def wish(world: Any) -> None:
-    world.nodes |= {"base_kernel_options": WORDS}
-
-
-def allow(world: Any) -> None:
-    world.nodes |= {"base_kernel_options": WORDS, "base_reboot": "allowed"}
-
-
-def run(world: Any) -> None:
-    allow(world)
-    world.facts["node1"]["domains"] = [RUNNING]
-
-
-def told(world: Any) -> None:
-    allow(world)
-    world.facts["node1"]["boot"]["options"] = WORDS
-
-
-def amd(world: Any) -> None:
-    world.facts["node1"]["boot"]["vendor"] = "AuthenticAMD"
-
-
-def nothing(_world: Any) -> None:
-    """No change."""
-
-
 OFF = "db1: vm_pci_devices: 0000:03:00.0 of node1: the node has no IOMMU, or it is disabled; enable "
 MUST = "db1: vm_pci_devices: 0000:03:00.0 of node1: node1 must be rebooted for intel_iommu=on; "
-CASES: dict[str, tuple[Callable[[Any], None], str]] = {
+CASES: dict[str, tuple[Change, str]] = {
     "not set": (
-        nothing,
+        both(),
         f"{OFF}VT-d in the firmware, and set base_kernel_options: [intel_iommu=on, iommu=pt] and base_reboot: allowed.",
     ),
-    "AMD": (amd, f"{OFF}AMD-Vi in the firmware."),
-    "set, but still no IOMMU": (told, f"{OFF}VT-d in the firmware."),
+    "AMD": (put("facts", "node1", "boot", "vendor", "AuthenticAMD"), f"{OFF}AMD-Vi in the firmware."),
+    "set, but still no IOMMU": (
+        both(allow, put("facts", "node1", "boot", "options", WORDS)),
+        f"{OFF}VT-d in the firmware.",
+    ),
     "no consent": (wish, f"{MUST}set base_reboot: allowed."),
     "runs a VM": (
-        run,
+        both(allow, put("facts", "node1", "domains", [RUNNING])),
         f"{MUST}it runs web2, so remove the device from the inventory, run site.yml, then "
         "playbooks/rolling_reboot.yml.",
     ),
@@ -159,9 +137,7 @@ def test_the_boot_options_of_a_node(tmp_path: Path) -> None:
         "boot/grub/grub.cfg": "set x=1\nmenuentry 'Debian' {\n\tlinux\t/vmlinuz root=LABEL=x ro iommu=pt\n}\n",
         "usr/sbin/update-grub": "",
     }
-    for name, text in files.items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text)
+    write_files(tmp_path, files)
     found = node_system.boot(tmp_path)
     assert (found["vendor"], found["grub"]) == ("GenuineIntel", True)
     assert found["options"] == ["BOOT_IMAGE=/vmlinuz", "ro", "quiet"]

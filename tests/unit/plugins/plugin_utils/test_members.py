@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
+from .conftest import Change, put
+
 FSID = "22222222-2222-4222-8222-222222222222"
 NAMES = ("node1", "node2", "node3")
 STORAGE = {name: f"10.10.0.{number}" for number, name in enumerate(NAMES, 1)}
+REMOVED = "node2 is being removed; name another node, or none."
 
 
-def start(world: Any, monitors: int = 3) -> None:
-    """Let all nodes report a running cluster with high availability, whose first nodes have a monitor."""
+def start(world: Any, nodes: int = 3, monitors: int = 3) -> None:
+    """Let so many nodes report a running cluster with high availability, whose first nodes have a monitor."""
+    world.grow(nodes)
+    world.available()
     names = list(world.groups["nodes"])
     ids, voting = {name: number for number, name in enumerate(names, 1)}, names[:monitors]
     storage = {name: f"10.10.0.{number}" for name, number in ids.items()}
@@ -40,10 +44,17 @@ def start(world: Any, monitors: int = 3) -> None:
 
 
 @pytest.fixture
-def running(cluster: Any) -> Any:
+def running(world: Any) -> Any:
     """The cluster with high availability, as its nodes report it once it runs."""
-    start(cluster)
-    return cluster
+    start(world)
+    return world
+
+
+def without_pacemaker(world: Any) -> None:
+    """Make it a cluster that never had high availability."""
+    world.nodes["ha_enabled"] = False
+    for facts in world.facts.values():
+        facts["ha"] = {"nodes": {}, "watchdogs": [], "bmc": None}
 
 
 def leave_out(world: Any, name: str, *, alive: bool) -> None:
@@ -104,9 +115,8 @@ def test_two_nodes_with_each_others_address_are_refused(running: Any) -> None:
 def test_a_node_with_a_new_name_is_refused(running: Any, available: bool) -> None:
     """Also without high availability, where only its own files know a node that has nothing but OSDs."""
     if not available:
-        running.nodes["ha_enabled"] = False
+        without_pacemaker(running)
         for facts in running.facts.values():
-            facts["ha"] = {"nodes": {}, "watchdogs": [], "bmc": None}
             facts["ceph"] |= {"mon_names": ["node1", "node2"], "mon_quorum": ["node1", "node2"]}
         running.facts["node3"]["ceph"] |= {"mon_store": None, "mon_running": False, "mon_names": [], "mon_quorum": []}
     running.groups["nodes"][2] = "rack3"
@@ -172,9 +182,7 @@ def test_a_dead_member_is_kept_while_all_monitors_are_stopped(running: Any) -> N
 def test_a_server_that_has_left_another_cluster_may_join(running: Any, available: bool) -> None:
     """destroy.yml leaves the hostname and the old cluster's part of /etc/hosts on it."""
     if not available:
-        running.nodes["ha_enabled"] = False
-        for facts in running.facts.values():
-            facts["ha"] = {"nodes": {}, "watchdogs": [], "bmc": None}
+        without_pacemaker(running)
     running.add_node("node4")
     running.facts["node4"] |= {"hostname": "old1", "hosts": {"old1": "10.9.0.1", "old2": "10.9.0.2"}}
     running.facts["node4"]["ha"]["watchdogs"] = ["/dev/watchdog0"]
@@ -193,9 +201,8 @@ def test_how_a_dead_monitor_is_replaced(running: Any) -> None:
 
 
 def test_without_high_availability_a_member_that_is_left_out_keeps_its_address(running: Any) -> None:
-    running.nodes["ha_enabled"] = False
+    without_pacemaker(running)
     for facts in running.facts.values():
-        facts["ha"] = {"nodes": {}, "watchdogs": [], "bmc": None}
         facts["hosts"]["node4"] = "10.10.0.4"
     running.add_node("node5")
     plan = running.plan()
@@ -278,20 +285,6 @@ def test_a_node_that_is_removed_for_good_is_forgotten(running: Any) -> None:
     assert [one["name"] for one in plan["monitors"]] == ["node2", "node3", "node4"]
 
 
-@pytest.fixture
-def larger(world: Any) -> Any:
-    """A function that starts a cluster with so many nodes and monitors."""
-
-    def made(nodes: int, monitors: int) -> Any:
-        for number in range(4, nodes + 1):
-            world.add_node(f"node{number}")
-        world.available()
-        start(world, monitors)
-        return world
-
-    return made
-
-
 @pytest.mark.parametrize(
     ("size", "leaving", "monitors", "changes"),
     [
@@ -303,9 +296,9 @@ def larger(world: Any) -> Any:
     ],
 )
 def test_a_node_that_is_being_removed_does_not_exist(
-    larger: Any, size: tuple[int, int], leaving: str, monitors: list[str], changes: dict[str, list[str]]
+    world: Any, size: tuple[int, int], leaving: str, monitors: list[str], changes: dict[str, list[str]]
 ) -> None:
-    world = larger(*size)
+    start(world, *size)
     world.leaving = [leaving]
     plan = world.plan()
     assert [one["name"] for one in plan["monitors"]] == monitors
@@ -315,8 +308,8 @@ def test_a_node_that_is_being_removed_does_not_exist(
     assert plan["absent"] == {}
 
 
-def test_a_dead_node_can_be_removed_after_it_has_left_the_inventory(larger: Any) -> None:
-    world = larger(4, 3)
+def test_a_dead_node_can_be_removed_after_it_has_left_the_inventory(world: Any) -> None:
+    start(world, 4, 3)
     world.groups["nodes"].remove("node4")
     del world.facts["node4"], world.hosts["node4"]
     for facts in world.facts.values():
@@ -327,18 +320,6 @@ def test_a_dead_node_can_be_removed_after_it_has_left_the_inventory(larger: Any)
     assert "node4" not in str(world.plan())
 
 
-def need_node2(world: Any) -> None:
-    world.hosts["web1"]["vm_node"] = "node2"
-
-
-def want_node2(world: Any) -> None:
-    world.hosts["web1"]["vm_nodes"] = ["node1", "node2"]
-
-
-def vote_on_node2(world: Any) -> None:
-    world.nodes["ceph_monitors"] = ["node1", "node2", "node3"]
-
-
 def stop_a_monitor(world: Any) -> None:
     for facts in world.facts.values():
         facts["ceph"]["mon_quorum"] = ["node1", "node2"]
@@ -347,9 +328,9 @@ def stop_a_monitor(world: Any) -> None:
 @pytest.mark.parametrize(
     ("nodes", "change", "sentence"),
     [
-        (4, need_node2, "web1: vm_node: node2 is being removed; name another node, or none."),
-        (4, want_node2, "web1: vm_nodes: node2 is being removed; name another node, or none."),
-        (4, vote_on_node2, "ceph_monitors: node2 is being removed; name another node, or none."),
+        (4, put("hosts", "web1", "vm_node", "node2"), f"web1: vm_node: {REMOVED}"),
+        (4, put("hosts", "web1", "vm_nodes", ["node1", "node2"]), f"web1: vm_nodes: {REMOVED}"),
+        (4, put("nodes", "ceph_monitors", list(NAMES)), f"ceph_monitors: {REMOVED}"),
         (
             4,
             stop_a_monitor,
@@ -364,10 +345,8 @@ def stop_a_monitor(world: Any) -> None:
         ),
     ],
 )
-def test_a_node_that_is_needed_is_not_removed(
-    larger: Any, nodes: int, change: Callable[[Any], None], sentence: str
-) -> None:
-    world = larger(nodes, 3)
+def test_a_node_that_is_needed_is_not_removed(world: Any, nodes: int, change: Change, sentence: str) -> None:
+    start(world, nodes, 3)
     world.leaving = ["node2"]
     change(world)
     assert world.judge()[0] == [sentence]

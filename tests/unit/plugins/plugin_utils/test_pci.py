@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -50,83 +49,56 @@ def test_a_group_is_given_as_a_whole(node1: Any) -> None:
     assert node1.plan()["domains"]["node1"][0]["pci_devices"] == ["0000:06:00.0", "0000:06:00.1"]
 
 
-def nothing(_world: Any) -> None:
-    """No further change."""
-
-
-def free(world: Any) -> None:
-    del world.hosts["db1"]["vm_node"]
-
-
-def off(world: Any) -> None:
-    for one in world.facts["node1"]["pci_devices"]:
-        one["iommu_group"] = None
-
-
-def twice(world: Any) -> None:
-    world.hosts["db1"]["vm_pci_devices"].append("03:00.0")
-
-
-def taken(world: Any) -> None:
-    world.hosts["web1"] |= {"vm_node": "node1", "vm_pci_devices": ["03:00.0"]}
-
-
 @pytest.mark.parametrize(
-    ("selector", "change", "sentence"),
+    ("selectors", "sentence"),
     [
-        ("0000:03:00.0", free, "db1: vm_pci_devices binds the VM to one node; set vm_node."),
         (
-            "0000:09:00.0",
-            nothing,
-            "db1: vm_pci_devices: node1: the node has no PCI device 0000:09:00.0; 'lspci -nn' on the node shows what "
-            "it has.",
+            ["0000:09:00.0"],
+            "node1: the node has no PCI device 0000:09:00.0; 'lspci -nn' on the node shows what it has.",
         ),
         (
-            "144d:a80a",
-            nothing,
-            "db1: vm_pci_devices: node1: PCI device 144d:a80a: 2 match (0000:03:00.0, 0000:04:00.0); choose one by its "
-            "address.",
+            ["144d:a80a"],
+            "node1: PCI device 144d:a80a: 2 match (0000:03:00.0, 0000:04:00.0); choose one by its address.",
         ),
         (
-            "nvme",
-            nothing,
-            "db1: vm_pci_devices: node1: PCI device 'nvme': not a valid selector; use an address (0000:03:00.0), "
-            "vendor:device (144d:a80a), class=0108, or a disk behind the device (/dev/disk/by-id/...).",
+            ["nvme"],
+            "node1: PCI device 'nvme': not a valid selector; use an address (0000:03:00.0), vendor:device (144d:a80a), "
+            "class=0108, or a disk behind the device (/dev/disk/by-id/...).",
         ),
         (
-            "0000:03:00.0",
-            off,
-            "db1: vm_pci_devices: 0000:03:00.0 of node1: the node has no IOMMU, or it is disabled; enable AMD-Vi in "
-            "the firmware.",
+            ["8086:1533"],
+            "0000:05:00.0 of node1: eno1 has the address 192.0.2.11; free it first or choose another device.",
         ),
         (
-            "8086:1533",
-            nothing,
-            "db1: vm_pci_devices: 0000:05:00.0 of node1: eno1 has the address 192.0.2.11; free it first or choose "
-            "another device.",
+            ["10de:1b80"],
+            "0000:06:00.0 of node1: its IOMMU group 6 also contains 0000:06:00.1 (snd_hda_intel); pass all of them "
+            "through, or move the device to another slot.",
         ),
-        (
-            "10de:1b80",
-            nothing,
-            "db1: vm_pci_devices: 0000:06:00.0 of node1: its IOMMU group 6 also contains 0000:06:00.1 "
-            "(snd_hda_intel); pass all of them through, or move the device to another slot.",
-        ),
-        (
-            ID,
-            twice,
-            "db1: vm_pci_devices: 03:00.0 is 0000:03:00.0, which is already in the list; remove it.",
-        ),
-        (
-            "0000:03:00.0",
-            taken,
-            "db1: vm_pci_devices: web1 has 0000:03:00.0 of node1, too; remove it from one of them.",
-        ),
+        ([ID, "03:00.0"], "03:00.0 is 0000:03:00.0, which is already in the list; remove it."),
     ],
 )
-def test_one_sentence(node1: Any, selector: str, change: Callable[[Any], None], sentence: str) -> None:
-    node1.hosts["db1"]["vm_pci_devices"] = [selector]
-    change(node1)
-    assert node1.errors() == [sentence]
+def test_one_sentence(node1: Any, selectors: list[str], sentence: str) -> None:
+    node1.hosts["db1"]["vm_pci_devices"] = selectors
+    assert node1.errors() == [f"db1: vm_pci_devices: {sentence}"]
+
+
+def test_a_device_binds_its_vm(node1: Any) -> None:
+    del node1.hosts["db1"]["vm_node"]
+    assert node1.errors() == ["db1: vm_pci_devices binds the VM to one node; set vm_node."]
+
+
+def test_a_node_without_iommu(node1: Any) -> None:
+    for one in node1.facts["node1"]["pci_devices"]:
+        one["iommu_group"] = None
+    assert node1.errors() == [
+        "db1: vm_pci_devices: 0000:03:00.0 of node1: the node has no IOMMU, or it is disabled; enable AMD-Vi in the "
+        "firmware."
+    ]
+
+
+def test_a_device_has_one_owner(node1: Any) -> None:
+    node1.hosts["web1"] |= {"vm_node": "node1", "vm_pci_devices": ["03:00.0"]}
+    assert node1.errors() == ["db1: vm_pci_devices: web1 has 0000:03:00.0 of node1, too; remove it from one of them."]
 
 
 def test_a_group_has_one_owner(node1: Any) -> None:

@@ -11,7 +11,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.filter.vms import with_user_data
 from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
 
-from .conftest import GIB, REPORT, device
+from .conftest import GIB, REPORT, device, domain
 
 FSID = "22222222-2222-4222-8222-222222222222"
 
@@ -20,11 +20,6 @@ def options(module: str) -> dict[str, Any]:
     """The options of one object of a module."""
     found: dict[str, Any] = importlib.import_module(f"ansible_collections.cairn.hci.plugins.modules.{module}").OPTIONS
     return found
-
-
-def domain(name: str, *, active: bool = True, memory: int = GIB) -> dict[str, Any]:
-    """A domain as node_info reports it."""
-    return {"name": name, "uuid": FSID, "memory": memory, "vcpus": 2, "active": active}
 
 
 def test_what_the_modules_are_given_is_what_they_take(world: Any) -> None:
@@ -226,8 +221,7 @@ def test_the_cluster_that_is_there_is_kept(world: Any) -> None:
 
 @pytest.mark.parametrize(("nodes", "size", "replaced"), [(3, 3, False), (4, 3, True), (3, 2, True), (4, 4, False)])
 def test_whether_a_lost_node_is_replaced(world: Any, nodes: int, size: int, replaced: bool) -> None:
-    for place in range(4, nodes + 1):
-        world.add_node(f"node{place}")
+    world.grow(nodes)
     world.nodes["ceph_pools"] = {"vms": {"size": size}, "old": {"size": 9, "state": "absent"}}
     assert world.plan()["ceph"]["replaces_nodes"] is replaced
 
@@ -239,8 +233,7 @@ def test_the_number_of_monitors(world: Any, count: int, monitors: int) -> None:
         "ceph_pools": {"vms": {"size": min(count, 3), "min_size": 1}},
         "ceph_config": {"global": {"mon_allow_pool_size_one": True}},
     }
-    for place in range(4, count + 1):
-        world.add_node(f"node{place}")
+    world.grow(count)
     del world.groups["nodes"][count:]
     assert len(world.plan()["monitors"]) == monitors
 

@@ -18,6 +18,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.status import (
 )
 
 GIB = 1024**3
+PLAN: dict[str, Any] = {"nodes": {}, "absent": {}, "vms": {}, "ha": None}
+STARTED: dict[str, Any] = {"role": "Started", "nodes": ["node2"], "blocked": False, "pending": None}
 
 
 def ceph(**changes: Any) -> dict[str, Any]:
@@ -166,20 +168,14 @@ def test_ceph_problems(changes: dict[str, Any], sentences: list[str]) -> None:
 @pytest.mark.parametrize("absent", [[], ["MON_DOWN"]])
 def test_only_a_drained_node_has_flags(drained: bool, checks: list[str], count: int, absent: list[str]) -> None:
     found = ceph(health="HEALTH_WARN", checks=checks, healthy=len(checks) == 1)
-    plan: dict[str, Any] = {"nodes": {}, "absent": {}, "expected_checks": absent, "vms": {}, "ha": None}
+    plan = PLAN | {"expected_checks": absent}
     nodes = {"node1": {"online": True, "standby": drained}}
     assert len(cluster_problems(plan, found, {}, {"nodes": nodes})) == count
 
 
 def test_a_node_that_was_lost_while_it_was_drained() -> None:
     found = ceph(health="HEALTH_WARN", checks=["OSD_FLAGS: 1 OSDs have flags set"], healthy=True)
-    plan: dict[str, Any] = {
-        "nodes": {},
-        "absent": {"node4": {}},
-        "expected_checks": ["MON_DOWN"],
-        "vms": {},
-        "ha": None,
-    }
+    plan = PLAN | {"absent": {"node4": {}}, "expected_checks": ["MON_DOWN"]}
     problems = cluster_problems(plan, found, {}, {"nodes": {"node4": {"online": False, "standby": True}}})
     assert "remove_node.yml -e node=node4" in problems[-1]
 
@@ -278,14 +274,8 @@ def test_sizes_are_short(size: int, text: str) -> None:
 
 def ha(**changes: Any) -> dict[str, Any]:
     resources = {
-        "vm-web1": {"agent": "ocf:cairn:vm", "role": "Started", "nodes": ["node2"], "blocked": False, "pending": None},
-        "fence-bmc-node1": {
-            "agent": "stonith:fence_ipmilan",
-            "role": "Started",
-            "nodes": ["node2"],
-            "blocked": False,
-            "pending": None,
-        },
+        "vm-web1": STARTED | {"agent": "ocf:cairn:vm"},
+        "fence-bmc-node1": STARTED | {"agent": "stonith:fence_ipmilan"},
     }
     nodes = {"node1": {"online": True, "standby": True}, "node2": {"online": True}}
     return {"quorum": True, "busy": False, "nodes": nodes, "resources": resources, "failures": {}} | changes
@@ -317,7 +307,7 @@ def test_what_a_node_is_for_pacemaker(state: dict[str, bool] | None, text: str) 
 
 
 def test_a_vm_that_moves_shows() -> None:
-    moving = {"role": "Started", "nodes": ["node1"], "blocked": False, "pending": "Migrating", "agent": "ocf:cairn:vm"}
+    moving = STARTED | {"nodes": ["node1"], "pending": "Migrating", "agent": "ocf:cairn:vm"}
     lines = status({"node1": facts(("web1", True))}, ceph(), {"web1": "-"}, ha(resources={"vm-web1": moving}))
     assert "node1 (Migrating)" in line(lines, "web1")
 

@@ -35,8 +35,7 @@ class Room:
         """Their facts are those that preflight's tests have."""
         self.world = world
         self.named: list[str] = []
-        for number in range(4, count + 1):
-            world.add_node(f"node{number}")
+        world.grow(count)
         self.servers = [self.server(name, world.hosts[name]["ansible_host"]) for name in world.groups["nodes"]]
 
     def server(self, name: str, address: str) -> NewServer:

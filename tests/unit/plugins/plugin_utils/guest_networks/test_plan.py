@@ -114,8 +114,7 @@ def test_ovn_survives_what_ceph_survives(isolated: Any) -> None:
     """Its databases follow the monitors, also where earlier runs made three of them."""
     for name in ("node1", "node2", "node3"):
         isolated.facts[name]["ovn_databases"] = True
-    for name in ("node4", "node5", "node6"):
-        isolated.add_node(name)
+    isolated.grow(6)
     found = isolated.plan()
     assert found["ovn"]["central"] == [one["name"] for one in found["monitors"]]
     assert len(found["ovn"]["central"]) == 5

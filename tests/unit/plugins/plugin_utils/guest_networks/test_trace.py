@@ -46,55 +46,28 @@ GREEN = {"network": "green", "address": "10.2.0.11", "groups": ["db"]}
 
 
 REFUSED = "The security groups of db1 (db) don't allow it from {}. Add a rule to network_security_groups.db.allow."
+OPEN = "db1 has no security group, so everything reaches it."
+TO_GREEN = "web1 (10.1.0.11) -> blue -> router main -> green -> db1 (10.2.0.11)"
+TO_LAN = "web1 (10.1.0.11) -> blue -> router main -> lan -> db1 (192.0.2.22)"
 
 
 @pytest.mark.parametrize(
     ("source", "target", "port", "lines"),
     [
-        (
-            LAN,
-            LAN,
-            "22",
-            [
-                "web1 (192.0.2.21) -> lan -> db1 (192.0.2.22)",
-                "tcp/22 arrives. db1 has no security group, so everything reaches it.",
-            ],
-        ),
-        (
-            BLUE,
-            GREEN,
-            "5432",
-            [
-                "web1 (10.1.0.11) -> blue -> router main -> green -> db1 (10.2.0.11)",
-                "tcp/5432 arrives. The security group db allows tcp/5432 from web.",
-            ],
-        ),
-        (
-            BLUE,
-            GREEN,
-            "22",
-            [
-                "web1 (10.1.0.11) -> blue -> router main -> green -> db1 (10.2.0.11)",
-                f"tcp/22 does NOT arrive. {REFUSED.format('web1')}",
-            ],
-        ),
+        (LAN, LAN, "22", ["web1 (192.0.2.21) -> lan -> db1 (192.0.2.22)", f"tcp/22 arrives. {OPEN}"]),
+        (BLUE, GREEN, "5432", [TO_GREEN, "tcp/5432 arrives. The security group db allows tcp/5432 from web."]),
+        (BLUE, GREEN, "22", [TO_GREEN, f"tcp/22 does NOT arrive. {REFUSED.format('web1')}"]),
         (
             BLUE,
             LAN | {"groups": ["db"]},
             "5432",
-            [
-                "web1 (10.1.0.11) -> blue -> router main -> lan -> db1 (192.0.2.22)",
-                f"tcp/5432 does NOT arrive. {REFUSED.format('192.0.2.50, the address of its router')}",
-            ],
+            [TO_LAN, f"tcp/5432 does NOT arrive. {REFUSED.format('192.0.2.50, the address of its router')}"],
         ),
         (
             BLUE | {"floating": "192.0.2.60"},
             LAN | {"groups": ["db"]},
             "icmp",
-            [
-                "web1 (10.1.0.11) -> blue -> router main -> lan -> db1 (192.0.2.22)",
-                "icmp arrives. The security group db allows icmp from 192.0.2.0/24.",
-            ],
+            [TO_LAN, "icmp arrives. The security group db allows icmp from 192.0.2.0/24."],
         ),
         (
             LAN,
@@ -102,18 +75,14 @@ REFUSED = "The security groups of db1 (db) don't allow it from {}. Add a rule to
             "5432",
             [
                 "tcp/5432 does NOT arrive. db1 has no floating address, so only nodes and VMs behind the router main "
-                "reach it. "
-                "Set `floating` in its vm_nics."
+                "reach it. Set `floating` in its vm_nics."
             ],
         ),
         (
             LAN,
             {"network": "red", "address": "10.3.0.9"},
             "udp/53",
-            [
-                "web1 (192.0.2.21) -> lan -> router routed -> red -> db1 (10.3.0.9)",
-                "udp/53 arrives. db1 has no security group, so everything reaches it.",
-            ],
+            ["web1 (192.0.2.21) -> lan -> router routed -> red -> db1 (10.3.0.9)", f"udp/53 arrives. {OPEN}"],
         ),
         (
             {"network": "lonely"},
@@ -157,7 +126,7 @@ def test_nodes_need_no_floating_address(ask: Follow, world: Any) -> None:
     ask(BLUE, {"network": "green", "address": "10.2.0.11"}, "22")
     assert follow(Trace(world.inventory(), {}), ("192.0.2.12", "db1"), "22")["lines"] == [
         "192.0.2.12 (192.0.2.12) -> the outside network -> lan -> router main -> green -> db1 (10.2.0.11)",
-        "tcp/22 arrives. db1 has no security group, so everything reaches it.",
+        f"tcp/22 arrives. {OPEN}",
     ]
     # They have no route to the second network with the same range.
     world.nodes["network_isolated"]["red"]["cidr"] = "10.2.0.0/24"

@@ -6,10 +6,15 @@ from typing import Any
 
 import pytest
 
-from ..test_bad_input import Change, both, keep, put
+from ..conftest import GIB, Change, both, domain, put
 
 WEB, DB, NODE1 = ("hosts", "web1"), ("hosts", "db1"), ("hosts", "node1")
 NO_BMC = {"address": "192.0.2.201", "user": "admin", "password": "S3cret"}
+TWO_NODES = both(
+    put("groups", "nodes", ["node1", "node2"]),
+    put("nodes", "preflight_allow_few_nodes", True),
+    put("nodes", "ceph_pools", {"vms": {"size": 2}}),
+)
 
 
 def room(**changes: int) -> Change:
@@ -17,7 +22,7 @@ def room(**changes: int) -> Change:
 
     def change(world: Any) -> None:
         for name, size in changes.items():
-            world.facts[name]["memory"] = size * 1024**3
+            world.facts[name]["memory"] = size * GIB
 
     return change
 
@@ -32,8 +37,7 @@ def runs(**nodes: str) -> Change:
 
     def change(world: Any) -> None:
         for name, node in nodes.items():
-            size = {"memory": (2 if name == "web1" else 1) * 1024**3, "vcpus": 2}
-            world.facts[node]["domains"] = [{"name": name, "uuid": "", "active": True, **size}]
+            world.facts[node]["domains"] = [domain(name, memory=(2 if name == "web1" else 1) * GIB)]
 
     return change
 
@@ -94,12 +98,7 @@ CASES = {
     ),
     # Nodes and fencing.
     "two nodes": (
-        both(
-            keep("nodes", "node1", "node2"),
-            put("nodes", "preflight_allow_few_nodes", True),
-            put("nodes", "ceph_pools", {"vms": {"size": 2}}),
-            put("nodes", "ha_spare", False),
-        ),
+        both(TWO_NODES, put("nodes", "ha_spare", False)),
         "ha_enabled needs three nodes, so that two keep a quorum when one is lost, but the group nodes has 2; add "
         "nodes, or set ha_enabled: false.",
     ),
@@ -295,12 +294,7 @@ ACCEPTED = {
     "apart, softly": every(vm_apart=["x"], vm_nodes=["node1", "node2"]),
     "apart, with one to spare": every(vm_apart=["x"], vm_affinity_strict=True),
     "together": every(vm_together=["x"], vm_affinity_strict=True),
-    "few nodes without it": both(
-        keep("nodes", "node1", "node2"),
-        put("nodes", "preflight_allow_few_nodes", True),
-        put("nodes", "ceph_pools", {"vms": {"size": 2}}),
-        put("nodes", "ha_enabled", False),
-    ),
+    "few nodes without it": both(TWO_NODES, put("nodes", "ha_enabled", False)),
     "a BMC on another port": put("hosts", "node2", "ha_bmc", NO_BMC | {"port": 6230}),
 }
 

@@ -14,8 +14,7 @@ ROOMS = RACKS | {"ceph_copies": 4}
 
 def arrange(world: Any, layout: str, **variables: Any) -> None:
     """Give each node the domain of its letter; W is a witness."""
-    for number in range(4, len(layout) + 1):
-        world.add_node(f"node{number}")
+    world.grow(len(layout))
     world.available()
     world.nodes |= variables
     for name, letter in zip(world.groups["nodes"], layout, strict=True):

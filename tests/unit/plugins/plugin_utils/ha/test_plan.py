@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 
-from ..conftest import GIB
+from ..conftest import GIB, domain
 
 EXTRA = {
     "apart",
@@ -25,11 +25,6 @@ EXTRA = {
     "start_after",
     "together",
 }
-
-
-def domain(name: str, *, active: bool = True, memory: int = GIB) -> dict[str, Any]:
-    """A domain as node_info reports it."""
-    return {"name": name, "uuid": "", "memory": memory, "vcpus": 2, "active": active}
 
 
 def test_without_it_there_is_no_plan(world: Any) -> None:
@@ -247,19 +242,10 @@ def test_vms(cluster: Any) -> None:
     cluster.hosts["db1"]["vm_node"] = "node1"
     made = cluster.plan()
     (web1,) = made["ha_vms"]
-    assert (web1["name"], web1["state"], web1["nodes"], web1["prefer"]) == (
-        "web1",
-        "present",
-        ["node2", "node3"],
-        ["node2"],
-    )
+    assert (web1["name"], web1["state"]) == ("web1", "present")
+    assert (web1["nodes"], web1["prefer"]) == (["node2", "node3"], ["node2"])
     validator = ArgumentSpecValidator(domain_module.OPTIONS)
-    assert (
-        validator.validate(
-            {key: value for key, value in web1.items() if key not in EXTRA | {"together"}}
-        ).error_messages
-        == []
-    )
+    assert validator.validate({key: value for key, value in web1.items() if key not in EXTRA}).error_messages == []
     assert {node: [item["name"] for item in items] for node, items in made["domains"].items()} == {
         "node1": ["db1"],
         "node2": [],
@@ -322,8 +308,7 @@ def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any) -> None:
 
 
 def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
-    for name in ("node4", "node5"):
-        world.add_node(name)
+    world.grow(5)
     world.available()
     world.nodes |= {"ha_members_max": 3, "ceph_monitors": ["node1", "node4", "node5"]}
     (sentence,) = world.errors()
@@ -335,8 +320,7 @@ def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
     [(3, ["node1"], True), (3, ["node6"], False), (4, ["node1"], False), (4, ["node1", "node2"], True)],
 )
 def test_remote_nodes_keep_three_voters(world: Any, members: int, leaving: list[str], refused: bool) -> None:
-    for name in ("node4", "node5", "node6"):
-        world.add_node(name)
+    world.grow(6)
     world.available()
     ids = {f"node{number}": number for number in range(1, members + 1)}
     for name, facts in world.facts.items():
@@ -367,8 +351,7 @@ def test_growth_beyond_the_buffer_in_effect(
 
 @pytest.mark.parametrize(("more", "timeout", "refused"), [(2, 5, False), (3, 5, True), (3, None, False)])
 def test_new_members_do_not_set_off_the_watchdogs(world: Any, more: int, timeout: int | None, refused: bool) -> None:
-    for number in range(more):
-        world.add_node(f"node{4 + number}")
+    world.grow(3 + more)
     world.available()
     ids = {"node1": 1, "node2": 2, "node3": 3}
     for name in ids:

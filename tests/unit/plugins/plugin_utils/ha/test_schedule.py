@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ..test_bad_input import Change, put
+from ..conftest import Change, put
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import stale_locks
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import ha_problems
 
+from ..conftest import write_files
+
 PLAN = {
     "members": [{"name": "node1"}, {"name": "node2"}],
     "devices": [{"id": "fence-storage", "agent": "fence_cairn_storage"}, {"id": "watchdog", "agent": "fence_watchdog"}],
@@ -131,9 +133,7 @@ def test_what_a_node_knows_about_the_others(tmp_path: Path) -> None:
         "etc/hosts": "127.0.0.1 localhost\n# BEGIN cairn.hci\n10.0.0.1 node1\n10.0.0.7 node7\n# END cairn.hci\n",
         "usr/local/lib/cairn/ha.json": '{"nodes": {"node1": {"storage": "10.0.0.1"}}}',
     }
-    for name, text in texts.items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text)
+    write_files(tmp_path, texts)
     told = report(tmp_path)
     assert (told["links"], told["settings"]) == (
         {"node1": ["10.0.0.1"], "node7": []},
@@ -149,9 +149,7 @@ def test_the_time_of_a_watchdog_that_is_fed(tmp_path: Path, device: str) -> None
     texts |= {
         f"sys/class/watchdog/{name}/timeout": "7\n" if name == fed else "60\n" for name in ("watchdog0", "watchdog1")
     }
-    for name, text in texts.items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text(text)
+    write_files(tmp_path, texts)
     assert report(tmp_path)["watchdog_timeout"] is None
     # The daemon overwrites its environment with its process title.
     opened = tmp_path / "proc/12/fd"
@@ -163,11 +161,8 @@ def test_the_time_of_a_watchdog_that_is_fed(tmp_path: Path, device: str) -> None
 
 
 def test_softdog_is_not_a_watchdog(tmp_path: Path) -> None:
-    (tmp_path / "dev").mkdir()
     for name, identity in (("watchdog0", "Software Watchdog"), ("watchdog1", "iTCO_wdt")):
-        (tmp_path / "dev" / name).touch()
-        (tmp_path / "sys/class/watchdog" / name).mkdir(parents=True)
-        (tmp_path / "sys/class/watchdog" / name / "identity").write_text(f"{identity}\n")
+        write_files(tmp_path, {f"dev/{name}": "", f"sys/class/watchdog/{name}/identity": f"{identity}\n"})
     told = report(tmp_path)
     assert (told["softdog"], told["watchdogs"]) == (f"{tmp_path}/dev/watchdog0", [f"{tmp_path}/dev/watchdog1"])
     assert watchdogs(tmp_path) == [{"path": f"{tmp_path}/dev/watchdog1", "identity": "iTCO_wdt"}]
@@ -179,19 +174,15 @@ def test_the_buffer_that_pacemaker_was_started_with(tmp_path: Path) -> None:
         "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs": "11\n12\n",
         "proc/12/environ": "LANG=C\0PCMK_ipc_buffer=2097152\0",
     }
-    for name, text in texts.items():
-        (tmp_path / name).parent.mkdir(parents=True)
-        (tmp_path / name).write_text(text)
+    write_files(tmp_path, texts)
     assert report(tmp_path)["ipc_buffer"] == 2097152
 
 
 def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
     assert report(tmp_path)["remote"] is False
-    (tmp_path / "proc/12").mkdir(parents=True)
-    (tmp_path / "proc/12/comm").write_text("pacemaker-remot\n")
+    write_files(tmp_path, {"proc/12/comm": "pacemaker-remot\n"})
     assert report(tmp_path)["remote"] is False, "apt has started it, and the node is in no cluster"
-    (tmp_path / "usr/local/lib/cairn").mkdir(parents=True)
-    (tmp_path / "usr/local/lib/cairn/ha.json").write_text('{"pool": "vms"}')
+    write_files(tmp_path, {"usr/local/lib/cairn/ha.json": '{"pool": "vms"}'})
     assert report(tmp_path)["remote"] is True
 
 
@@ -199,8 +190,5 @@ def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
     "services", [[], ["corosync.service", "pacemaker.service"], ["pacemaker_remote.service"]], ids=str
 )
 def test_the_services_of_a_kind_of_node(tmp_path: Path, services: list[str]) -> None:
-    units = tmp_path / "usr/lib/systemd/system"
-    units.mkdir(parents=True)
-    for name in (*services, "pacemaker.service.wants"):
-        (units / name).touch()
+    write_files(tmp_path, {f"usr/lib/systemd/system/{name}": "" for name in (*services, "pacemaker.service.wants")})
     assert report(tmp_path)["services"] == services

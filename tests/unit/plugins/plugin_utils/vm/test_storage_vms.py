@@ -4,21 +4,19 @@ from __future__ import annotations
 
 import copy
 import importlib
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
 
-from ..conftest import GIB, REPORT, device
+from ..conftest import GIB, REPORT, Change, both, device, put
 from ..conftest import pci_device as controller
-from ..test_bad_input import both, put
 
-Change = Callable[[Any], None]
 DISK1 = "/dev/disk/by-id/nvme-disk1"
 FSID = "5d3b7e8e-0f5c-4f3a-9a52-0f1a1d5ec9f5"
 STORE = ("hosts", "store1")
+CONTROLLER = ("facts", "node1", "pci_devices", 0)
 
 
 @pytest.fixture
@@ -180,19 +178,6 @@ def undeclared(world: Any) -> None:
         world.groups[group].remove("store1")
 
 
-def outside(world: Any) -> None:
-    world.groups["vms"].remove("store1")
-
-
-def of_node1(**changes: Any) -> Change:
-    """Change the facts about the controller of node1's disk."""
-
-    def change(world: Any) -> None:
-        world.facts["node1"]["pci_devices"][0] |= changes
-
-    return change
-
-
 def shared(world: Any) -> None:
     other = controller("0000:03:00.1", driver="ahci", id="8086:a102")
     world.facts["node1"]["pci_devices"][0]["group_devices"] = ["0000:03:00.1"]
@@ -206,17 +191,13 @@ def no_link(world: Any) -> None:
         world.facts[f"node{place}"]["interfaces"].append(link | {"vlan_aware": False})
 
 
-def container(world: Any) -> None:
-    world.facts["node1"]["pci_devices"] = []
-
-
 def nameless(world: Any) -> None:
     world.facts["node1"]["osd_devices"][0] |= {"path": "/dev/nvme0n1", "aliases": ["/dev/nvme0n1"]}
 
 
 CASES: dict[str, tuple[Change, str]] = {
     "none declared": (
-        both(undeclared),
+        undeclared,
         "node1: ceph_osd_placement is vm, but the node has no storage VM; add a line such as 'store-node1: "
         "{ansible_host: ADDRESS, vm_node: node1}' to the group storage_vms, or set ceph_osd_placement: host.",
     ),
@@ -225,7 +206,7 @@ CASES: dict[str, tuple[Change, str]] = {
         "store4: vm_node: node1 already has the storage VM store1, and can have only one; remove one of the two.",
     ),
     "no child of vms": (
-        both(outside, put("hosts", "node1", "ceph_osd_placement", "host")),
+        both(lambda world: world.groups["vms"].remove("store1"), put("hosts", "node1", "ceph_osd_placement", "host")),
         "store1: it is in the group storage_vms, but not in vms; make storage_vms a child group of vms.",
     ),
     "placement host": (
@@ -285,7 +266,7 @@ CASES: dict[str, tuple[Change, str]] = {
         "smaller, or stop it and set another vm_node.",
     ),
     "no iommu": (
-        of_node1(iommu_group=None),
+        put(*CONTROLLER, "iommu_group", None),
         "store1: ceph_osd_placement: vm: 0000:03:00.0 of node1: the node has no IOMMU, or it is disabled; enable "
         "AMD-Vi in the firmware.",
     ),
@@ -295,12 +276,12 @@ CASES: dict[str, tuple[Change, str]] = {
         "pass all of them through, or move the device to another slot.",
     ),
     "in use": (
-        of_node1(uses=["nvme0n1p1 is mounted on /"]),
+        put(*CONTROLLER, "uses", ["nvme0n1p1 is mounted on /"]),
         "store1: ceph_osd_placement: vm: 0000:03:00.0 of node1: nvme0n1p1 is mounted on /; free it first or choose "
         "another device.",
     ),
     "no controller": (
-        container,
+        put("facts", "node1", "pci_devices", []),
         f"store1: ceph_osd_placement: vm: node1: the node has no PCI device {DISK1}; 'lspci -nn' on the node shows "
         "what it has.",
     ),
