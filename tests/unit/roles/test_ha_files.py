@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.unit.programs import LOCAL, run_playbook
+from tests.unit.programs import run_playbook
+from tests.unit.roles.common import evaluate
 
 ROLE = Path(__file__).parents[3] / "roles/ha"
 
@@ -42,39 +43,25 @@ def test_a_member_gets_no_other_key_than_the_rest(tmp_path: Path, running: bool,
 
 
 def test_the_configuration_of_nut(tmp_path: Path) -> None:
-    (tmp_path / "templates").symlink_to(ROLE / "templates")
     usb = {"name": "ups", "own": True, "address": "ups@localhost", "user": None, "driver": "usbhid-ups", "port": "auto"}
     upses = [usb | {"delays": {"offdelay": 120, "ondelay": 180}}]
     upses.append(usb | {"own": False, "address": "nas@192.0.2.9", "user": "me", "delays": {}})
-    play = {
-        "hosts": "node1",
-        "gather_facts": False,
-        "vars": {
-            "cairn_plan": {"ha": {"ups": {"node1": upses}}, "storage_cidr": "10.10.0.0/24"},
-            "ha_ups": [
-                {"options": {"offdelay": 60, "pollonly": True}},
-                {"name": "nas", "server": "192.0.2.9", "user": "me", "password": 'a"b\\c'},
-            ],
-            "ha_ups_seconds": 300,
-            "cairn_external": False,
-            "_ha_key": {"ceph_keys": [{"secret": "key"}]},
-        },
-        "vars_files": [str(ROLE / "vars/main.yml")],
-        "tasks": [
-            {
-                "ansible.builtin.copy": {
-                    "content": "{{ item.content | default(item.secret) }}",
-                    "dest": f"{tmp_path}/{{{{ item.path | basename }}}}",
-                },
-                "loop": "{{ ha_ups_files }}",
-            }
+    variables = {
+        "cairn_plan": {"ha": {"ups": {"node1": upses}}, "storage_cidr": "10.10.0.0/24"},
+        "ha_ups": [
+            {"options": {"offdelay": 60, "pollonly": True}},
+            {"name": "nas", "server": "192.0.2.9", "user": "me", "password": 'a"b\\c'},
         ],
+        "ha_ups_seconds": 300,
+        "cairn_external": False,
+        "_ha_key": {"ceph_keys": [{"secret": "key"}]},
     }
-    run_playbook(tmp_path, {"all": {"hosts": {"node1": LOCAL}}}, [play])
-    monitor, drivers = ((tmp_path / name).read_text() for name in ("upsmon.conf", "ups.conf"))
+    files = evaluate(tmp_path, "ha", "ha_ups_files", variables, "node1")
+    texts = {Path(file["path"]).name: file.get("content") or file["secret"] for file in files}
+    monitor, drivers = texts["upsmon.conf"], texts["ups.conf"]
     assert 'MONITOR ups@localhost 1 "cairn" "' in monitor
     assert 'MONITOR nas@192.0.2.9 1 "me" "a\\"b\\\\c" secondary\n' in monitor
     assert '/power.py --seconds 300 --ups ups@localhost --ups nas@192.0.2.9"\n' in monitor
     assert drivers.count("[ups]") == 1
     assert '    override.battery.runtime.low = 300\n    offdelay = "60"\n    ondelay = "180"\n    pollonly\n' in drivers
-    assert (tmp_path / "nut.conf").read_text().splitlines()[-1] == "MODE=netserver"
+    assert texts["nut.conf"].splitlines()[-1] == "MODE=netserver"

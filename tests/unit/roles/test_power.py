@@ -31,6 +31,8 @@ class Node:
         self.others = {"node2": 100_000, "node3": 100_000}
         self.members = self.online = {"node1", "node2", "node3"}
         self.commands: list[str] = []
+        # What changes before each call of a tool.
+        self.meanwhile: Callable[[], None] = lambda: None
 
     def sleep(self, seconds: float) -> None:
         """Let time pass."""
@@ -48,6 +50,7 @@ class Node:
 
     def answer(self, *command: str, seconds: float = 0) -> str:
         """Replace the tools of NUT, Pacemaker and systemd."""
+        self.meanwhile()
         line = " ".join(command)
         if command[0] == "upsc":
             return self.status if "status" in line else self.runtime
@@ -167,16 +170,14 @@ def test_an_important_vm_waits_for_nodes_that_have_not_begun(node: Node) -> None
     assert node.asked["db1"] >= 1000 + node.power.TOGETHER
 
 
-def test_a_node_that_is_done_stays_when_the_mains_return(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_that_is_done_stays_when_the_mains_return(node: Node) -> None:
     """The VMs that still run on the others need its vote and its disks."""
     node.vms = {"web1": (0, 5)}
-    answer = node.answer
 
-    def later(*command: str, seconds: float = 0) -> str:
+    def meanwhile() -> None:
         node.status, node.others = ("OB LB", {"node2": 0}) if node.now < 1030 else ("OL", {})
-        return answer(*command, seconds=seconds)
 
-    monkeypatch.setattr(node.power, "answer", later)
+    node.meanwhile = meanwhile
     node.run("--ups", *UPS)
     assert node.did("restart nut-monitor.service")
     assert not node.did("stop pacemaker")
@@ -191,17 +192,13 @@ def test_only_this_node_leaves_while_the_others_have_power(node: Node) -> None:
     assert node.power.KILLPOWER.read_text() == "upsmon-shutdown-file"
 
 
-def test_the_first_node_that_is_empty_does_not_cut_the_power_of_the_others(
-    node: Node, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_first_node_that_is_empty_does_not_cut_the_power_of_the_others(node: Node) -> None:
     node.members = node.online = {f"node{number}" for number in range(1, 6)}
-    answer = node.answer
 
-    def later(*command: str, seconds: float = 0) -> str:
+    def meanwhile() -> None:
         node.others = {"node2": -100_000 if node.now < 1100 else 100_000}
-        return answer(*command, seconds=seconds)
 
-    monkeypatch.setattr(node.power, "answer", later)
+    node.meanwhile = meanwhile
     assert 100 <= node.run("--ups", *UPS) < 110
     assert not node.asked
     assert node.commands[-1] == "systemctl --no-block poweroff"
@@ -234,18 +231,14 @@ def test_vms_get_some_time_whatever_the_ups_says(node: Node, runtime: str) -> No
 
 @pytest.mark.parametrize("status", ["OL CHRG LB", "OB DISCHRG", "OB LB CAL"], ids=["back", "not low", "a test"])
 @pytest.mark.parametrize("silent", [0, 25])
-def test_nothing_happens_unless_the_ups_confirms_that_it_is_low(
-    node: Node, monkeypatch: pytest.MonkeyPatch, status: str, silent: int
-) -> None:
+def test_nothing_happens_unless_the_ups_confirms_that_it_is_low(node: Node, status: str, silent: int) -> None:
     """upsmon also starts this when the USB connection was lost for a moment."""
     node.vms, node.others = {"web1": (0, 5)}, {"node2": 0}
-    answer = node.answer
 
-    def later(*command: str, seconds: float = 0) -> str:
+    def meanwhile() -> None:
         node.status = status if node.now >= 1000 + silent else ""
-        return answer(*command, seconds=seconds)
 
-    monkeypatch.setattr(node.power, "answer", later)
+    node.meanwhile = meanwhile
     node.run("--ups", *UPS)
     assert not node.asked
     assert not node.did("poweroff")
@@ -258,17 +251,13 @@ def test_a_silent_ups_is_low(node: Node) -> None:
     assert node.asked == {"web1": pytest.approx(1000 + node.power.SILENCE, abs=node.power.LOOK)}
 
 
-def test_vms_that_were_not_asked_keep_running_when_the_mains_return(
-    node: Node, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_vms_that_were_not_asked_keep_running_when_the_mains_return(node: Node) -> None:
     node.vms = {"db1": (10, 5), "web1": (0, 20)}
-    answer = node.answer
 
-    def later(*command: str, seconds: float = 0) -> str:
+    def meanwhile() -> None:
         node.status = "OL" if node.now > 1010 else "OB LB"
-        return answer(*command, seconds=seconds)
 
-    monkeypatch.setattr(node.power, "answer", later)
+    node.meanwhile = meanwhile
     node.run("--ups", *UPS)
     assert node.asked.keys() == {"web1"}
     assert node.did("^vm-(web1)$")
@@ -276,14 +265,12 @@ def test_vms_that_were_not_asked_keep_running_when_the_mains_return(
     assert not node.did("stop pacemaker")
 
 
-def test_a_node_restarts_if_the_mains_return_at_the_end(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    answer = node.answer
+def test_a_node_restarts_if_the_mains_return_at_the_end(node: Node) -> None:
 
-    def later(*command: str, seconds: float = 0) -> str:
+    def meanwhile() -> None:
         node.status = "OL" if node.did("stop pacemaker") else "OB LB"
-        return answer(*command, seconds=seconds)
 
-    monkeypatch.setattr(node.power, "answer", later)
+    node.meanwhile = meanwhile
     node.run("--ups", *UPS)
     assert node.commands[-1] == "systemctl --no-block reboot"
     assert not node.power.KILLPOWER.exists(), "the UPS must not cut its output"

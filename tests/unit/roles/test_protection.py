@@ -87,17 +87,8 @@ def node() -> Iterator[str]:
             run("ip", "-n", node, "link", "add", tap, "master", "lan", "up", "type", "veth", *peer)
             run("ip", "-n", vm, "link", "set", "eth0", "up")
             for version, prefix in ((4, 24), (6, 64)):
-                run(
-                    "ip",
-                    "-n",
-                    vm,
-                    "address",
-                    "add",
-                    f"{own(name, version)}/{prefix}",
-                    "dev",
-                    "eth0",
-                    *["nodad"] * (version == 6),
-                )
+                flags = ["nodad"] * (version == 6)
+                run("ip", "-n", vm, "address", "add", f"{own(name, version)}/{prefix}", "dev", "eth0", *flags)
         run("ip", "netns", "exec", node, "nft", "-f", "-", stdin=ruleset())
         for name in NAMES:
             inject(name, node, hexadecimal("ff:ff:ff:ff:ff:ff") + hexadecimal(mac(name)) + b"\x88\xb5" + bytes(46))
@@ -181,9 +172,7 @@ def test_own_addresses_only(node: str) -> None:
         server.bind(("10.0.0.3", 9))
         client.bind(("10.0.0.99", 0))
         client.sendto(b"false", ("10.0.0.3", 9))
-        server.settimeout(SOON)
-        with pytest.raises(TimeoutError):
-            server.recv(9)
+        assert not receives(server)
 
 
 def hexadecimal(text: str) -> bytes:
@@ -196,20 +185,11 @@ def hexadecimal(text: str) -> bytes:
 def test_disguised_packets(node: str, target: str, broadcast: bool, tag: bytes) -> None:
     """A packet can't get past the rules in a frame for everybody, or with a priority tag. Others get theirs."""
     to, arrives = "ff:ff:ff:ff:ff:ff" if broadcast else mac(target), target == "other"
-    with opened(target, node, socket.SOCK_DGRAM) as server, opened("db1", node, socket.SOCK_RAW, 2) as sender:
+    with opened(target, node, socket.SOCK_DGRAM) as server:
         server.bind((own(target, 4), 7))
-        addresses = socket.inet_aton(own("db1", 4)) + socket.inet_aton(own(target, 4))
-        header = struct.pack("!BBHHHBBH", 0x45, 0, 32, 1, 0, 64, socket.IPPROTO_UDP, 0) + addresses
-        total = sum(struct.unpack("!10H", header))
-        header = header[:10] + struct.pack("!H", ~((total & 0xFFFF) + (total >> 16)) & 0xFFFF) + header[12:]
-        sender.bind(("eth0", 0))
-        frame = hexadecimal(to) + hexadecimal(mac("db1")) + tag + b"\x08\0" + header
-        sender.send(frame + struct.pack("!HHHH4s", 7, 7, 12, 0, b"ping"))
-        server.settimeout(PATIENCE if arrives else SOON)
-        try:
-            assert (server.recv(9) == b"ping") == arrives
-        except TimeoutError:
-            assert not arrives
+        frame = hexadecimal(to) + hexadecimal(mac("db1")) + tag + b"\x08\0"
+        inject("db1", node, frame + udp_packet(f"db1 -> {target}", (7, 7), 4))
+        assert server.recv(9) == b"ping" if arrives else not receives(server)
 
 
 def udp_packet(ends: str, ports: tuple[int, int], version: int) -> bytes:
@@ -360,9 +340,7 @@ def test_own_ipv6_addresses(node: str) -> None:
     with opened("bound", node, socket.SOCK_DGRAM, 6) as server, opened("other", node, socket.SOCK_DGRAM, 6) as client:
         server.bind(("fd00::77", 9))
         client.sendto(b"stolen", ("fd00::77", 9))
-        server.settimeout(SOON)
-        with pytest.raises(TimeoutError):
-            server.recv(9)
+        assert not receives(server)
 
 
 def test_tunnels_of_the_storage_network(node: str) -> None:

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import json
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.unit.programs import run_playbook
+from tests.unit.roles.common import evaluate
 
 ROOT = Path(__file__).resolve().parents[4]
 ROLE = ROOT / "roles/monitoring"
@@ -19,7 +17,7 @@ PLAN = {"nodes": NODES, "addresses": NODES, "monitors": [{"name": "node1"}], "sp
 HOSTS = {
     "nodes": {"hosts": dict.fromkeys(NODES)},
     "vms": {"hosts": {"web1": {"vm_monitoring": True, "ansible_host": "2001:db8::1"}, "db1": {"vm_monitoring": False}}},
-    "manager": {"hosts": {"console": {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}}},
+    "manager": {"hosts": {"console": None}},
 }
 Render = Callable[..., Path]
 
@@ -30,25 +28,8 @@ def render(tmp_path_factory: pytest.TempPathFactory) -> Render:
 
     def write(**variables: Any) -> Path:
         folder = tmp_path_factory.mktemp("server")
-        for name in ("files", "templates"):
-            (folder / name).symlink_to(ROLE / name)
-        play = {
-            "hosts": "console",
-            "gather_facts": False,
-            "vars": {"cairn_plan": PLAN, "cairn_monitored": True, "cairn_external": False},
-            "vars_files": [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")],
-            # All files at once, because each task takes more than a second.
-            "tasks": [
-                {
-                    "ansible.builtin.copy": {
-                        "content": "{{ monitoring_server_files | to_json }}",
-                        "dest": "{{ playbook_dir }}/files.json",
-                    }
-                }
-            ],
-        }
-        run_playbook(folder, HOSTS, [play], "-e", json.dumps(variables))
-        for file in json.loads((folder / "files.json").read_text()):
+        given = {"cairn_plan": PLAN, "cairn_monitored": True, "cairn_external": False} | variables
+        for file in evaluate(folder, "monitoring", "monitoring_server_files", given, "console", **HOSTS):
             text = file.get("content") or file["secret"]
             (folder / Path(file["path"]).name).write_text(text.replace("/etc/prometheus/", f"{folder}/"))
         return folder

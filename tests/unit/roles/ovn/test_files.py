@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import re
-from pathlib import Path
 
 import pytest
 
-from tests.unit.programs import LOCAL, run_playbook
+from tests.unit.roles.common import evaluate
 
-ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
 ROUTERS = {
     "main": {"uplink": "lan", "addresses": ["192.0.2.50/24", "2001:db8::50/64"], "nat": True},
@@ -28,42 +25,19 @@ BGP = {"asn": 65010, "neighbors": [{"address": "192.0.2.1", "asn": 65000, "passw
 @pytest.fixture(scope="module")
 def written(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     """The files of node4, by path. It has no databases."""
-    tmp_path = tmp_path_factory.mktemp("ovn")
-    (tmp_path / "templates").symlink_to(ROLE / "templates")
-    play = {
-        "hosts": "node4",
-        "gather_facts": False,
-        "vars": {
-            "cairn_plan": {
-                "nodes": NODES,
-                "ovn": {
-                    "central": ["node1", "node2", "node3"],
-                    "routers": ROUTERS,
-                    "networks": NETWORKS,
-                    "hosts": ["fd00::1"],
-                },
-            },
-            "network_bgp": BGP,
-            "_ovn_forwarding": {"stdout_lines": ["1", "0"]},
-            "ovn_uplink": "lan",
-            "more": {
-                "frr.conf": "{{ lookup('ansible.builtin.template', 'frr.conf.j2') }}",
-                "uplink.conf": "{{ lookup('ansible.builtin.template', 'uplink.conf.j2') }}",
-            },
+    ovn = {"central": ["node1", "node2", "node3"], "routers": ROUTERS, "networks": NETWORKS, "hosts": ["fd00::1"]}
+    variables = {
+        "cairn_plan": {"nodes": NODES, "ovn": ovn},
+        "network_bgp": BGP,
+        "_ovn_forwarding": {"stdout_lines": ["1", "0"]},
+        "ovn_uplink": "lan",
+        "more": {
+            "frr.conf": "{{ lookup('ansible.builtin.template', 'frr.conf.j2') }}",
+            "uplink.conf": "{{ lookup('ansible.builtin.template', 'uplink.conf.j2') }}",
         },
-        "vars_files": [str(ROLE / "vars/main.yml")],
-        "tasks": [
-            {
-                "ansible.builtin.copy": {
-                    "content": "{{ ovn_files | items2dict('path', 'content') | combine(more) | to_json }}",
-                    "dest": f"{tmp_path}/files",
-                }
-            }
-        ],
     }
-    run_playbook(tmp_path, {"all": {"hosts": dict.fromkeys(NODES, LOCAL)}}, [play])
-    found: dict[str, str] = json.loads((tmp_path / "files").read_text())
-    return found
+    files = "ovn_files | items2dict('path', 'content') | combine(more)"
+    return dict(evaluate(tmp_path_factory.mktemp("ovn"), "ovn", files, variables, "node4"))
 
 
 def test_a_node_knows_all_databases(written: dict[str, str]) -> None:
