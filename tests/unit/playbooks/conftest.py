@@ -10,9 +10,8 @@ from typing import Any
 
 import pytest
 
-from tests.unit.programs import LOCAL, ansible
+from tests.unit.programs import LOCAL, ROOT, ansible
 
-ROOT = Path(__file__).resolve().parents[3]
 # What people run. Other folders have parts of these.
 PLAYBOOKS = sorted(
     str(path.relative_to(ROOT / "playbooks"))
@@ -31,13 +30,18 @@ class Run:
     calls: list[Any]
     osds: dict[str, Any]
 
+    @property
+    def words(self) -> str:
+        """The output on one line, because Ansible wraps long messages."""
+        return " ".join(self.text.split())
+
 
 Play = Callable[..., Run]
 
 
 @pytest.fixture
 def play(tmp_path: Path) -> Play:
-    """`play(playbook, inventory, world, "-e", "osd=3")`."""
+    """`play(playbook, inventory, world, "-e", "osd=3")`; the playbook is a path, or a list of plays."""
     plugins = tmp_path / "ansible_collections/cairn/hci/plugins"
     (plugins / "action").mkdir(parents=True)
     for name in ("meta", "playbooks", "roles"):
@@ -48,9 +52,12 @@ def play(tmp_path: Path) -> Play:
     for path in (ROOT / "plugins/modules").glob("*.py"):
         (plugins / "action" / path.name).symlink_to(FAKE)
 
-    def run(playbook: str | Path, inventory: dict[str, Any], world: dict[str, Any], *options: str) -> Run:
+    def run(playbook: str | list[Any], inventory: dict[str, Any], world: dict[str, Any], *options: str) -> Run:
         local = LOCAL | {"ansible_become": False}
         (tmp_path / "hosts").write_text(json.dumps(inventory | {"all": {"vars": local}}))
+        if isinstance(playbook, list):
+            (tmp_path / "own.yml").write_text(json.dumps(playbook))
+            playbook = str(tmp_path / "own.yml")
         file = tmp_path / "world"
         empty: dict[str, Any] = {"osds": {}, "daemons": {}, "empty": {}, "judged": {}, "nodes": [], "calls": []}
         empty["names"] = {}

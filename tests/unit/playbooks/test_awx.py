@@ -8,9 +8,7 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.filter.job_templates import job_templates
 
-from tests.unit.programs import ansible
-
-from .conftest import ROOT
+from tests.unit.programs import ROOT, ansible
 
 VERBS = yaml.safe_load((ROOT / "playbooks/vars/verbs.yml").read_text(encoding="utf-8"))["verbs"]
 TEMPLATES = job_templates(VERBS, "mine")

@@ -2,25 +2,24 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
+from typing import Any
 
 import pytest
 import yaml
 
-from .conftest import ROOT, Play
+from tests.unit.programs import ROOT
+
+from .conftest import Play
 
 NODES = ("node1", "node2", "node3")
 
 
-def campaign(directory: Path, **variables: bool) -> Path:
+def campaign(**variables: bool) -> list[Any]:
     """A playbook that begins like rolling_reboot.yml; with `campaign_all`, like rolling_update.yml."""
     begin = {"name": "Begin", "ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/campaign.yml")}
     ask = {"ansible.builtin.import_playbook": str(ROOT / "playbooks/steps/ask.yml")}
     play = {"hosts": "nodes", "gather_facts": False, "vars": {"campaign": "cairn-reboot"} | variables, "tasks": [begin]}
-    path = directory / "campaign.yml"
-    path.write_text(json.dumps([ask, play]))
-    return path
+    return [ask, play]
 
 
 @pytest.mark.parametrize(
@@ -33,7 +32,7 @@ def campaign(directory: Path, **variables: bool) -> Path:
     ],
 )
 def test_all_nodes_are_marked_at_once_unless_some_are_left(
-    play: Play, tmp_path: Path, left: dict[str, str], marked: tuple[str, ...], options: dict[str, bool]
+    play: Play, left: dict[str, str], marked: tuple[str, ...], options: dict[str, bool]
 ) -> None:
     nodes = [
         {
@@ -43,7 +42,7 @@ def test_all_nodes_are_marked_at_once_unless_some_are_left(
         }
         for name in NODES
     ]
-    done = play(campaign(tmp_path, **options), {"nodes": {"hosts": dict.fromkeys(NODES)}}, {"nodes": nodes})
+    done = play(campaign(**options), {"nodes": {"hosts": dict.fromkeys(NODES)}}, {"nodes": nodes})
     assert done.status == 0, done.text
     calls = [call[2]["nodes"] for call in done.calls if call[0] == "cluster_node" and "nodes" in call[2]]
     expected = [{"name": name, "attributes": {"cairn-reboot": f"boot-of-{name}"}} for name in marked]
@@ -58,13 +57,12 @@ def test_a_run_ends_with_a_node_that_becomes_unreachable() -> None:
 
 
 @pytest.mark.parametrize(("heals_in", "says", "fails"), [(5, False, False), (600, True, False), (9999, True, True)])
-def test_a_long_wait_for_ceph_is_explained(play: Play, tmp_path: Path, heals_in: int, says: bool, fails: bool) -> None:
+def test_a_long_wait_for_ceph_is_explained(play: Play, heals_in: int, says: bool, fails: bool) -> None:
     tasks = [{"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/healthy.yml")}]
-    playbook = tmp_path / "wait.yml"
-    playbook.write_text(yaml.safe_dump([{"hosts": "nodes", "gather_facts": False, "tasks": tasks}]))
+    playbook = [{"hosts": "nodes", "gather_facts": False, "tasks": tasks}]
     checks = ["OSD_FLAGS: noout", "POOL_NO_REDUNDANCY: 1 pool", "OSD_NEARFULL: 1 nearfull osd(s)"]
     world = {"heals_in": heals_in, "checks": checks}
     done = play(playbook, {"nodes": {"hosts": {"node1": {"speaker": "node1"}}}}, world)
-    assert ("for Ceph, which reports OSD_NEARFULL: 1 nearfull osd(s). " in " ".join(done.text.split())) == says
+    assert ("for Ceph, which reports OSD_NEARFULL: 1 nearfull osd(s). " in done.words) == says
     assert (done.status != 0) == fails, done.text
     assert [call[2]["wait"] for call in done.calls] == [30, 3570]

@@ -17,11 +17,11 @@ def test_a_vm_that_exists_is_refused(play: Play, image: str, refused: bool) -> N
     """The first disk is made last: without it, an earlier run was interrupted."""
     inventory = {"nodes": NODES, "vms": {"hosts": {"web1": DISKS}}}
     done = play("playbooks/vm/clone.yml", inventory, {"images": {f"vms/{image}": 1}}, "-e", "vm=web1 new_name=web5")
-    assert ("web5 exists, and nothing was changed" in " ".join(done.text.split())) == refused
+    assert ("web5 exists, and nothing was changed" in done.words) == refused
 
 
 def test_a_name_that_the_inventory_removes_is_refused(play: Play) -> None:
     """The run would create nothing, and say that it did."""
     inventory = {"nodes": NODES, "vms": {"hosts": {"web1": DISKS, "web5": {"vm_state": "absent"}}}}
     done = play("playbooks/vm/clone.yml", inventory, {"images": {}}, "-e", "vm=web1 new_name=web5")
-    assert "because the inventory says that web5 is absent" in " ".join(done.text.split())
+    assert "because the inventory says that web5 is absent" in done.words

@@ -7,7 +7,7 @@ import re
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, check_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
-from .conftest import ROOT
+from tests.unit.programs import ROOT
 
 TARGET = re.compile(r"^ +(?:hosts|delegate_to): ([\w:]+)", re.MULTILINE)
 

@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import PLAYBOOKS, ROOT, Play
+from tests.unit.programs import ROOT
+
+from .conftest import PLAYBOOKS, Play
 
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.

@@ -8,7 +8,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .conftest import PLAYBOOKS, ROOT, Play
+from tests.unit.programs import ROOT
+
+from .conftest import PLAYBOOKS, Play
 from .test_lock import first_steps
 
 HOSTS = {
@@ -38,14 +40,14 @@ def test_a_manager_in_a_vm_does_not_stop_the_cluster_halfway(play: Play) -> None
     """It would be off before the nodes are."""
     done = play("playbooks/cluster_stop.yml", HOSTS, {}, "-e", "_manager_is_here=true", "-e", "poweroff=true")
     assert done.status != 0
-    assert "the manager console is a VM, which would stop before the nodes" in " ".join(done.text.split())
+    assert "the manager console is a VM, which would stop before the nodes" in done.words
     assert {call[0] for call in done.calls} == {"node_info"}
 
 
 def test_a_manager_in_a_vm_does_not_destroy_the_cluster_halfway(play: Play) -> None:
     done = play("playbooks/destroy.yml", HOSTS, {}, "-e", "_manager_is_here=true")
     assert done.status != 0
-    assert "Run destroy.yml from a machine outside the cluster" in " ".join(done.text.split())
+    assert "Run destroy.yml from a machine outside the cluster" in done.words
     assert done.calls == []
 
 
@@ -62,7 +64,7 @@ def test_two_managers_are_refused(play: Play) -> None:
     two = HOSTS | {"manager": {"hosts": {"console": None, "other": None}}}
     done = play("playbooks/steps/inventory.yml", two, {})
     assert done.status != 0
-    assert "console and other are managers" in " ".join(done.text.split())
+    assert "console and other are managers" in done.words
 
 
 @pytest.mark.parametrize("name", APPLYING)
@@ -70,7 +72,7 @@ def test_an_inventory_from_before_the_manager_undoes_nothing(play: Play, keys: P
     """It lacks the group `manager`, but the nodes still have that manager's key."""
     done = play(f"playbooks/{name}", BEFORE_THE_MANAGER, {})
     assert done.status != 0
-    assert "This cluster has the manager console, which isn't in this inventory" in " ".join(done.text.split())
+    assert "This cluster has the manager console, which isn't in this inventory" in done.words
     assert done.calls == []
     assert keys.read_text() == MANAGER_KEY + OTHER_KEY
 

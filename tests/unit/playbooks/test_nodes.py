@@ -14,9 +14,8 @@ NODES: dict[str, Any] = {"nodes": {"hosts": {f"node{n}": {} for n in (1, 2, 3)}}
 @pytest.mark.parametrize("node", ["", "node9", "node1,node2"])
 def test_what_can_not_be_removed(play: Play, node: str) -> None:
     done = play("playbooks/remove_node.yml", NODES, {}, "-e", f"node={node}")
-    text = " ".join(done.text.split())
     assert done.status != 0
-    assert "one at a time, such as -e node=node4. This cluster has node1, node2, node3;" in text
+    assert "one at a time, such as -e node=node4. This cluster has node1, node2, node3;" in done.words
     assert {call[0] for call in done.calls} == {"node_info"}
 
 
@@ -53,7 +52,7 @@ def test_another_node_at_the_address_of_the_new_server_is_left_alone(play: Play,
     world = {"osds": {"2": osd}, "names": {"node2": "node3"}}
     done = play("playbooks/replace_node.yml", NODES, world, "-e", f"node={node}")
     assert done.status != 0
-    assert "as soon as its new server answers at its address" in " ".join(done.text.split())
+    assert "as soon as its new server answers at its address" in done.words
     assert {call[0] for call in done.calls} == {"node_info"}
 
 
@@ -68,5 +67,5 @@ def test_every_bmc_but_that_of_the_removed_node_is_tested(play: Play) -> None:
 @pytest.mark.parametrize(("verb", "group"), [("remove", "departing"), ("replace", "replaced")])
 def test_a_group_of_the_inventory_adds_no_node(play: Play, verb: str, group: str) -> None:
     done = play(f"playbooks/{verb}_node.yml", NODES | {group: {"hosts": {"node3": {}}}}, {}, "-e", "node=node2")
-    assert f"the group {group} has other hosts" in " ".join(done.text.split())
+    assert f"the group {group} has other hosts" in done.words
     assert {call[0] for call in done.calls} == {"node_info"}

@@ -28,7 +28,7 @@ def test_one_node_that_can_speak_for_the_cluster(
 ) -> None:
     done = play("playbooks/vm/power.yml", NODES, {"trouble": trouble}, *options)
     assert [call[1] for call in done.calls if call[0] == "vm_power"] == asked
-    assert text in " ".join(done.text.split())
+    assert text in done.words
     assert (done.status == 0) == (text == "changed")
     wanted = [{"name": name, "power": "stopped"} for name in ("web1", "web2")] if options == STOP else []
     assert done.calls[-1][2]["vms"] == wanted

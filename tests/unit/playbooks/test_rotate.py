@@ -10,8 +10,9 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.maintenance import started_before_key
 
+from tests.unit.programs import ROOT
+
 Run = Callable[..., str]
-ROOT = Path(__file__).resolve().parents[3]
 HA = {"members": [{"name": "remote1", "remote": True}, {"name": "node2", "remote": False}]}
 SECRET = {"path": "/etc/libvirt/secrets/487af6ef-ff1c-5c0c-aebc-af4bdfa5e901.base64", "mtime": 1000.5}
 

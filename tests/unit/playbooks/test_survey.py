@@ -12,7 +12,7 @@ from ansible.plugins.filter.core import ternary, to_bool
 from ansible_collections.cairn.hci.plugins.filter.named import comma_separated, named
 from jinja2 import Environment
 
-from .conftest import ROOT
+from tests.unit.programs import ROOT
 
 PLAYBOOKS = ROOT / "playbooks"
 VERBS = yaml.safe_load((PLAYBOOKS / "vars/verbs.yml").read_text(encoding="utf-8"))["verbs"]

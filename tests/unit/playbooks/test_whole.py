@@ -7,7 +7,9 @@ from typing import Any
 
 import pytest
 
-from .conftest import PLAYBOOKS, ROOT, Play
+from tests.unit.programs import ROOT
+
+from .conftest import PLAYBOOKS, Play
 from .test_lock import first_steps
 
 HOSTS = {"nodes": {"hosts": {"node1": None, "node2": None}}, "vms": {"hosts": {"web1": None}}}
@@ -29,7 +31,7 @@ def test_a_limit_without_nodes_is_no_success(play: Play) -> None:
 def test_a_sliced_job_changes_nothing(play: Play) -> None:
     done = play("playbooks/drain.yml", HOSTS, {}, "-e", json.dumps(SLICE | {"node": "node1"}))
     assert done.status != 0
-    assert "set the slices of the template Drain a node to 1" in " ".join(done.text.split())
+    assert "set the slices of the template Drain a node to 1" in done.words
     assert done.calls == []
 
 
@@ -45,7 +47,7 @@ def test_the_name_of_the_inventory_is_no_consent(play: Play) -> None:
     done = play("playbooks/destroy.yml", HOSTS, world, "-e", "destroy_cluster=inventory")
     assert done.status != 0
     assert {call[0] for call in done.calls} == {"node_info"}
-    assert "the cluster's ID is f3d15034, and you typed inventory" in " ".join(done.text.split())
+    assert "the cluster's ID is f3d15034, and you typed inventory" in done.words
 
 
 def test_only_what_was_checked_is_applied(play: Play) -> None:
@@ -53,7 +55,7 @@ def test_only_what_was_checked_is_applied(play: Play) -> None:
     play_vars = {"checked_revision": "a" * 40, "awx_project_revision": "b" * 40}
     done = play("playbooks/steps/preflight.yml", HOSTS, {}, "-e", json.dumps(play_vars))
     assert done.status != 0
-    assert "the check was of commit aaaaaaaa, but the project is now at bbbbbbbb" in " ".join(done.text.split())
+    assert "the check was of commit aaaaaaaa, but the project is now at bbbbbbbb" in done.words
 
 
 @pytest.mark.parametrize(
@@ -62,7 +64,7 @@ def test_only_what_was_checked_is_applied(play: Play) -> None:
 def test_neither_vm_nor_vms_is_ignored(play: Play, name: str, given: str) -> None:
     done = play(f"playbooks/vm/{name}.yml", HOSTS, {}, "-e", given)
     assert done.status != 0
-    assert "name different VMs" in " ".join(done.text.split())
+    assert "name different VMs" in done.words
     assert done.calls == []
 
 
@@ -81,5 +83,5 @@ def test_one_vm_never_means_all(play: Play, given: str) -> None:
 )
 def test_a_node_or_a_vm_never_means_the_whole_cluster(play: Play, name: str, given: str) -> None:
     done = play(f"playbooks/{name}.yml", HOSTS, {}, "-e", given)
-    assert "works on the whole cluster" in " ".join(done.text.split())
+    assert "works on the whole cluster" in done.words
     assert done.calls == []

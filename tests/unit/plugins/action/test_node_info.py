@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[4]
+from tests.unit.programs import ansible
 
 
 @pytest.mark.parametrize(("timeout", "seconds"), [(3, 60), (120, 720)])
@@ -19,6 +17,5 @@ def test_the_inventory_gives_a_slow_server_more_time_but_not_less(tmp_path: Path
     ssh.chmod(0o755)
     hosts = tmp_path / "hosts"
     hosts.write_text(f"node1 ansible_ssh_executable={ssh} ansible_ssh_timeout={timeout}\n")
-    command = [sys.executable, "-m", "ansible", "adhoc", "node1", "-i", str(hosts), "-m", "cairn.hci.node_info"]
-    done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    done = ansible("adhoc", "node1", "-i", hosts, "-m", "cairn.hci.node_info")
     assert f"no answer within {seconds} s" in done.stdout, done.stderr

@@ -6,14 +6,14 @@ import json
 import os
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.vms import proxy_command
 
-ROOT = Path(__file__).resolve().parents[4]
+from tests.unit.programs import ansible
+
 INVENTORY = """
 nodes:
   hosts: {node1: , node2: }
@@ -34,9 +34,8 @@ def ways(folder: Path, **variables: str) -> dict[str, tuple[str | None, bool]]:
     (folder / "hosts").write_text(INVENTORY)
     for group, text in variables.items():
         (folder / f"group_vars/{group}.yml").write_text(text)
-    tool = Path(sys.executable).with_name("ansible-inventory")
-    environment = os.environ | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
-    done = subprocess.run([tool, "-i", folder, "--list"], env=environment, capture_output=True, check=True, text=True)
+    done = ansible("inventory", "-i", folder, "--list")
+    assert done.returncode == 0, done.stderr
     found = json.loads(done.stdout)["_meta"]["hostvars"]
     return {name: (host.get("ansible_host"), "ansible_ssh_extra_args" in host) for name, host in found.items()}
 
