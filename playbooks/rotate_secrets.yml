@@ -108,13 +108,16 @@
 
     # One node at a time: the others have room for the VMs of one lost node, but not of several.
     - name: Move the VMs that were started with the old key
-      ansible.builtin.include_tasks: rotate/move.yml
+      ansible.builtin.include_tasks:
+        file: steps/migrate.yml
+        apply: {delegate_to: "{{ rotate_speaker }}"}
       loop: "{{ groups['nodes'] }}"
       loop_control:
         loop_var: rotate_node
       vars:
         rotate_files: "{{ hostvars[rotate_node].rotate_started.files }}"
         rotate_names: "{{ rotate_old | intersect(rotate_movable) }}"
+        migrate_wanted: "{{ rotate_names | cairn.hci.named }}"
       run_once: true
       when: rotate_names | length > 0 and not ansible_check_mode
 

@@ -102,8 +102,13 @@ class World:
     def vm_snapshot_info(self, **_options: Any) -> Object:
         return {"vms": []}
 
-    def settle(self, **_options: Any) -> Object:
-        return {"settled": {}}
+    def settle(self, timeout: int, **_options: Any) -> Object:
+        if timeout and self.state.get("busy"):
+            return {"failed": True, "msg": "Pacemaker is still busy.", "settled": {"idle": False}}
+        return {"settled": {"idle": True}}
+
+    def migration(self, **_options: Any) -> Object:
+        return {"changed": True}
 
     def bridge(self, **_options: Any) -> Object:
         return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}

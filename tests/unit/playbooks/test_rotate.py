@@ -8,11 +8,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.cairn.hci.plugins.filter.maintenance import started_before_key
 
 from tests.unit.programs import ROOT
 
+from .conftest import Play
+
 Run = Callable[..., str]
+PLAYS = yaml.safe_load((ROOT / "playbooks/rotate_secrets.yml").read_text())
 HA = {"members": [{"name": "remote1", "remote": True}, {"name": "node2", "remote": False}]}
 SECRET = {"path": "/etc/libvirt/secrets/487af6ef-ff1c-5c0c-aebc-af4bdfa5e901.base64", "mtime": 1000.5}
 
@@ -48,3 +52,21 @@ def test_a_cluster_without_pacemaker_has_keys_too(
     assert told[0] == speaker
     assert ("client.fence" in told[1]) == fence
     assert "client.libvirt" in told[1]
+
+
+@pytest.mark.parametrize("busy", [False, True])
+def test_a_migration_keeps_its_constraint_until_it_is_done(play: Play, tmp_path: Path, busy: bool) -> None:
+    """Without it, Pacemaker would stop the VM and start it again."""
+    for name in ("rotate", "steps"):
+        (tmp_path / name).symlink_to(ROOT / "playbooks" / name)
+    renew = next(one for one in PLAYS if one["name"] == "Renew the keys on all nodes")
+    move = [task for task in renew["tasks"] if task["name"] == "Move the VMs that were started with the old key"]
+    vms = {"node1": "web1", "node2": "db1"}
+    pids = {node: {"path": f"/run/libvirt/qemu/{vm}.pid", "mtime": 1} for node, vm in vms.items()}
+    hosts = {node: {"rotate_started": {"files": [SECRET, pid]}} for node, pid in pids.items()}
+    plan = {"ha": HA, "ha_vms": [{"name": vm} for vm in vms.values()], "monitors": [{"name": "node1"}]}
+    done = play([renew | {"tasks": move}], {"nodes": {"hosts": hosts, "vars": {"cairn_plan": plan}}}, {"busy": busy})
+    asked = [one for call in done.calls if call[0] == "migration" for one in call[2]["migrations"]]
+    whole = [{"name": vm} | state for vm in vms.values() for state in ({}, {"state": "absent"})]
+    assert (asked, done.status != 0) == (whole[:1] if busy else whole, busy), done.text
+    assert {call[1] for call in done.calls} == {"node2"}, "a full member speaks for the cluster"
