@@ -78,7 +78,7 @@ def _pools(inventory: Inventory) -> Iterator[str]:
 def _links(node: Machine) -> Iterator[tuple[str, ip.Interface]]:
     """The addresses that a node has or will get, each with the link that will have it."""
     declared = node.get("network_bridges") | addresses.bonds(node) | addresses.vlans(node)
-    found = [(link["name"], link["addresses"]) for link in node.interfaces]
+    found: list[tuple[str, list[str]]] = [(link["name"], link["addresses"]) for link in node.interfaces]
     found += [(name, link.get("addresses") or []) for name, link in declared.items()]
     above = {link: bridge for bridge in node.get("network_bridges") for link in addresses.links_of(node, bridge)}
     yield from (
