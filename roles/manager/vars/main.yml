@@ -19,7 +19,6 @@ manager_packages:
   - python3-pydantic
   - python3-python-multipart
   - python3-rich
-  - python3-ruamel.yaml
   - python3-sse-starlette
   - python3-typer
   - python3-uvicorn
