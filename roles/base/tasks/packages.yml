@@ -45,6 +45,7 @@
     msg: "{{ inventory_hostname }}: installing {{ base_missing_packages | length }} packages and their dependencies"
   when: not ansible_check_mode and base_missing_packages | length > 0
 
+# Without cache_valid_time, for which the empty lists of a newly built image are up to date.
 - name: Install the packages of all roles
   ansible.builtin.apt:
     name: "{{ base_missing_packages }}"
@@ -52,7 +53,6 @@
     install_recommends: false
     lock_timeout: 600
     update_cache: true
-    cache_valid_time: 3600
   environment:
     DEBIAN_FRONTEND: noninteractive
   when:

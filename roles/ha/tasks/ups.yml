@@ -13,7 +13,6 @@
     install_recommends: false
     lock_timeout: 600
     update_cache: true
-    cache_valid_time: 3600
   when:
     - ha_ups_list | length > 0 and not ha_ups_ready
     - not (ansible_check_mode and 'python3-apt' in cairn_node.missing_packages)

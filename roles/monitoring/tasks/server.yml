@@ -11,7 +11,6 @@
     install_recommends: false
     lock_timeout: 600
     update_cache: true
-    cache_valid_time: 3600
   when: not monitoring_server_ready
 
 - name: Issue the certificates

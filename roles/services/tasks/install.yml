@@ -9,7 +9,6 @@
         install_recommends: false
         lock_timeout: 600
         update_cache: true
-        cache_valid_time: 3600
 
     # NFS 4 needs no rpcbind. It still starts when the node itself mounts something with NFS 3.
     - name: Disable the NFS server of the package
