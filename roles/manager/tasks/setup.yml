@@ -2,9 +2,12 @@
 - name: Create the manager's SSH key and certificate
   ansible.builtin.import_tasks: keys.yml
 
+# A run on the manager would remove the files that it runs from.
 - name: Install the collection
   ansible.builtin.include_tasks: collection.yml
-  when: manager_digests['/etc/cairn/collection'] | default('') != (manager_digest_key ~ manager_archive.sha256) | hash('sha256')
+  when:
+    - _manager_is_here is not defined
+    - manager_digests['/etc/cairn/collection'] | default('') != (manager_digest_key ~ manager_archive.sha256) | hash('sha256')
 
 - name: Configure the manager
   cairn.hci.config_file:

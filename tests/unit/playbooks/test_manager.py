@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -49,6 +50,18 @@ def test_a_manager_in_a_vm_does_not_destroy_the_cluster_halfway(play: Play) -> N
     assert done.status != 0
     assert "Run destroy.yml from a machine outside the cluster" in done.words
     assert done.calls == []
+
+
+@pytest.mark.parametrize("here", [False, True])
+def test_a_run_on_the_manager_keeps_the_collection_that_it_runs_from(play: Play, tmp_path: Path, here: bool) -> None:
+    """Even if somebody has edited it. The run ends at the next task, whose module the fake lacks."""
+    known = {"manager_collections": str(tmp_path), "cairn_node": {"files": {}}}
+    options = ("--check", "-e", json.dumps(known | ({"_manager_is_here": True} if here else {})))
+    role = {"ansible.builtin.import_role": {"name": "cairn.hci.manager", "tasks_from": "setup"}}
+    plays = [{"hosts": "manager", "gather_facts": False, "tasks": [role]}]
+    done = play(plays, HOSTS, {}, *options, "--start-at-task", "Install the collection")
+    assert "Configure the manager" in done.text
+    assert ("Remove the old collection" in done.text) != here
 
 
 @pytest.mark.parametrize("group", ["manager", "nodes"])
