@@ -1,6 +1,6 @@
 ---
 - name: Wait for started VMs
-  hosts: vms
+  hosts: "{{ ('vms' in groups) | ternary('vms', 'all:!all') }}"
   gather_facts: false
   tasks:
     - name: Wait for started VMs

@@ -14,3 +14,5 @@
     insertbefore: BOF
     create: true
     mode: "0600"
+  vars:
+    ansible_remote_tmp: /tmp # A new node has no ~/.ansible/tmp yet, about which the module would warn.

@@ -31,6 +31,8 @@
     line: "{{ manager_key_line }}"
     create: true
     mode: "0600"
+  vars:
+    ansible_remote_tmp: /tmp # A new node has no ~/.ansible/tmp yet, about which the module would warn.
   loop: "{{ manager_closed }}"
   delegate_to: "{{ item }}"
 
