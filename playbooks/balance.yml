@@ -10,21 +10,8 @@
   gather_facts: false
   tasks:
     - name: Finish an interrupted run
+      ansible.builtin.import_tasks: steps/finish_migrations.yml
       when: apply | default(false) | bool
-      block:
-        - name: Record where the VMs run
-          cairn.hci.settle:
-            timeout: 0
-          register: balance_look
-
-        - name: Wait for migrations that are under way
-          cairn.hci.settle:
-            before: "{{ balance_look.settled }}"
-            timeout: "{{ migrate_timeout | default(3600) | int(3600) or 1 }}"
-
-        - name: Clear their constraints
-          cairn.hci.migration:
-            migrations: "{{ balance_look.settled.vms | list | cairn.hci.named({'state': 'absent'}) }}"
 
     - name: Measure the load and plan the migrations
       cairn.hci.balance_info:

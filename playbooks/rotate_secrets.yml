@@ -56,6 +56,12 @@
       delegate_to: "{{ rotate_speaker }}"
       when: rotate_running | length > 0
 
+    - name: Finish an interrupted run
+      ansible.builtin.import_tasks: steps/finish_migrations.yml
+      delegate_to: "{{ rotate_speaker }}"
+      run_once: true
+      when: rotate_movable | length > 0 and not ansible_check_mode
+
 - name: Renew the keys on all nodes
   hosts: nodes
   gather_facts: false

@@ -105,7 +105,7 @@ class World:
     def settle(self, timeout: int, **_options: Any) -> Object:
         if timeout and self.state.get("busy"):
             return {"failed": True, "msg": "Pacemaker is still busy.", "settled": {"idle": False}}
-        return {"settled": {"idle": True}}
+        return {"settled": {"idle": True, "vms": self.state.get("vms", {})}}
 
     def migration(self, **_options: Any) -> Object:
         return {"changed": True}

@@ -70,3 +70,15 @@ def test_a_migration_keeps_its_constraint_until_it_is_done(play: Play, tmp_path:
     whole = [{"name": vm} | state for vm in vms.values() for state in ({}, {"state": "absent"})]
     assert (asked, done.status != 0) == (whole[:1] if busy else whole, busy), done.text
     assert {call[1] for call in done.calls} == {"node2"}, "a full member speaks for the cluster"
+
+
+def test_a_second_run_clears_the_constraints_of_vms_that_have_arrived(play: Play, tmp_path: Path) -> None:
+    """They have the new key and don't move again, so they would stay tied to their nodes."""
+    for name in ("rotate", "steps"):
+        (tmp_path / name).symlink_to(ROOT / "playbooks" / name)
+    find = next(one for one in PLAYS if one["name"] == "Find the VMs that use an old key")
+    plan = {"ha": HA, "ha_vms": [{"name": "web1"}], "monitors": [{"name": "node1"}]}
+    nodes = {"hosts": {"node1": None, "node2": None}, "vars": {"cairn_plan": plan, "cairn_node": {"domains": []}}}
+    done = play([find], {"nodes": nodes}, {"vms": {"web1": {}}})
+    asked = [(call[1], call[2]["migrations"]) for call in done.calls if call[0] == "migration"]
+    assert asked == [("node2", [{"name": "web1", "state": "absent"}])], done.text
