@@ -57,7 +57,7 @@ PAUSE_SECONDS = 2.0
 CALM_SECONDS = 6.0
 RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
 RIG_LIBRARY = "/usr/local/lib/monitor.so"
-RIG_SOURCE = Path(__file__).with_name("monitor.c")
+RIG_SOURCE = Path(__file__).parent / "files/monitor.c"
 # A resource agent that can't stop while its file exists, which is until the node is rebooted.
 STUCK = "/run/stuck"
 STUCK_AGENT = f"#!/bin/sh\ncase $1 in monitor) [ -e {STUCK} ] || exit 7 ;; stop) [ ! -e {STUCK} ] ;; esac\n"

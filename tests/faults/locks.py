@@ -43,7 +43,7 @@ class Locks:
         self._thread.start()
 
     def _ask(self) -> None:
-        program = Path(__file__).with_name("lock_owners.py").read_bytes()
+        program = (Path(__file__).parent / "files/lock_owners.py").read_bytes()
         for login in itertools.cycle(self._logins.values()):
             if self._closed.is_set():
                 return
