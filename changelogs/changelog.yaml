@@ -323,6 +323,8 @@ releases:
         and ``status.yml`` no longer hang with it.'
       - ansible-core 2.22 no longer warns of each fact that a playbook reads as a
         variable. ``ansible.cfg`` now allows it.
+      - base - Packages are also found on a system whose image was built less than
+        an hour ago.
       - bridge - If the rollback timer expires while a change is checked, the error
         says so. It listed the restored links as the reason.
       - 'bridge - ``type: interface`` for one of our bonds or bridges, for example
@@ -330,6 +332,8 @@ releases:
         it, so it was missing after the next boot. This is refused now.'
       - ceph_flag - Does nothing for a node without OSDs. It used to fail, and the
         rolling playbooks with it.
+      - ceph_flag - The flag ``pause`` is recognized, so ``cluster_start.yml`` no
+        longer leaves a paused cluster paused.
       - ceph_pool - Changing only ``size`` no longer changes ``min_size``, which could
         block all writes until the data had been copied.
       - cluster_stop.yml, destroy.yml, rolling_reboot.yml, rolling_update.yml - Refuse
@@ -388,9 +392,9 @@ releases:
       known_issues:
       - Everything was tested on containers and emulated machines, and nothing on
         real hardware. The README lists what to try before you rely on it.
-      - The tests of storage VMs on three nodes last passed
-        before this release. Those that lead from empty servers to a cluster have
-        never run to their end. ``docs/tests.md`` has the details.
+      - The tests of storage VMs on three nodes last passed before this release. Those
+        that lead from empty servers to a cluster have never run to their end. ``docs/tests.md``
+        has the details.
       major_changes:
       - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
         and a cluster can grow from one server while its VMs run.
@@ -534,6 +538,7 @@ releases:
         a short password could be guessed.
     fragments:
     - features.yml
+    - fixes.yml
     - fixes.yml
     - late-network.yml
     - porting.yml
@@ -746,4 +751,4 @@ releases:
       - description: Reach virtual machines in isolated networks
         name: isolated_vms
         namespace: null
-    release_date: '2026-12-30'
+    release_date: '2026-12-31'
