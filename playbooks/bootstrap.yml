@@ -127,7 +127,7 @@
         inventory: "{{ first_cluster.folder }}/hosts"
         passphrase_file: "{{ first_cluster.passphrase_file }}"
 
-    # For site.yml, a manager that fails is only a warning.
+    # For site.yml, a manager that doesn't answer is only a warning.
     - name: Open the console
       ansible.builtin.uri:
         url: "{{ first_cluster.console }}/login"

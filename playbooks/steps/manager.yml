@@ -1,18 +1,17 @@
 ---
-# The cluster doesn't need its manager, so whatever goes wrong here is only a warning.
+# The cluster doesn't need its manager, so one that is off or doesn't answer only fails a run that has to renew its key.
 - name: Set up the manager
   hosts: "{{ groups['manager'] | default([]) }}"
   gather_facts: false
-  ignore_unreachable: true
   vars:
     manager_vm: "{{ groups['nodes'] | map('extract', hostvars) | map(attribute='cairn_plan.vms', default={}) | first }}"
-    manager_is_off: >-
-      {{ vm_state | default('present') == 'absent' or vm_power | default('running') != 'running'
+    manager_is_skipped: >-
+      {{ vm_state | default('present') == 'absent' or vm_power | default('running') != 'running' and manager_renew_age is not defined
          or ansible_check_mode and manager_vm[inventory_hostname] is defined and manager_vm[inventory_hostname].defined_on | length == 0 }}
   tasks:
     - name: Set up the manager
       tags: manager
-      when: not manager_is_off
+      when: not manager_is_skipped
       block:
         - name: Copy this run's key for digests
           ansible.builtin.set_fact:
@@ -35,3 +34,4 @@
             msg: >-
               The cluster is ready, but its manager {{ inventory_hostname }} is not. "{{ ansible_failed_task.name }}" failed:
               {{ ansible_failed_result.msg | default('no answer') | regex_replace('[.]+$') }}. Fix that and run this again.
+          failed_when: ansible_failed_task.action != 'cairn.hci.node_info' or manager_renew_age is defined

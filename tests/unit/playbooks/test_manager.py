@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.unit.programs import ROOT
+from tests.unit.programs import ROOT, ansible
 
 from .conftest import PLAYBOOKS, Play
 from .test_lock import first_steps
@@ -20,6 +20,8 @@ HOSTS = {
     "manager": {"hosts": {"console": None}},
 }
 BEFORE_THE_MANAGER = {"nodes": {"hosts": {"node1": None}}, "vms": HOSTS["vms"]}
+AWAY = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+PLANNED = json.dumps({"cairn_plan": {"nodes": {}}, "preflight_digest_key": "key"})
 MANAGER_KEY, OTHER_KEY = "ssh-ed25519 AAAA cairn-manager@console\n", "ssh-ed25519 BBBB alice@laptop\n"
 # The roles vm and ha apply the settings of all VMs and nodes, whichever one the playbook is about.
 APPLYING = [
@@ -67,9 +69,26 @@ def test_a_run_on_the_manager_keeps_the_collection_that_it_runs_from(play: Play,
 @pytest.mark.parametrize("group", ["manager", "nodes"])
 def test_a_host_that_does_not_answer_does_not_end_the_run_here(play: Play, group: str) -> None:
     """The manager may be a VM that this run creates, and preflight has a sentence for a node."""
-    away = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
     hosts = {"nodes": {"hosts": {"node1": None}}}
-    assert play("playbooks/steps/inventory.yml", hosts | {group: {"hosts": {"away": away}}}, {}).status == 0
+    assert play("playbooks/steps/inventory.yml", hosts | {group: {"hosts": {"away": AWAY}}}, {}).status == 0
+
+
+def test_a_manager_that_can_not_be_set_up_fails_the_run(play: Play) -> None:
+    """Otherwise, a user could keep the access that a successful run seems to have taken away."""
+    old = json.dumps({"cairn_node": {"release": "bookworm", "distribution_name": "Debian 12"}})
+    done = play("playbooks/steps/manager.yml", HOSTS, {}, "-e", PLANNED, "-e", old)
+    assert done.status != 0
+    assert "The cluster is ready, but its manager console is not." in done.words
+
+
+@pytest.mark.parametrize("power", ["running", "stopped"])
+@pytest.mark.parametrize("renewing", [False, True])
+def test_only_the_renewal_of_its_key_needs_the_manager(tmp_path: Path, power: str, renewing: bool) -> None:
+    (tmp_path / "hosts").write_text(json.dumps(HOSTS | {"manager": {"hosts": {"console": AWAY | {"vm_power": power}}}}))
+    options = ["-e", PLANNED] + ["-e", "manager_renew_age=0"] * renewing
+    done = ansible("playbook", "-i", tmp_path / "hosts", ROOT / "playbooks/steps/manager.yml", *options)
+    assert bool(done.returncode) == renewing
+    assert ("its manager console is not" in " ".join(done.stdout.split())) == (renewing or power == "running")
 
 
 def test_two_managers_are_refused(play: Play) -> None:
