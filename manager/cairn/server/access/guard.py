@@ -76,10 +76,10 @@ def require(role: Role) -> Callable[..., User]:
     return check
 
 
-def log_in(request: Request, response: Response, person: Person) -> None:
+def log_in(request: Request, response: Response, person: Person, *, by_provider: bool = False) -> None:
     """Start the session of a browser: `log_in(request, response, users.login(name, password, address(request)))`."""
-    users = request.app.state.manager.users
-    secret = users.start(person, request.headers.get("user-agent", "Browser"), address(request))
+    users, title = request.app.state.manager.users, request.headers.get("user-agent", "Browser")
+    secret = users.start(person, title, address(request), by_provider=by_provider)
     response.set_cookie(COOKIE, secret, secure=True, httponly=True, samesite="lax")
 
 

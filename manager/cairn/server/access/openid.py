@@ -44,7 +44,7 @@ async def answer(request: Request, parts: Parts) -> Response:
     except HTTPError as error:
         raise Unavailable(f"{provider.title} does not answer: {error}.") from error
     response = RedirectResponse(inside(request.session.pop("to", "/")), 303)
-    log_in(request, response, person_of(parts.users, provider, token.get("userinfo", {})))
+    log_in(request, response, person_of(parts.users, provider, token.get("userinfo", {})), by_provider=True)
     return response
 
 

@@ -57,20 +57,22 @@ class Users:
             raise NotLoggedIn("Name or password is wrong.")
         return next(person for person in self.people.users if person.name == name)
 
-    def start(self, person: Person, title: str, address: str = "", idle: timedelta = BROWSER) -> str:
+    def start(
+        self, person: Person, title: str, address: str = "", idle: timedelta = BROWSER, *, by_provider: bool = False
+    ) -> str:
         """Start a session and return its secret."""
-        now, declared = datetime.now(UTC), person in self.people.users
+        now = datetime.now(UTC)
         session = Session(
             name=person.name,
             title=title,
             address=address,
-            stamp=self._stamp(person.name if declared else ""),
+            stamp=self._stamp(person.name, by_provider=by_provider),
             created=now,
             used=now,
             idle=idle,
             # Only at the next login the provider says whether the user is still one.
-            end=None if declared else now + BROWSER,
-            person=None if declared else person,
+            end=now + BROWSER if by_provider else None,
+            person=person if by_provider else None,
         )
         return self.sessions.start(session)
 
@@ -115,12 +117,12 @@ class Users:
         return next((person for person in self.people.users if person.name == name), None)
 
     def _holds(self, session: Session) -> bool:
-        return session.stamp == self._stamp("" if session.person else session.name)
+        return session.stamp == self._stamp(session.name, by_provider=bool(session.person))
 
-    def _stamp(self, name: str) -> str:
-        """Return what must stay the same while a session lasts: the user's rights, or the OpenID provider."""
-        source = self._person(name) if name else self.people.oidc
-        return fingerprint(source.stamp() if isinstance(source, Person) else repr(source))
+    def _stamp(self, name: str, *, by_provider: bool) -> str:
+        """Return what must stay the same while a session lasts: the user's rights, and the OpenID provider."""
+        person = self._person(name)
+        return fingerprint((person.stamp() if person else "") + (repr(self.people.oidc) if by_provider else ""))
 
     def _user(self, person: Person | None) -> User | None:
         if not person:

@@ -13,12 +13,13 @@ from fastapi.concurrency import run_in_threadpool
 from sse_starlette import EventSourceResponse, ServerSentEvent
 from starlette.websockets import WebSocketState
 
+from cairn.errors import Refused
 from cairn.models import Run, State, User
 from cairn.server.access import CurrentUser, check_console, run_for, state_for
 from cairn.server.api.common import media
 from cairn.server.manager import Manager, Parts
 
-LOOK = 10  # seconds after which a console finds out that its user was logged out
+LOOK = 10  # seconds after which a console finds out that its user has lost the right to it
 router = APIRouter(tags=["streams"])
 
 
@@ -47,18 +48,18 @@ async def events(request: Request, parts: Parts, _user: CurrentUser) -> EventSou
 async def screen(vm: str, websocket: WebSocket, parts: Parts, user: CurrentUser) -> None:
     """Connect with a VM's screen, which speaks VNC (RFB)."""
     await run_in_threadpool(check_console, parts, user, vm)
-    await _connect(websocket, parts, *await parts.cluster.screen(vm))
+    await _connect(vm, websocket, parts, *await parts.cluster.screen(vm))
 
 
 @router.websocket("/vms/{vm}/serial")
 async def serial(vm: str, websocket: WebSocket, parts: Parts, user: CurrentUser) -> None:
     """Connect with a VM's serial console."""
     await run_in_threadpool(check_console, parts, user, vm)
-    await _connect(websocket, parts, *await parts.cluster.serial(vm))
+    await _connect(vm, websocket, parts, *await parts.cluster.serial(vm))
 
 
-async def _connect(websocket: WebSocket, parts: Manager, reader: StreamReader, writer: StreamWriter) -> None:
-    """Pass bytes on until one side ends, or the user is logged out."""
+async def _connect(vm: str, websocket: WebSocket, parts: Manager, reader: StreamReader, writer: StreamWriter) -> None:
+    """Pass bytes on until one side ends, or the user loses the right to it."""
 
     async def show() -> None:
         while shown := await reader.read(1 << 16):
@@ -70,11 +71,12 @@ async def _connect(websocket: WebSocket, parts: Manager, reader: StreamReader, w
             await writer.drain()
 
     async def watch() -> None:
-        while await run_in_threadpool(parts.users.token, websocket.state.secret):
+        while user := await run_in_threadpool(parts.users.token, websocket.state.secret):
+            await run_in_threadpool(check_console, parts, user, vm)
             await anyio.sleep(LOOK)
 
     async def end_with(work: Callable[[], Awaitable[None]]) -> None:
-        with suppress(WebSocketDisconnect, OSError):
+        with suppress(WebSocketDisconnect, OSError, Refused):
             await work()
         tasks.cancel_scope.cancel()
 

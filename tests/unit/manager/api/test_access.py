@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from cairn.models import Problem, Role, Run, RunState, User
+from cairn.private import write_private
 from cairn.server.access import run_for
 from cairn.server.access.person import DeclaredToken, People
 from cairn.server.manager import Manager
@@ -39,7 +40,7 @@ def page_token(client: TestClient) -> dict[str, str]:
 def redeclare(manager: Manager, user: str, /, **new: Any) -> None:
     """Change a user as the role does."""
     users = [each.model_copy(update=new) if each.name == user else each for each in manager.users.people.users]
-    manager.settings.users.write_text(People(users=users).model_dump_json())
+    write_private(manager.settings.users, People(users=users).model_dump_json())
 
 
 def addresses(client: TestClient, names: dict[str, str], other: str) -> Iterator[tuple[str, str]]:
@@ -175,6 +176,17 @@ def test_a_token_of_the_inventory(visit: Visit, manager: Manager) -> None:
     assert client.post("/api/v1/tokens", json={}).status_code == 403
     client.headers["Authorization"] = "Bearer long and randon"
     assert client.get(ME).status_code == 401
+
+
+def test_an_open_console_ends_with_the_right_to_it(
+    visit: Visit, manager: Manager, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("cairn.server.api.streams.LOOK", 0.01)
+    redeclare(manager, "ops2", tokens=[DeclaredToken(name="ci", hash=sha256(b"random").hexdigest())])
+    with visit().websocket_connect(SERIAL, headers={"Authorization": "Bearer random"}) as console:
+        assert console.receive_bytes() == b"web1 login: "
+        redeclare(manager, "ops2", role=Role.LOOK)
+        assert console.receive()["type"] == "websocket.close"
 
 
 def test_an_unknown_user_gets_the_same_answer_as_late(visit: Visit, manager: Manager) -> None:

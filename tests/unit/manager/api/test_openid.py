@@ -9,7 +9,7 @@ from typing import Any
 import httpx
 import pytest
 from cairn.models import Role
-from cairn.server.access.person import OpenId, People
+from cairn.server.access.person import OpenId, People, Person
 from cairn.server.manager import Manager
 from fastapi.testclient import TestClient
 
@@ -83,8 +83,13 @@ def test_the_login_leads_to_no_other_site(visit: Visit, provider: Provider) -> N
     assert log_in(visit(), "//evil.example").headers["location"] == "/"
 
 
-def test_rights_from_the_provider_end_with_it(visit: Visit, provider: Provider, manager: Manager) -> None:
-    provider.person, client = {"preferred_username": "eve", "groups": "admins"}, visit()
+@pytest.mark.parametrize("name", ["eve", "ops1"])
+@pytest.mark.parametrize("edit", [{"oidc": None}, {"users": [Person(name="eve"), Person(name="ops1")]}])
+def test_a_login_ends_with_the_provider_or_the_role(
+    visit: Visit, provider: Provider, manager: Manager, name: str, edit: dict[str, Any]
+) -> None:
+    provider.person, client = {"preferred_username": name, "groups": "admins"}, visit()
     log_in(client)
-    manager.settings.users.write_text(People(users=manager.users.people.users).model_dump_json())
+    assert client.get(ME).json()["role"] == "change"
+    manager.settings.users.write_text(manager.users.people.model_copy(update=edit).model_dump_json())
     assert client.get(ME).status_code == 401
