@@ -263,6 +263,16 @@ def test_who_may_not_push_cannot_take_back_a_push(changes: Changes, tmp_path: Pa
                 check_change(users, other, change)
 
 
+@pytest.mark.parametrize("settings", [{"vm_power": "stopped"}, {"vm_memory": "4GiB"}])
+def test_a_push_is_applied_in_full(changes: Changes, runs: Played, settings: dict[str, str]) -> None:
+    """Its edits don't show a changed secret, or the users of a manager that is not a VM."""
+    inventory, head = changes.inventory, changes.inventory.head()
+    commit = inventory.commit([Edit(host="web1", settings=settings)], "bob has left", OPS1, head)
+    inventory.git.move(commit, head, "push", "ops1")
+    run = changes.apply(changes.list()[0].id, OPS1)
+    assert (run.verb, runs.tags[run.id]) == ("site", [])
+
+
 def test_a_tenant_gets_no_disks_of_others(changes: Changes) -> None:
     """A new VM takes over the disks that a removed one of the same name has left."""
     tenant = User(name="shop1", role=Role.CHANGE, vms=["web1"], groups=["vms"])

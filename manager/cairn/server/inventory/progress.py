@@ -23,6 +23,8 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         "title": record.title,
         "about": hosts_of(record),
     }
+    if record.pushed:
+        return "site", {}, about
     if replaced := [edit.host for edit in record.edits if edit.replaced]:
         return "replace_node", {"node": replaced}, about
     states = {edit.settings.get("vm_power") for edit in record.edits if set(edit.settings) == {"vm_power"}}
