@@ -44,3 +44,13 @@
     - name: Lock out a manager that is gone
       ansible.builtin.include_tasks: ../node/lock_out.yml
       when: unknown_manager.stdout | default('') | length > 0 and manager_ignored | default(false) | bool
+
+- name: Lock a manager that is gone out of the storage VMs
+  hosts: "{{ groups['storage_vms'] | default([]) if manager_ignored | default(false) | bool and not groups['manager'] | default([]) else [] }}"
+  gather_facts: false
+  ignore_unreachable: true # This run may create them.
+  become: true
+  tags: always
+  tasks:
+    - name: Lock out a manager that is gone
+      ansible.builtin.import_tasks: ../node/lock_out.yml

@@ -27,7 +27,7 @@
 - name: Let the manager log in to the nodes and to itself
   ansible.builtin.lineinfile:
     path: /root/.ssh/authorized_keys
-    regexp: " {{ manager_login | regex_escape }}$"
+    regexp: " cairn-manager@\\S+$" # Also replaces the key of an earlier manager with another name.
     line: "{{ manager_key_line }}"
     create: true
     mode: "0600"

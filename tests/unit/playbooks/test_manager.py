@@ -115,6 +115,21 @@ def test_a_manager_that_is_gone_is_locked_out(play: Play, keys: Path) -> None:
     assert play("playbooks/steps/inventory.yml", BEFORE_THE_MANAGER, {}).status == 0
 
 
+def test_storage_vms_lock_it_out_too(play: Play, keys: Path) -> None:
+    hosts = {"nodes": {"hosts": {"away": AWAY}}, "storage_vms": {"hosts": {"store1": None}}}
+    assert play("playbooks/steps/inventory.yml", hosts, {}, "-e", "manager_ignored=true").status == 0
+    assert keys.read_text() == OTHER_KEY
+
+
+def test_a_new_manager_locks_the_old_one_out(play: Play, keys: Path) -> None:
+    tasks = yaml.safe_load((ROOT / "roles/manager/tasks/keys.yml").read_text().replace("/root/", "~/"))
+    new = "ssh-ed25519 CCCC cairn-manager@other"
+    known = {"manager_key_line": new, "manager_closed": ["node1"]}
+    tasks = [task for task in tasks if "ansible.builtin.lineinfile" in task]
+    assert play([{"hosts": "manager", "gather_facts": False, "vars": known, "tasks": tasks}], HOSTS, {}).status == 0
+    assert keys.read_text() == f"{new}\n{OTHER_KEY}"
+
+
 def test_a_removed_node_locks_the_manager_out_at_the_end() -> None:
     """Not earlier: if the manager runs this, it must be able to run it again."""
     last = yaml.safe_load((ROOT / "playbooks/remove_node.yml").read_text())[-1]
