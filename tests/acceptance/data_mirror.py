@@ -169,6 +169,10 @@ def cluster_back(_site: Site) -> str:
     west.await_copy()
     wait(lambda: differ(east, west), START_SECONDS)
     back = move(west, east)
+    east.play("site", "-e", '{"vm_mirror": false}')
+    east.play("site", "-e", '{"vm_mirror": false, "mirror_sites": {}, "mirror_secret": ""}')
+    keys = east.ask("ceph auth ls | grep ^client")
+    expect("client.admin" in keys and not re.search(r"client\.\w+-mirror", keys), f"after mirroring, east has {keys}")
     for side in (east, west):
         side.lab.down()
     return (
