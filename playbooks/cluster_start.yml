@@ -30,7 +30,7 @@
       ansible.builtin.assert:
         that: start_members | intersect(start_there) | length >= start_needed | int
         fail_msg: >-
-          Nothing was started: of {{ start_members | length }} nodes only {{ start_there | join(' and ') or 'none' }}
+          Nothing was started: of {{ start_members | length }} nodes only {{ start_there | join(' and ') }}
           {{ (start_there | length > 1) | ternary('answer', 'answers') }}, and {{ start_needed }} are needed for a quorum; power on
           {{ start_members | difference(start_there) | join(', ') }} and run this again.
           {{ hostvars | cairn.hci.unanswered(groups['nodes']) | join(' ') }}

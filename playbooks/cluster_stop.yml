@@ -30,6 +30,15 @@
     - name: Wait until the node is off
       ansible.builtin.import_tasks: rolling/await_off.yml
 
+    - name: Fail if a node was not reached
+      ansible.builtin.assert:
+        that: stop_missed | length == 0
+        fail_msg: "{{ stop_missed | join(', ') }} may still be running, but does not answer; check its power, or switch it off by its BMC."
+        quiet: true
+      vars:
+        stop_missed: "{{ groups['nodes'] | reject('in', groups['answering']) }}"
+      run_once: true
+
 - name: Shut down all VMs
   hosts: "{{ emergency | default(false) | bool | ternary('all:!all', 'speakers[0]') }}"
   gather_facts: false

@@ -54,10 +54,3 @@
         # In lines, because AWX would show a text as one line.
         msg: "{{ (hostvars | cairn.hci.status_table(groups)).splitlines() }}"
       run_once: true
-
-    - name: Fail if no node answers
-      ansible.builtin.assert:
-        that: groups['answering'] | default([]) | length > 0
-        fail_msg: "None of {{ groups['nodes'] | join(', ') }} answers. {{ hostvars | cairn.hci.unanswered(groups['nodes']) | join(' ') }}"
-        quiet: true
-      run_once: true

@@ -85,3 +85,10 @@
         quiet: true
       run_once: true
       when: need_speaker | default(true)
+
+    - name: Fail if no node answers
+      ansible.builtin.assert:
+        that: groups['answering'] | default([]) | length > 0
+        fail_msg: "None of {{ groups['nodes'] | join(', ') }} answers. {{ hostvars | cairn.hci.unanswered(groups['nodes']) | join(' ') }}"
+        quiet: true
+      run_once: true

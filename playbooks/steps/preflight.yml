@@ -5,9 +5,8 @@
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: wake.yml
 
-# Ansible skips a play without hosts and calls that a success, so localhost reports an inventory without nodes.
 - name: Check the inventory and the nodes
-  hosts: "{{ groups['nodes'] | default([]) or ['localhost'] }}"
+  hosts: nodes
   gather_facts: false
   tasks:
     # AWX passes statistics on to the later jobs of a workflow: here, from the check to the run that somebody has approved.

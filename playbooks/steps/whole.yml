@@ -1,6 +1,16 @@
 ---
-# Ansible skips a play whose hosts are all left out, and calls that a success. AWX's job slicing gives each job other nodes, so that two of them
-# could change the cluster at once, or create two clusters. A sliced job belongs to a workflow with the name of its template.
+# Ansible skips a play that has no hosts, or whose hosts are all left out, and calls that a success.
+- name: Fail if there are no nodes
+  hosts: "{{ groups['nodes'] | default([]) | ternary('all:!all', 'localhost') }}"
+  gather_facts: false
+  tags: always
+  tasks:
+    - name: Fail if there are no nodes
+      ansible.builtin.fail:
+        msg: "Nothing was changed: the inventory has no host in the group nodes; add your servers, or pass the right inventory with -i."
+
+# AWX's job slicing gives each job other nodes, so that two of them could change the cluster at once, or create two clusters.
+# A sliced job belongs to a workflow with the name of its template.
 - name: Fail if the run would leave out nodes
   hosts: "{{ (ansible_limit is defined or whole_sliced) | ternary('all', 'all:!all') }}"
   gather_facts: false

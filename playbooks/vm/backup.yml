@@ -31,6 +31,12 @@
       ansible.builtin.meta: end_play
       when: backup_asked.backups is defined
 
+    - &silence
+      name: Fail if no node answers
+      ansible.builtin.fail:
+        msg: None of {{ ansible_play_hosts_all | join(', ') }} answers, so the VMs may not be backed up; see playbooks/status.yml.
+      when: inventory_hostname == ansible_play_hosts_all | last
+
 - name: Share the work
   hosts: nodes
   gather_facts: false
@@ -62,3 +68,5 @@
     - name: End the play
       ansible.builtin.meta: end_play
       when: backup_done.backups is defined
+
+    - *silence

@@ -240,7 +240,7 @@ CASES = (
         ),
     ),
     Case("a missing node", r"node3 is a running node of this cluster, .*; add .*", without("nodes.hosts", "node3")),
-    Case("no nodes", r"The group nodes has 0 of .*", without("nodes.hosts", "node1", "node2", "node3")),
+    Case("no nodes", r".* no host in the group nodes; .*", without("nodes.hosts", "node1", "node2", "node3")),
     Case(
         "an even number of monitors",
         r"ceph_monitors has 2 monitors \(node1, node2\), .*; use an odd number\.",

@@ -18,6 +18,7 @@ PLAYBOOKS = sorted(
     for kind in ("playbooks/*.yml", "playbooks/vm/*.yml")
     for path in ROOT.glob(kind)
 )
+AWAY = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
 FAKE = Path(__file__).with_name("fake_module.py")
 
 

@@ -27,6 +27,8 @@ class World:
         self.empty: list[str] = state["empty"].setdefault(host, [])
 
     def node_info(self, lock: bool = False, images: bool = False, **_options: Any) -> Object:
+        if self.host in self.state.get("silent", []):
+            return {"failed": True, "msg": "no answer"}
         if lock and not self.check and "holder" in self.state:
             return {"failed": True, "msg": "Another run has the lock.", "holder": self.state["holder"]}
         ceph = {"mon_state": "peon", "fsid": self.state.get("fsid", "f"), "mon_store": {}, "ours": True}

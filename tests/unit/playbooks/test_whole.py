@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.unit.programs import ROOT
+from tests.unit.programs import ROOT, ansible
 
-from .conftest import PLAYBOOKS, Play
+from .conftest import AWAY, PLAYBOOKS, Play
 from .test_lock import first_steps
 
 HOSTS = {"nodes": {"hosts": {"node1": None, "node2": None}}, "vms": {"hosts": {"web1": None}}}
@@ -26,6 +27,26 @@ def test_a_limit_without_nodes_is_no_success(play: Play) -> None:
     assert done.status != 0
     assert "the limit web1 leaves out all nodes" in done.text
     assert done.calls == []
+
+
+def test_an_inventory_without_nodes_is_no_success(play: Play) -> None:
+    done = play("playbooks/vm/snapshot.yml", {"vms": HOSTS["vms"]}, {}, "-e", "vms=web1")
+    assert done.status != 0
+    assert "the inventory has no host in the group nodes" in done.words
+
+
+@pytest.mark.parametrize(("name", "given"), [("cluster_stop", "emergency=true"), ("vm/backup", "vms=web1")])
+def test_a_run_that_reaches_no_node_is_no_success(tmp_path: Path, name: str, given: str) -> None:
+    (tmp_path / "hosts").write_text(json.dumps(HOSTS | {"all": {"vars": AWAY}}))
+    done = ansible("playbook", "-i", tmp_path / "hosts", ROOT / f"playbooks/{name}.yml", "-e", given)
+    assert done.returncode != 0
+    assert "None of node1, node2 answers" in done.stdout
+
+
+@pytest.mark.parametrize("silent", [[], ["node2"]])
+def test_an_emergency_stop_names_the_nodes_that_it_missed(play: Play, silent: list[str]) -> None:
+    done = play("playbooks/cluster_stop.yml", HOSTS, {"silent": silent}, "-e", "emergency=true", "--check")
+    assert bool(done.status) == ("node2 may still be running" in done.words) == bool(silent)
 
 
 def test_a_sliced_job_changes_nothing(play: Play) -> None:
