@@ -25,11 +25,11 @@
   any_errors_fatal: true
   vars_files: [rotate/vars.yml]
   tasks:
-    - name: Fail if a node is left out
+    - name: Fail if a host is left out
       ansible.builtin.assert:
-        that: groups['nodes'] | difference(ansible_play_hosts) | length == 0
+        that: groups['nodes'] | difference(ansible_play_hosts) | length == 0 and ansible_limit is not defined
         fail_msg: >-
-          Nothing was changed: {{ groups['nodes'] | difference(ansible_play_hosts) | join(', ') }} would be left with invalid
+          Nothing was changed: {{ groups['nodes'] | difference(ansible_play_hosts) | join(', ') or 'other hosts' }} could be left with old
           secrets; run without --limit when all nodes answer.
         quiet: true
       run_once: true

@@ -1,10 +1,10 @@
 ---
+# If --limit leaves the manager out, a node stands in for it.
 - name: Compare the inventory with the manager's
-  hosts: "{{ groups['manager'] | default([]) }}"
+  hosts: "{{ groups['manager'] | default([]) | ternary('manager,nodes' if ansible_limit is defined else 'manager', 'all:!all') }}"
   gather_facts: false
   max_fail_percentage: 0 # any_errors_fatal would also end the run for a host that does not answer.
   ignore_unreachable: true
-  become: "{{ ansible_user | default('root') != 'root' }}"
   vars:
     ansible_ssh_timeout: 3
   tasks:
@@ -12,6 +12,10 @@
       ansible.builtin.import_role:
         name: cairn.hci.manager
         tasks_from: compare
+      delegate_to: "{{ groups['manager'] | first }}"
+      become: "{{ hostvars[groups['manager'] | first].ansible_user | default(ansible_user) | default('root') != 'root' }}"
+      # With run_once, a manager that doesn't answer would end the run.
+      when: inventory_hostname in groups['manager'] + ansible_play_hosts_all[:1]
       tags: always
 
 # An inventory from before the manager doesn't have it, and applying it would undo what people have changed since. The nodes know better.

@@ -28,7 +28,9 @@
     that: manager_differences | length == 0 or manager_commit_is_here
     fail_msg: >-
       Nothing was changed. People have changed the manager's inventory, and this run doesn't know their changes: {{ manager_differences | join(', ') }}
-      differ. Get them with 'git pull', or with 'git clone cairn@{{ ansible_host | default(inventory_hostname) }}:inventory.git' if you have no
-      clone yet. To undo them, add -e manager_ignored=true.
+      differ. Get them with 'git pull', or with 'git clone cairn@{{ hostvars[manager_name].ansible_host | default(manager_name) }}:inventory.git'
+      if you have no clone yet. To undo them, add -e manager_ignored=true.
     quiet: true
+  vars:
+    manager_name: "{{ groups['manager'] | first }}"
   when: manager_is_ahead

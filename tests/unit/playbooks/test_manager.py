@@ -11,7 +11,7 @@ import yaml
 
 from tests.unit.programs import ROOT, ansible
 
-from .conftest import PLAYBOOKS, Play
+from .conftest import AWAY, PLAYBOOKS, Play
 from .test_lock import first_steps
 
 HOSTS = {
@@ -20,7 +20,6 @@ HOSTS = {
     "manager": {"hosts": {"console": None}},
 }
 BEFORE_THE_MANAGER = {"nodes": {"hosts": {"node1": None}}, "vms": HOSTS["vms"]}
-AWAY = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
 PLANNED = json.dumps({"cairn_plan": {"nodes": {}}, "preflight_digest_key": "key"})
 MANAGER_KEY, OTHER_KEY = "ssh-ed25519 AAAA cairn-manager@console\n", "ssh-ed25519 BBBB alice@laptop\n"
 # The roles vm and ha apply the settings of all VMs and nodes, whichever one the playbook is about.
@@ -107,6 +106,19 @@ def test_an_inventory_from_before_the_manager_undoes_nothing(play: Play, keys: P
     assert "This cluster has the manager console, which isn't in this inventory" in done.words
     assert done.calls == []
     assert keys.read_text() == MANAGER_KEY + OTHER_KEY
+
+
+@pytest.mark.parametrize("limit", [(), ("--limit", "node2"), ("--limit", "node2,console")])
+def test_an_outdated_inventory_undoes_nothing(
+    play: Play, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, limit: tuple[str, ...]
+) -> None:
+    """The manager's git reports a push, and another content of the inventory."""
+    (tmp_path / "runuser").write_text('#!/bin/sh\ncase "$*" in *ls-tree*) printf "hosts\\t1";; *) echo 1 push;; esac\n')
+    (tmp_path / "runuser").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    done = play("playbooks/site.yml", HOSTS, {}, *limit)
+    assert "git clone cairn@console:inventory.git" in done.words
+    assert done.calls == []
 
 
 def test_a_manager_that_is_gone_is_locked_out(play: Play, keys: Path) -> None:
