@@ -1,4 +1,15 @@
 ---
+# Only a whole run of site.yml has met them.
+- name: Get the state of the storage VMs
+  cairn.hci.node_info:
+  loop: "{{ groups['storage_vms'] | default([]) }}"
+  delegate_to: "{{ item }}"
+  delegate_facts: true
+  become: true
+  when:
+    - hostvars[item].cairn_node is not defined
+    - cairn_plan.vms[item].defined_on | default([]) | length > 0 and cairn_plan.vms[item].state == 'present'
+
 # For rotate_secrets.yml. A run of the manager itself would lock itself out if it were interrupted.
 - name: Check the age of the manager's key
   ansible.builtin.find:
@@ -35,6 +46,7 @@
     ansible_remote_tmp: /tmp # A new node has no ~/.ansible/tmp yet, about which the module would warn.
   loop: "{{ manager_closed }}"
   delegate_to: "{{ item }}"
+  become: "{{ true if item in groups['storage_vms'] | default([]) else omit }}"
 
 - name: Issue the manager's certificate
   cairn.hci.tls_certificate:
