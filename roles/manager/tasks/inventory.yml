@@ -25,8 +25,9 @@
       vars:
         manager_words: "{{ [_manager_folder.path, manager_person, manager_inventory.sha256] + manager_flags }}"
         manager_flags: "{{ manager_is_ahead | ternary(['undo'], []) + manager_applied | ternary(['applied'], []) }}"
-        # rotate_secrets.yml, which renews the key, runs this role without the others.
-        manager_applied: "{{ 'all' in ansible_run_tags and not ansible_skip_tags and ansible_limit is undefined and manager_renew_age is undefined }}"
+        # This role also runs after a node has become unreachable, and in rotate_secrets.yml.
+        manager_unverified: "{{ groups['nodes'] | map('extract', hostvars) | rejectattr('_verify_domains', 'defined') | length }}"
+        manager_applied: "{{ 'all' in ansible_run_tags and not ansible_skip_tags and ansible_limit is undefined and manager_unverified == 0 }}"
       environment:
         PYTHONPATH: "{{ manager_collection }}/manager:{{ manager_collections }}"
       changed_when: true
