@@ -118,6 +118,7 @@
 - name: Let the node join the cluster
   ansible.builtin.import_playbook: site.yml
   vars:
+    _site_is_a_step: true
     _verify_ignored: [OBJECT_MISPLACED, OSD_FLAGS, OSDMAP_FLAGS, PG_DEGRADED]
 
 - name: Return the node to service

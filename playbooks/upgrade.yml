@@ -141,6 +141,8 @@
 
 - name: Configure the nodes for their release
   ansible.builtin.import_playbook: site.yml
+  vars:
+    _site_is_a_step: true
 
 - name: Show what is left
   hosts: speakers[0]

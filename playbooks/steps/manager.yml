@@ -34,4 +34,7 @@
             msg: >-
               The cluster is ready, but its manager {{ inventory_hostname }} is not. "{{ ansible_failed_task.name }}" failed:
               {{ ansible_failed_result.msg | default('no answer') | regex_replace('[.]+$') }}. Fix that and run this again.
-          failed_when: ansible_failed_task.action != 'cairn.hci.node_info' or manager_renew_age is defined
+          failed_when:
+            - ansible_failed_task.action != 'cairn.hci.node_info' or manager_renew_age is defined
+            - not ansible_check_mode # The console would refuse changes of the cluster.
+            - _site_is_a_step is not defined # The importing playbook must finish its work.

@@ -21,11 +21,11 @@
       register: _manager_pxe_there
       when: _manager_pxe_image is skipped
 
-    - name: Fail if there is no installer
-      ansible.builtin.assert:
-        that: _manager_pxe_there.stat.exists | default(true)
-        fail_msg: manager_pxe is set, but there is no installer; run 'make installer', then site.yml, in a clone of the repository.
-        quiet: true
+    # A manager that was restored has none.
+    - name: Report that there is no installer
+      ansible.builtin.debug:
+        msg: manager_pxe is set, but there is no installer; run 'make installer', then site.yml, in a clone of the repository.
+      when: not _manager_pxe_there.stat.exists | default(true)
 
     - name: Configure the server for PXE
       cairn.hci.config_file:
@@ -41,7 +41,7 @@
         state: "{{ (_manager_pxe_image is changed or _manager_pxe_files is changed or manager_renews) | ternary('restarted', 'started') }}"
         enabled: true
         daemon_reload: "{{ _manager_pxe_files is changed }}"
-      when: not ansible_check_mode
+      when: not ansible_check_mode and _manager_pxe_there.stat.exists | default(true)
 
 - name: Stop serving the installer
   when: not manager_pxe | bool
