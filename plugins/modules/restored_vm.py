@@ -38,7 +38,7 @@ options:
   disks: &disks
     description:
       - The disks of the VM, the first one first. Those that the backup lacks are not created.
-      - By default, all disks of the backup are restored.
+      - By default, all disks of the backup are restored, each to the pool that has it now.
       - The variables of UEFI and the state of a TPM are always restored.
     type: list
     elements: dict

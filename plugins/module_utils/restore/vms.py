@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import suppress
 from datetime import UTC, datetime
 
@@ -35,13 +36,27 @@ JOB = "cairn-restore-fetch.service"
 PATIENCE = 120
 
 
-def disks_to_make(manifest: Object, wanted: Object, home: str) -> list[Object]:
+def pool_with(image: str, existing: Collection[str], home: str) -> str:
+    """Return the pool that has an image now, or else `home`. Pure."""
+    pools = sorted({pool for pool, name in map(split, existing) if name.removesuffix(HELD) == image})
+    if len(pools) > 1:
+        raise ResourceError(
+            f"{image} is in the pools {' and '.join(pools)}; finish its move with site.yml, or rename the copy."
+        )
+    return pools[0] if pools else home
+
+
+def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collection[str] = ()) -> list[Object]:
     """Return the disks of a backup that a VM needs, each with the `image` to make; the first disk last. Pure.
 
-    `home` is the pool for what the inventory doesn't name.
+    A disk that the inventory doesn't name takes the place of the `existing` image, or goes to the pool `home`.
     """
     there = {disk["name"]: disk for disk in manifest["disks"]}
-    disks = wanted["disks"] or [{"name": name, "pool": home} for name in there if name not in STATE]
+    disks = wanted["disks"] or [
+        {"name": name, "pool": pool_with(f"{wanted['name']}.{name}", existing, home)}
+        for name in there
+        if name not in STATE
+    ]
     found = []
     for disk in [*disks, *({"name": name, "pool": home} for name in STATE)]:
         entry = there.get(disk["name"])
@@ -78,6 +93,7 @@ class RestoredVms(RbdResource):
         super().__init__(params)
         self.restic: Restic
         self.home = ""
+        self.existing: list[str] = []
         self.disks: dict[str, list[Object]] = {}
         self.restored: dict[str, Object] = {}
 
@@ -89,9 +105,12 @@ class RestoredVms(RbdResource):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""
+        self.existing = [f"{pool}/{name}" for pool, images in self.pools.homes() for name in images]
         found = {}
         for item in wanted or []:
-            first = (item["disks"] or [{"name": "disk0", "pool": self.home}])[0]
+            first, *_others = item["disks"] or [
+                {"name": "disk0", "pool": pool_with(f"{item['name']}.disk0", self.existing, self.home)}
+            ]
             if f"{item['name']}.{first['name']}" in self.pools.images(first["pool"]):
                 found[item["name"]] = self.restored.get(item["name"], {"name": item["name"]})
         return found
@@ -107,7 +126,7 @@ class RestoredVms(RbdResource):
             # In check mode, before the programs for backups are installed.
             return {"name": wanted["name"], "vm": source, "backup": wanted["point"], "over": wanted["over"]}
         point = choose(self.restic.points(source), source, wanted["point"])
-        disks = disks_to_make(self.restic.manifest(point["id"]), wanted, self.home)
+        disks = disks_to_make(self.restic.manifest(point["id"]), wanted, self.home, self.existing)
         self.disks[wanted["name"]] = disks
         # Before the VM is shut down for it.
         for disk in disks if current is not None else ():

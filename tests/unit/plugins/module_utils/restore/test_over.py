@@ -96,6 +96,16 @@ def test_nothing_takes_the_place_of_disks_that_are_half_replaced(monkeypatch: py
     assert (pools.there, pools.trash) == ({"web1.disk0": "new", "web1.disk1": "new"}, ["old", "old"])
 
 
+@pytest.mark.parametrize("name", ["web1.disk1", f"web1.disk1{HELD}"])
+def test_a_disk_is_replaced_in_the_pool_that_has_it(name: str) -> None:
+    disks = [{"name": disk, "folder": disk, "size": 1, "chunks": []} for disk in reversed(DISKS)]
+    given = ({"disks": disks, "chunk": 1}, WANTED | {"disks": None}, "vms")
+    found = vms.disks_to_make(*given, ["vms/web1.disk0", f"bulk/{name}", "fast/web10.disk0"])
+    assert [disk["image"] for disk in found] == ["bulk/web1.disk1", "vms/web1.disk0"]
+    with pytest.raises(ResourceError, match="in the pools bulk and vms"):
+        vms.disks_to_make(*given, ["vms/web1.disk1", f"bulk/{name}"])
+
+
 def encoded(text: str) -> bytes:
     """Encode a string as Ceph does."""
     return len(text).to_bytes(4, "little") + text.encode()
