@@ -88,7 +88,7 @@ def rescued(site: Site) -> str:
 
 
 def renamed(site: Site) -> str:
-    """Rename that VM, back it up under its new name, destroy its boot sector, and return it to the backup."""
+    """Rename that VM, back it up, destroy its boot sector, move it to another pool, and return it to the backup."""
     hosts = site.tree["vms"]["hosts"]
     hosts[RENAMED] = hosts.pop(TINY)
     boots(site, RENAMED, "from disk", "vm/rename", "-e", f"vm={TINY}", "-e", f"new_name={RENAMED}")
@@ -96,6 +96,14 @@ def renamed(site: Site) -> str:
     site.cluster.ask(f"rbd bench --io-type write --io-size 4K --io-total 4K vms/{RENAMED}.disk0")
     listed = site.succeed("vm/snapshots", "-e", f"vms={RENAMED}")
     held = re.search(r"Together they hold (.*?),", listed)
+    # A new VM with the old name must not get the same UUID.
+    hosts[TINY] = dict(hosts[RENAMED])
+    hosts[RENAMED] |= {"vm_disks": [{"size": "8MiB", "pool": "bulk"}]}
+    site.tree["nodes"]["vars"]["ceph_pools"] = {"vms": {}, "bulk": {}}
+    boots(site, TINY, "from disk", "site")
+    uuids = {site.cluster.on(home(site, vm), f"virsh domuuid {vm}").stdout for vm in (TINY, RENAMED)}
+    expect(len(uuids) == 2, f"{TINY} and {RENAMED} have the same UUID")
+    remove(site, TINY)
     words = ("vm/restore", "-e", f"vm={RENAMED}", "-e", f"over={RENAMED}")
     site.refuse("would keep its network", *words, "-e", "connected=false")
     boots(site, RENAMED, "from disk", *words)

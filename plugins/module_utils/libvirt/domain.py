@@ -15,7 +15,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import LibvirtResource, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import live_facts, parse, to_dict, waiting
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser, new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
@@ -60,6 +60,7 @@ class Domains(LibvirtResource):
         self.live: dict[str, Object] = {}
         self.configured: dict[str, str] = {}
         self.planned: dict[str, Object] = {}
+        self.uuids: set[str] = set()
 
     @cached_property
     def host(self) -> Capabilities | None:
@@ -79,6 +80,7 @@ class Domains(LibvirtResource):
         with explained("list of domains"):
             names = None if wanted is None else {item["name"] for item in wanted}
             domains = {domain.name(): domain for domain in self.connection.listAllDomains()}
+            self.uuids = {domain.UUIDString() for domain in domains.values()}
             states = self.states()
             autostart = self.names(lib.VIR_CONNECT_LIST_DOMAINS_AUTOSTART)
         found = {}
@@ -158,6 +160,8 @@ class Domains(LibvirtResource):
         machine = wanted.get("machine") and current is not None and wanted["machine"] != current["machine"]
         kind = current is not None and self.params.get("domain_type") not in {None, "auto", current["domain_type"]}
         host = self.host if current is None or vlan or machine or kind else None
+        if current is None and not wanted.get("uuid"):
+            wanted = wanted | {"uuid": new_uuid(wanted["name"], self.uuids)}
         return Normaliser(wanted, current, host, self.params).options()
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:

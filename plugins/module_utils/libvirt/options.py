@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 import re
 import uuid
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass
 from functools import lru_cache
 from ipaddress import ip_address
@@ -76,9 +76,10 @@ class Capabilities:
     version: int
 
 
-def new_uuid(name: str) -> str:
-    """The UUID of a new domain, the same on every node."""
-    return str(uuid.uuid5(NAMESPACE, name))
+def new_uuid(name: str, taken: Container[str] = ()) -> str:
+    """The UUID of a new domain, the same on every node. A domain that was renamed may have taken the first choice."""
+    found = str(uuid.uuid5(NAMESPACE, name))
+    return new_uuid(found, taken) if found in taken else found
 
 
 def own_tap(mac: str) -> str:

@@ -211,6 +211,8 @@ class Vms(Domains):
             self.texts, self.node_cpus = registry.read(ioctx)
         self.cib = cli.query()
         self.places = self.find()
+        self.uuids = {text.partition("<uuid>")[2].partition("<")[0] for text in self.texts.values()}
+        self.uuids |= {domain.UUIDString() for there in self.places.defined.values() for domain in there.values()}
         # What is known about nodes that are offline stays.
         self.closed = {name: nodes & self.away for name, nodes in moves.closed_nodes(self.cib).items()}
         # If a VM should be absent, leave a domain of the same name on one node alone: the cluster does not manage it.
@@ -358,7 +360,8 @@ class Vms(Domains):
 
     def whole(self, item: Object, power: str | None) -> Object:
         """Complete the options that Pacemaker always needs; those that are not set keep their present value."""
-        now = DEFAULTS | {"power": "stopped", "uuid": new_uuid(item["name"])} | self.found.get(item["name"], {})
+        now = DEFAULTS | {"power": "stopped", "uuid": new_uuid(item["name"], self.uuids)}
+        now |= self.found.get(item["name"], {})
         if power is not None:
             now["power"] = power
         kept = {

@@ -214,3 +214,11 @@ def test_info_returns_all_or_some(domain: Run, run_module: Run) -> None:
     assert [one["name"] for one in found] == ["web1"]
     assert found[0].pop("xml").startswith("<domain type='test' id=")
     assert found[0] == {key: value for key, value in created.items() if key not in {"changed", "state"}}
+
+
+def test_the_name_of_a_renamed_domain_can_be_used_again(domain: Run, connection: Any) -> None:
+    """The renamed one has kept the UUID that follows from that name."""
+    for old in ("web1-old", "web1-older"):
+        assert domain(**WEB)["changed"]
+        assert not domain(**WEB)["changed"]
+        connection.lookupByName("web1").rename(old)
