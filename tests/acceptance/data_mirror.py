@@ -111,6 +111,9 @@ def mirrored(_site: Site) -> str:
     seconds = west.await_copy()
     west.play("site")
     expect(not west.runs(), f"{VM} runs in both clusters")
+    rename = ("ansible", "nodes", "-i", east.inventory, "-m", "cairn.hci.vm_rename", "-a", f"name={VM} to=other")
+    said = subprocess.run((*rename, "--check"), capture_output=True, text=True, check=False).stdout
+    expect("is mirrored" in said, f"{VM} could be renamed: {said}")
     return f"first copy after {seconds:.0f} s"
 
 

@@ -117,7 +117,18 @@ class VmRenames(FinderResource):
         if there and not self.held(new):
             raise ResourceError(f"{old} can't be renamed, because {new} exists; choose another name.")
         refuse_unfinished(self.connected().pools, self.images.get(old, []))
+        if any(map(self.is_mirrored, self.images.get(old, []))):
+            raise ResourceError(
+                f"{old} is mirrored, and the second cluster would run it under that name. Under its old name, set "
+                "vm_mirror: false, remove it from the other inventory, and run site.yml; then rename it."
+            )
         return [Change("name", old, new, "rename")]
+
+    def is_mirrored(self, path: str) -> bool:
+        """Whether an image has a copy in another cluster, or is one."""
+        pools = self.connected().pools
+        with open_image(pools, path, read_only=True) as image:
+            return bool(image.mirror_image_get_info()["state"] == pools.rbd.RBD_MIRROR_IMAGE_ENABLED)
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Stop the VM, and rename everything in an order in which an interruption leaves nothing that could start."""
