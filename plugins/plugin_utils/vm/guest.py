@@ -115,6 +115,16 @@ def _check_tpm(vm: Machine, there: dict[str, Object], inventory: Inventory) -> I
             yield f"its TPM is only on {node}, where it is off; start it there first ('virsh start {vm.name}')."
 
 
+def check_saved_tpm(vm: Machine, there: dict[str, Object], saved: bool, inventory: Inventory) -> Iterator[str]:
+    """Check that a VM doesn't start without the TPM that is `saved` in the cluster, which only Pacemaker fetches."""
+    starts = not there and not protected(vm, inventory) and vm.get("vm_power") != "stopped"
+    if saved and starts and setting(vm, "vm_tpm"):
+        yield (
+            "its TPM is only in the cluster, and may hold the keys of its disks; run site.yml with vm_power: stopped, "
+            f"then 'python3 /usr/local/lib/cairn/tpm.py fetch {vm.name} $(virsh domuuid {vm.name})' on its node."
+        )
+
+
 def _check_node(vm: Machine, node: Machine) -> Iterator[str]:
     """Check that a node has the processors and the memory that a VM asks for."""
     facts, size = node.facts or {}, vm.get("vm_hugepages")

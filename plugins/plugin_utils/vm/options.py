@@ -340,6 +340,7 @@ def _check_vm(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inve
     yield from _check_login(vm, inventory)
     yield from _check_cpu(vm, there, nodes, inventory)
     yield from guest.check(vm, there, nodes, inventory)
+    yield from guest.check_saved_tpm(vm, there, bool(disk_pools(vm, {"name": guest.TPM}, inventory)), inventory)
 
 
 def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:

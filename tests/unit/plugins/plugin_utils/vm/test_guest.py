@@ -101,3 +101,12 @@ def test_a_vm_does_not_leave_its_tpm_behind(windows: dict[str, Any], world: Any)
         f"its TPM is on node1, and may hold the keys of its disks; copy /var/lib/libvirt/swtpm/{UUID}" in found
         for found in world.judge()[0]
     )
+
+
+def test_a_vm_that_is_bound_to_a_node_does_not_start_without_its_tpm(windows: dict[str, Any], world: Any) -> None:
+    windows["vm_node"] = "node2"
+    for facts in world.facts.values():
+        facts["images"] = {"vms/web1.tpm": 1024**2}
+    assert any("its TPM is only in the cluster" in found for found in world.judge()[0])
+    windows["vm_power"] = "stopped"
+    assert world.judge()[0] == []
