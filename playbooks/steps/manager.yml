@@ -8,10 +8,13 @@
     manager_is_skipped: >-
       {{ vm_state | default('present') == 'absent' or vm_power | default('running') != 'running' and manager_renew_age is not defined
          or ansible_check_mode and manager_vm[inventory_hostname] is defined and manager_vm[inventory_hostname].defined_on | length == 0 }}
+    # After a failed check, the console would refuse changes of the cluster. A playbook that imports site.yml must finish its work.
+    manager_may_fail: "{{ ansible_check_mode or _site_is_a_step is defined }}"
   tasks:
     - name: Set up the manager
       tags: manager
       when: not manager_is_skipped
+      ignore_unreachable: "{{ manager_may_fail }}"
       block:
         - name: Copy this run's key for digests
           ansible.builtin.set_fact:
@@ -34,7 +37,4 @@
             msg: >-
               The cluster is ready, but its manager {{ inventory_hostname }} is not. "{{ ansible_failed_task.name }}" failed:
               {{ ansible_failed_result.msg | default('no answer') | regex_replace('[.]+$') }}. Fix that and run this again.
-          failed_when:
-            - ansible_failed_task.action != 'cairn.hci.node_info' or manager_renew_age is defined
-            - not ansible_check_mode # The console would refuse changes of the cluster.
-            - _site_is_a_step is not defined # The importing playbook must finish its work.
+          failed_when: not manager_may_fail and (ansible_failed_task.action != 'cairn.hci.node_info' or manager_renew_age is defined)

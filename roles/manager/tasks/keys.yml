@@ -6,6 +6,9 @@
   delegate_to: "{{ item }}"
   delegate_facts: true
   become: true
+  register: _manager_store
+  # One that doesn't answer would keep the old key.
+  failed_when: _manager_store is failed and manager_renew_age is defined
   when:
     - hostvars[item].cairn_node is not defined
     - cairn_plan.vms[item].defined_on | default([]) | length > 0 and cairn_plan.vms[item].state == 'present'

@@ -72,11 +72,12 @@ def test_a_host_that_does_not_answer_does_not_end_the_run_here(play: Play, group
     assert play("playbooks/steps/inventory.yml", hosts | {group: {"hosts": {"away": AWAY}}}, {}).status == 0
 
 
-def test_a_manager_that_can_not_be_set_up_fails_the_run(play: Play) -> None:
+@pytest.mark.parametrize("lenient", [(), ("--check",), ("-e", "_site_is_a_step=true")])
+def test_a_manager_that_can_not_be_set_up_fails_the_run(play: Play, lenient: tuple[str, ...]) -> None:
     """Otherwise, a user could keep the access that a successful run seems to have taken away."""
     old = json.dumps({"cairn_node": {"release": "bookworm", "distribution_name": "Debian 12"}})
-    done = play("playbooks/steps/manager.yml", HOSTS, {}, "-e", PLANNED, "-e", old)
-    assert done.status != 0
+    done = play("playbooks/steps/manager.yml", HOSTS, {}, "-e", PLANNED, "-e", old, *lenient)
+    assert bool(done.status) != bool(lenient)
     assert "The cluster is ready, but its manager console is not." in done.words
 
 
