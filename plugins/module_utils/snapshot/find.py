@@ -64,6 +64,10 @@ class FoundVm:
     domain: Any = None
     managed: bool = False
 
+    def including(self, images: Iterable[str]) -> FoundVm:
+        """Return the VM with these images, too, even if they are detached."""
+        return replace(self, images=tuple(dict.fromkeys((*self.images, *images))))
+
 
 def disks_in(text: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the RBD images that a domain writes to, and its other writable disks."""

@@ -163,7 +163,8 @@ class Rollback:
         if self.is_whole(name):
             saved = f"rollback-{utc_time()[:19].replace('T', '-').replace(':', '')}"
             reason = f"Before the rollback to {snapshot['name']}"
-            take(self.finder, self.finder.get(name), saved, kind="rollback", by=self.params["by"] or "", reason=reason)
+            vm = self.finder.get(name).including(paths)
+            take(self.finder, vm, saved, kind="rollback", by=self.params["by"] or "", reason=reason)
         hold_images(self.pools, paths)
         for path in paths:
             return_image(self.pools, path + HELD, snapshot["name"])

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import rollback
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 from ....ceph import rbd
 from ..pools import Pools
@@ -36,3 +37,16 @@ def test_a_second_cluster_gets_all_that_a_rollback_has_changed(
     pools: Any = SimpleNamespace(rbd=rbd)
     rollback.return_image(pools, "vms/web1.disk0", "good")
     assert did == ["good", *(["map"] if rebuilt else [])]
+
+
+def test_a_detached_disk_is_saved_before_it_is_rolled_back(monkeypatch: pytest.MonkeyPatch) -> None:
+    disks = ["vms/web1.disk0", "vms/web1.disk1"]
+    saved: list[str] = []
+    pools = Pools(vms={"web1.disk0": "a", "web1.disk1": "b"})
+    finder: Any = SimpleNamespace(pools=pools, get=lambda name: FoundVm(name, "", (disks[0],)))
+    monkeypatch.setattr(rollback, "take", lambda _finder, vm, _name, **_notes: saved.extend(vm.images))
+    for step in ("hold_images", "return_image", "let_start"):
+        monkeypatch.setattr(rollback, step, lambda *_given: None)
+    snapshot = {"vm": "web1", "name": "good", "disks": disks}
+    rollback.Rollback(finder, {"by": ""}, [snapshot]).roll_back("web1", snapshot)
+    assert saved == disks
