@@ -108,7 +108,10 @@ def mirrored(_site: Site) -> str:
     # West only creates the VM as a copy if east answers.
     west.play("site", "-e", "vm_state=absent")
     east.play("site")
+    # Like a disk that was taken out of vm_disks. It must not stand in the way of any later step.
+    east.ask(f"rbd create --size 4M vms/{VM}.data")
     seconds = west.await_copy()
+    wait(lambda: [] if f"{VM}.data" in west.ask("rbd ls vms") else ["west lacks the detached disk"], COPY_SECONDS)
     west.play("site")
     expect(not west.runs(), f"{VM} runs in both clusters")
     rename = ("ansible", "nodes", "-i", east.inventory, "-m", "cairn.hci.vm_rename", "-a", f"name={VM} to=other")

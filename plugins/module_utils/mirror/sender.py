@@ -47,6 +47,8 @@ class Mirror:
 
     def send(self, vm: FoundVm, disks: list[Held]) -> str | None:
         """Copy a VM to the other cluster if that is due. Return the newest point that it has there."""
+        # A VM only changes sides with all its disks.
+        vm = vm.including(f"{self.settings['pool']}/{disk.image}" for disk in disks)
         if outside := [path for path in vm.images if split(path)[0] != self.settings["pool"]] or vm.local:
             raise ResourceError(f"its disk {outside[0]} is not in the pool {self.settings['pool']}; move it there")
         refuse_unfinished(self.pools, vm.images)
