@@ -32,7 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.disk_file import
     mounted,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository, open_disk
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository, open_disk, read_manifest
 
 # Seconds to copy everything.
 LONG = 86400
@@ -215,10 +215,12 @@ def main(words: list[str]) -> int:
     missing = []
     with closing(Repository(restic)) as repository:
         ident = choose(restic.points(vm), vm, point or None)["id"]
+        backup = repository.backup(ident)
+        folders = {disk["name"]: disk["folder"] for disk in read_manifest(backup)["disks"]}
         if options.to:
             options.to.mkdir(parents=True, exist_ok=True)
         with (
-            closing(open_disk(repository.backup(ident), options.disk)) as disk,
+            closing(open_disk(backup, folders.get(options.disk, options.disk))) as disk,
             mounted(disk) as file,
             file_systems(file, options.trust) as systems,
         ):

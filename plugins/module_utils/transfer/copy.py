@@ -8,6 +8,8 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
+
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD, open_image, split
@@ -50,4 +52,4 @@ class Copy(DiskMove):
         with open_image(self.finder.pools, first) as image:
             for key, value in list(image.metadata_list()):
                 if key.startswith((RECORD, DEFINITION)) and self.old in value:
-                    image.metadata_set(key, value.replace(self.old, self.new))
+                    image.metadata_set(key, re.sub(f"(?<=['\"]){re.escape(self.old)}(?=['\"])", self.new, value))

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD
+from ansible_collections.cairn.hci.plugins.module_utils.transfer import copy
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 
 WANTED: dict[str, Any] = {"name": "web1", "disks": [{"name": "disk0", "pool": "fast", "image": "web1.disk0"}]}
@@ -55,3 +59,13 @@ def test_a_snapshot_that_somebody_took_is_not_lost() -> None:
     with pytest.raises(ResourceError, match="its snapshot before-upgrade would be lost: stop the VM"):
         plan(vm(old, snapshots=["before-upgrade"]))
     assert len(plan(vm(old, snapshots=["before-upgrade"], running=False))) == 1
+
+
+def test_snapshots_only_follow_the_disk_that_has_moved(monkeypatch: pytest.MonkeyPatch) -> None:
+    notes = {RECORD: '["vms/a.data", "vms/a.data2"]', DEFINITION: "<source name='vms/a.data'/>"}
+    image = SimpleNamespace(metadata_list=notes.items, metadata_set=notes.__setitem__)
+    monkeypatch.setattr(copy, "open_image", lambda _pools, _path: nullcontext(image))
+    found = SimpleNamespace(pools=None, images=["vms/a.data"])
+    move: Any = SimpleNamespace(finder=found, vm=found, old="vms/a.data", new="fast/a.data")
+    copy.Copy.correct_records(move)
+    assert list(notes.values()) == ['["fast/a.data", "vms/a.data2"]', "<source name='fast/a.data'/>"]
