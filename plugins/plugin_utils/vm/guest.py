@@ -109,7 +109,8 @@ def _check_tpm(vm: Machine, there: dict[str, Object], inventory: Inventory) -> I
         if vm.get("vm_node") and vm.get("vm_node") != node and not domain["active"]:
             yield (
                 f"vm_node: its TPM is on {node}, and may hold the keys of its disks; copy {folder} to "
-                f"{vm.get('vm_node')}, then run 'virsh undefine --keep-nvram --keep-tpm {vm.name}' on {node}."
+                f"{vm.get('vm_node')}, and define it there from 'virsh dumpxml --security-info {vm.name}', which has "
+                f"its UUID. Then run 'virsh undefine --keep-nvram --keep-tpm {vm.name}' on {node}."
             )
         elif protected(vm, inventory) and not domain["active"]:
             yield f"its TPM is only on {node}, where it is off; start it there first ('virsh start {vm.name}')."
