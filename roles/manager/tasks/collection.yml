@@ -11,6 +11,12 @@
     path: "{{ manager_collection }}"
     state: directory
     mode: "0755"
+  register: _manager_directory
+
+# The rest can't be predicted without the directory and the service's user.
+- name: End the check of a new manager
+  ansible.builtin.meta: end_host
+  when: ansible_check_mode and _manager_directory is changed
 
 - name: Unpack the collection
   ansible.builtin.unarchive:
