@@ -38,7 +38,7 @@ def test_a_status_without_any_answer_is_an_error(tmp_path: Path) -> None:
     address = {"ansible_host": "127.0.0.1", "ansible_port": 9}
     silent = {"nodes": {"hosts": {"node1": None, "node2": None}, "vars": address}}
     done = run_playbook(tmp_path, silent, [{"import_playbook": "cairn.hci.status"}], fails=True)
-    assert "DOES NOT ANSWER" in done.stdout
+    assert "does not answer over SSH" in " ".join(done.stdout.split())
     assert "None of node1, node2 answers" in done.stdout
 
 
