@@ -317,7 +317,8 @@ def test_takeovers(node: str, takeover: str, sender: str) -> None:
 
 def test_a_flood_harms_only_its_vm(node: str) -> None:
     """Each VM has a part of the memory for questions."""
-    rules = ruleset().replace("size 524288", "size 9000")
+    # The rate shrinks with the memory, or a flood on a busy machine would be slow enough to fill it.
+    rules = ruleset().replace("size 524288", "size 9000").replace("1000/second", "17/second")
     run("ip", "netns", "exec", f"node-{os.getpid()}", "nft", "-f", "-", stdin=rules)
     with opened("bound", node, socket.SOCK_RAW, 2) as flood:
         flood.bind(("eth0", 0))
