@@ -311,6 +311,8 @@ releases:
         for. They used to wait for an hour in silence.
       - The addresses of a node in corosync.conf no longer follow ``ansible_host``,
         which may be in another network or behind NAT.
+      - The operator's playbooks fail if the inventory has no nodes. They used to
+        succeed without doing anything.
       - Two nodes with swapped ``ansible_host``, and a node of the cluster under another
         name, are refused. They used to get each other's hostname and storage address.
       - Without high availability, a new node could get the storage address of a running
@@ -395,6 +397,13 @@ releases:
       - The tests of storage VMs on three nodes last passed before this release. Those
         that lead from empty servers to a cluster have never run to their end. ``docs/tests.md``
         has the details.
+      - backup - Backups belong to a name. A new VM with the name of an earlier one
+        expires that VM's backups like its own.
+      - backup - The TPM of a VM that isn't highly available is not in its backups.
+      - network - A VM on a bridge loses its security groups if it is deleted from
+        the inventory, but keeps running.
+      - vm - If a renamed VM is recreated from its disks, a backup or a mirror, cloud-init
+        repeats its first boot.
       major_changes:
       - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
         and a cluster can grow from one server while its VMs run.
@@ -542,6 +551,7 @@ releases:
     - fixes.yml
     - late-network.yml
     - porting.yml
+    - reviews.yml
     - security.yml
     - summary.yml
     modules:
