@@ -58,6 +58,12 @@ def read(cluster: Cluster) -> dict[int, Object]:
     }
 
 
+def device_size(cluster: Cluster, ident: int) -> int:
+    """Return the size with which an OSD has started. `osd df` has 0 while it is out, or the size of its last disk."""
+    found = cluster.command({"prefix": "osd metadata", "id": ident})
+    return int(found["bluestore_bdev_size"]) + int(found.get("bluefs_db_size", 0))
+
+
 def answered(cluster: Cluster, prefix: str, ids: Iterable[int]) -> Object:
     """Return the manager's answer about OSDs; empty if the command fails, which is how the manager says no."""
     try:
@@ -109,6 +115,8 @@ class CephOsdMap(CephResource):
         if leaving and any(item.get("state") == "absent" for item in wanted or []) and not judged["safe"]:
             wait(lambda: bool(judge(self.cluster, ids, osds)["safe"]), NEWS)
             judged = judge(self.cluster, ids, osds)
+        for ident in ids & {int(item["id"]) for item in wanted or [] if item.get("by_size")}:
+            osds[ident]["size"] = device_size(self.cluster, ident)
         return {str(ident): osds[ident] | judged for ident in sorted(ids)}
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:

@@ -25,10 +25,10 @@ def missing_osds(device: Object, wanted: Object, fsid: str | None, osds: dict[st
     return max(0, (wanted.get("per_device") or max(1, len(kept))) - len(kept))
 
 
-def with_databases(found: Iterable[Object], fsid: str | None, gone: Collection[int]) -> int:
-    """Count the OSDs on some devices that have a database elsewhere, even a lost one, except those in `gone`."""
+def count_osds(found: Iterable[Object], fsid: str | None, gone: Collection[int]) -> int:
+    """Count the OSDs on some devices except those in `gone`. All need a share, also those without a database yet."""
     osds = [osd for device in found for osd in selection.finished(device, fsid, None)]
-    return len({osd["osd_uuid"] for osd in osds if osd["db"] and osd["id"] not in gone})
+    return len({osd["osd_uuid"] for osd in osds if osd["id"] not in gone})
 
 
 def databases(
@@ -52,7 +52,7 @@ def databases(
             db.db_verdict(found[path], fsid, group[0].get("wipe") or [])
         new = {item["device"]: missing_osds(found[item["device"]], item, fsid, osds) for item in group}
         others = (block_device.describe(path) for path in block_device.disks_and_partitions()) if ids else ()
-        slots = max(sum(item.get("per_device") or 1 for item in group), with_databases(others, fsid, ids) + len(ids))
+        slots = max(sum(item.get("per_device") or 1 for item in group), count_osds(others, fsid, ids) + len(ids))
         size = parse_size(group[0]["db_size"], "ceph_osd_db_size") if group[0].get("db_size") else None
         capacities = {path: db.db_capacity(found[path], osds, ids) for path in paths}
         places = db.allocate(capacities, slots, sum(new.values()), size)

@@ -179,7 +179,15 @@ class Monitors:
         self.asked.append(command["prefix"])
         osd = {"osd": 3, "uuid": "new", "up": 1, "in": 1, "state": ["exists", "up"]}
         answers = {"osd df": {"nodes": []}, "osd dump": {"osds": [osd]}, "config-key dump": self.keys}
+        answers["osd metadata"] = {"bluestore_bdev_size": str(2 << 40), "bluefs_db_size": str(1 << 38)}
         return answers.get(command["prefix"])
+
+
+def test_a_new_osd_is_weighted_before_it_has_reported_its_usage(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(f"{CephOsdMap.__module__}.judge", lambda *_arguments: {})
+    resource, wanted = CephOsdMap(CONNECTION), WANTED | {"by_size": True}
+    monkeypatch.setattr(resource, "cluster", Monitors({}))
+    assert [change.after for change in resource.plan(resource.read([wanted])["3"], wanted)] == [2.25]
 
 
 @pytest.mark.parametrize(

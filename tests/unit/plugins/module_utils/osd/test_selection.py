@@ -257,10 +257,10 @@ def test_the_database_of_what_is_replaced_makes_room() -> None:
     assert db.db_capacity(fast, {}, [3]) == (80 * EXTENT, 80 * EXTENT)
 
 
-def test_osds_that_have_lost_their_database_count() -> None:
+def test_osds_that_have_no_database_yet_or_have_lost_it_count() -> None:
     disks = [device(path, **lvm(volume(osd=path, db=True))) for path in ("/dev/sda", "/dev/sdb")]
-    assert volumes.with_databases([*disks, device(**lvm(OURS)), device()], FSID, []) == 2
-    assert volumes.with_databases(disks, FSID, [3]) == 0
+    assert volumes.count_osds([*disks, device(**lvm(OURS)), device()], FSID, []) == 3
+    assert volumes.count_osds(disks, FSID, [3]) == 0
 
 
 @pytest.mark.parametrize(
