@@ -181,8 +181,6 @@ def _external_problems(inventory: Inventory, external: Object) -> Iterator[str]:
     for name, pool in (inventory.cluster("ceph_pools") or {}).items():
         if any(value is not None for value in pool.values()):
             yield f"ceph_pools.{name}: with ceph_external, Ceph's administrator manages the pool; write {name}: {{}}."
-    for name in sorted(inventory.image_pools - set(external["pools"])):
-        yield f"ceph_pools: {name} still has images; keep it until they are moved or removed."
 
 
 def _client_problems(node: Machine) -> Iterator[str]:

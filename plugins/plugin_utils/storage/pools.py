@@ -283,6 +283,8 @@ class PoolPlan:
                 yield f"The pool {name} goes from {now['size']} to {pool['size']} copies."
             if (pool["size"], pool["min_size"]) == (2, 1) or (pool.get("erasure") or "").endswith("+1"):
                 yield f"The pool {name} has no redundancy while a node is down; a disk that fails then loses data."
+            if pool["size"] == pool["min_size"] > 1 and not pool.get("erasure"):
+                yield f"The pool {name} needs all {pool['size']} copies, so its VMs wait while a node is down."
             if self.inventory.across_domains and not (rule and rule.across == ZONE):
                 yield f"ha_survive does not cover the pool {name}, which has its own rule or failure domain."
 

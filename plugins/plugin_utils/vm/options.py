@@ -271,8 +271,21 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
             )
 
 
+def dropped_pools(inventory: Inventory) -> list[str]:
+    """The pools that VMs need although the inventory lacks them. Guests only have access to declared ones."""
+    declared = {*(inventory.cluster("ceph_pools") or {}), *pools(inventory)}
+    images, vms = [image.split("/", 1) for image in known_images(inventory)], homes(inventory)
+    # Other pools may have copies that somebody has made by hand.
+    safe = {name for pool, name in images if pool in declared}
+    needed = {pool for pool, name in images if name.rpartition(".")[0] in vms and name not in safe}
+    needed |= inventory.image_pools & {node.ha.get("pool") for node in inventory.nodes.values()}
+    return sorted((inventory.image_pools if inventory.cluster("ceph_external") else needed) - declared)
+
+
 def check_pools(inventory: Inventory, problems: Problems) -> None:
     """Check that no pool with images is removed, and that VMs have a pool for their disks."""
+    for name in dropped_pools(inventory):
+        problems.add("", f"ceph_pools: {name} still has images; list it until they are moved or removed.")
     for name, pool in (inventory.cluster("ceph_pools") or {}).items():
         held = [image.partition("/")[2] for image in known_images(inventory) if image.startswith(f"{name}/")]
         if pool.get("state") == "absent" and held and not pool.get("force"):

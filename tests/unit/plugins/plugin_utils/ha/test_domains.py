@@ -175,3 +175,20 @@ def test_the_first_pool_stays_the_first(cluster: Any) -> None:
     cluster.facts["node1"]["ha"]["pool"] = "vms"
     cluster.nodes["ceph_pools"] = {"archive": {}, "vms": {}}
     assert "vms has the definitions of the VMs" in cluster.judge()[0][0]
+
+
+@pytest.mark.parametrize(
+    ("image", "refused"),
+    [("vms/web1.disk0", True), ("vms/undeclared.disk0", True), ("old/db1.data", True), ("own/x", False)],
+)
+def test_a_pool_with_disks_stays_in_the_inventory(cluster: Any, image: str, refused: bool) -> None:
+    """The guests would lose their access to it."""
+    for facts in cluster.facts.values():
+        facts["images"], facts["ha"]["pool"] = {image: 1}, "vms"
+    cluster.nodes["ceph_pools"] = {"fast": {}}
+    assert ("still has images" in "".join(cluster.judge()[0])) == refused
+
+
+def test_a_pool_that_needs_all_of_its_copies_is_announced(cluster: Any) -> None:
+    cluster.nodes["ceph_copies"] = 2
+    assert "its VMs wait while a node is down" in cluster.plan()["ceph"]["notes"][0]
