@@ -69,6 +69,9 @@ def find_away(inventory: Inventory, mirror: Object, problems: Problems) -> None:
     here = next((from_facts(one["here"]) for one in seen if one["here"] is not None), {})
     answers = [one["there"].get(mirror["peer"]) for one in seen]
     there = next((from_facts(one) for one in answers if one is not None), None)
+    owners = {disk.site for disks in here.values() for disk in disks if not disk.copy}
+    for name in sorted(owners - {"", mirror["site"], mirror["peer"]}):
+        problems.add("", f"mirror_sites: disks here belong to {name}, and their VMs would stop; keep that name.")
     for vm in inventory.ordinary_vms():
         disks = here.get(vm.name, [])
         if there is None and vm.get("vm_mirror") and not disks:

@@ -96,3 +96,11 @@ def test_a_new_vm_needs_an_answer_of_the_other_cluster(east: Any) -> None:
 def test_what_is_refused(east: Any, changes: Any, words: str) -> None:
     east.nodes |= changes
     assert words in "\n".join(east.judge()[0])
+
+
+@pytest.mark.parametrize("vm", ["web1", "undeclared"])
+def test_a_cluster_keeps_the_name_that_its_disks_know(east: Any, vm: str) -> None:
+    """It would take its own VMs for those of another cluster, and cut their power."""
+    seen(east, {vm: [disk(vm, "east", 1)]}, {})
+    east.nodes["mirror_sites"] = {"berlin": SITES["east"], "west": SITES["west"]}
+    assert "belong to east" in "".join(east.judge()[0])
