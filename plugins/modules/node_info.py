@@ -152,6 +152,7 @@ node:
       lists on the server, and the fields that M(cairn.hci.outdated_info) returns.
     - C(uploads) is true if an interrupted run has left images behind. C(ovn_databases) is true if the server has the
       databases of the guest networks, and C(ovn_left) if it still has their files although it has left their clusters.
+    - C(protected) contains the interfaces of VMs that have security groups on bridges.
     - C(unreachable_sources) is empty unless packages are missing.
     - C(unreachable_urls) contains the reason for each of O(urls) that can't be downloaded.
     - C(clock_offset) is the server's clock minus the controller's, in seconds. C(clock_error) is the uncertainty of
@@ -251,7 +252,7 @@ node:
     cpu_models: [qemu64, Haswell-noTSX-IBRS, Broadwell-noTSX-IBRS]
     domains:
       - {name: web1, uuid: 6b4e1c1e-3b0c-5d3e-8a43-111111111111, memory: 2147483648, vcpus: 2, active: true,
-         paused: false, isolated: false}
+         transient: true, paused: false, isolated: false}
     ha:
       nodes: {node1: 1, node2: 2, node3: 3}
       links: {node1: [10.10.0.1, 192.0.2.11]}
@@ -272,6 +273,7 @@ node:
     uploads: false
     ovn_databases: false
     ovn_left: false
+    protected: []
     services:
       libvirtd.service: {enabled: true, running: true, ready: true, since: 1763680000}
     missing_packages: []
@@ -401,6 +403,7 @@ def facts(params: Object) -> Object:
         "links": links.report() if thorough else None,
         "updates": node_updates.due_updates(system["kernel"]) if params["updates"] else None,
         **managed.leavings(),
+        "protected": managed.protected(),
         "services": services,
         **installed,
         "unreachable_urls": node_sources.unreachable_urls(params["urls"]),

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import json
 from pathlib import Path, PurePosixPath
 
 from ansible_collections.cairn.hci.plugins.module_utils import config_file
@@ -23,6 +24,7 @@ UPLOADS = Path("/var/tmp/cairn.hci")
 OVN_DATABASE = Path("/var/lib/ovn/ovnsb_db.db")
 # The end of the file of a server that has left its cluster for good.
 OVN_LEFT = b'"note":"left"}\n'
+PROTECTED = Path("/etc/cairn/protection.json")
 PATTERNS = (
     "/etc/apt/apt.conf.d/*cairn*",
     "/etc/cairn/*",
@@ -116,6 +118,14 @@ def leavings() -> Object:
     there = OVN_DATABASE.exists()
     left = there and OVN_DATABASE.read_bytes().endswith(OVN_LEFT)
     return {"uploads": UPLOADS.exists(), "ovn_databases": there and not left, "ovn_left": left}
+
+
+def protected() -> list[Object]:
+    """The interfaces of VMs that this node's rules protect."""
+    try:
+        return list(json.loads(PROTECTED.read_bytes()))
+    except (OSError, ValueError):
+        return []
 
 
 def digest(key: str, text: str) -> str:

@@ -17,11 +17,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import sam
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, answers
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 FAMILIES = {4: "ip", 6: "ip6"}
+KEPT = ("vm", "mac", "tap", "network", "groups", "isolated", "floating")
 
 
 def protected_interfaces(inventory: Inventory, networks: VmNetworks) -> list[Object]:
@@ -34,7 +35,23 @@ def protected_interfaces(inventory: Inventory, networks: VmNetworks) -> list[Obj
                 cidrs = networks[nic["network"]].cidrs if nic["isolated"] else []
                 same = same_host(str(ip.interface(str(own), vm.name).ip), cidrs) if own else []
                 found.append({"vm": vm.name, "addresses": [ip.parse(one, vm.name) for one in same]} | nic)
-    return sorted(found, key=lambda nic: str(nic["mac"]))
+    by_mac = {nic["mac"]: nic for nic in [*undeclared_interfaces(inventory, networks), *found]}
+    return [by_mac[mac] for mac in sorted(by_mac)]
+
+
+def undeclared_interfaces(inventory: Inventory, networks: VmNetworks) -> Iterator[Object]:
+    """What the nodes protect of VMs outside the inventory, such as clones. That lasts until the VM is surely gone."""
+    seen = answers(inventory)
+    nics = [nic for facts in seen for nic in facts.get("protected") or [] if nic["vm"] not in inventory.vms]
+    if not nics:
+        return
+    taken = {nic["mac"] for vm in inventory.present() for nic in vm_options.vm_nics(vm, networks)}
+    unknown = all(facts.get("images") is None for facts in seen)
+    there = {image.partition("/")[2].rpartition(".")[0] for image in vm_options.known_images(inventory)}
+    there.update(vm_options.homes(inventory))
+    for nic in nics:
+        if (unknown or nic["vm"] in there) and nic["mac"] not in taken:
+            yield nic | {"addresses": [ip.parse(one, nic["vm"]) for one in nic["addresses"]]}
 
 
 def with_members_outside(groups: dict[str, list[Object]], nics: list[Object]) -> dict[str, list[Object]]:
@@ -116,6 +133,10 @@ def protection_of(nics: list[Object], groups: dict[str, list[Object]], overlays:
     if not members and not overlays:
         return None
     return {
+        # The nodes keep these, and report them to the next run.
+        "interfaces": [
+            {key: nic.get(key) for key in KEPT} | {"addresses": list(map(str, nic["addresses"]))} for nic in members
+        ],
         "members": [nic["mac"] for nic in members],
         "addresses": matches("daddr", {address for nic in members for address in nic["addresses"]}),
         "groups": {

@@ -8,6 +8,8 @@
           - path: /etc/cairn/protection.nft
             content: "{{ lookup('ansible.builtin.template', 'protection.nft.j2') }}"
             unit: cairn-protection.service
+          - path: /etc/cairn/protection.json
+            content: "{{ cairn_plan.protection.interfaces | to_json }}"
           - path: /etc/systemd/system/cairn-protection.service
             content: "{{ lookup('ansible.builtin.file', 'cairn-protection.service', rstrip=false) }}"
           # Its first start empties the ruleset, too, but doesn't start a unit that already runs.
@@ -41,3 +43,4 @@
           - {path: /etc/systemd/system/cairn-protection.service, state: absent}
           - {path: /etc/systemd/system/nftables.service.d/cairn-protection.conf, state: absent}
           - {path: /etc/cairn/protection.nft, state: absent}
+          - {path: /etc/cairn/protection.json, state: absent}

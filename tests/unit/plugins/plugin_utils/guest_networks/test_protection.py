@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
+
+import pytest
 
 
 def test_without_groups_there_is_nothing_to_do(world: Any) -> None:
@@ -54,3 +57,17 @@ def test_overlays_are_protected_if_there_is_a_storage_network(world: Any) -> Non
     assert world.plan()["protection"]["overlays"] == {"peers": "ip saddr { 10.10.0.0/24 }", "vnis": [7]}
     del world.nodes["network_storage"]
     assert world.plan()["protection"] is None
+
+
+@pytest.mark.parametrize(("images", "kept"), [({"vms/web1.disk0": 1}, True), (None, True), ({}, False)])
+def test_a_vm_outside_the_inventory_stays_protected_while_it_exists(world: Any, images: Any, kept: bool) -> None:
+    """Clones and restored VMs are in the inventory for one run only. Without `images`, Ceph does not answer."""
+    world.nodes["network_security_groups"] = {"web": {"allow": ["tcp/80"], "antispoofing": True}}
+    world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["web"]}]
+    before = world.plan()["protection"]
+    for facts in world.facts.values():
+        facts |= {"protected": json.loads(json.dumps(before.get("interfaces"))), "images": images}
+    world.hosts["web1"]["vm_nics"] = [{"network": "lan"}]
+    assert world.plan()["protection"] is None
+    world.groups["vms"].remove("web1")
+    assert world.plan()["protection"] == (before if kept else None)
