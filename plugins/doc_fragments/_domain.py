@@ -313,8 +313,9 @@ options:
       - What to do if a change takes effect only after a restart, which is a new start of the domain, not a reboot of
         the guest.
       - V(never) returns C(restart_required). V(allowed) shuts the guest down cleanly and starts it again.
+      - V(later) is like V(never), but less memory and all changes of O(nics) wait for the restart, too.
     type: str
-    choices: [never, allowed]
+    choices: [never, later, allowed]
     default: never
   shutdown_timeout: &shutdown_timeout
     description: Seconds to wait for a clean shutdown.

@@ -42,11 +42,13 @@ def plan(current: Object | None, live: Object | None, wanted: Object) -> list[Ch
     if current is None:
         return create(wanted, ignore=HOW)
     stays = None if wanted.get("power") == "stopped" else live
+    later = stays is not None and wanted.get("restart") == "later"
     changes = [
         *scalars(current, stays, wanted),
         *plan_disks(current, stays, wanted),
-        *plan_nics(current, stays, wanted),
+        *plan_nics(current, None if later else stays, wanted),
     ]
+    changes = [replace(change, restart=True) if later and disturbs(change) else change for change in changes]
     changes = limited_to_ports(changes, current, stays)
     if stays is not None and wanted.get("restart") == "allowed":
         changes = with_restart(changes, current)
@@ -55,6 +57,13 @@ def plan(current: Object | None, live: Object | None, wanted: Object) -> list[Ch
             verb = POWER_VERBS[wanted[field]] if field == "power" else "update"
             changes.append(Change(field, current[field], wanted[field], verb))
     return changes
+
+
+def disturbs(change: Change) -> bool:
+    """Whether a change can cut a guest off, or make it run out of memory."""
+    if change.field == "memory":
+        return parse_size(change.after) < parse_size(change.before)
+    return change.field.startswith("nics.")
 
 
 def with_restart(changes: list[Change], current: Object) -> list[Change]:

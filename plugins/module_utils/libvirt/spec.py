@@ -73,7 +73,7 @@ DOMAIN: Object = {
     "vnc": {"type": "raw"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "power": {"type": "str", "choices": ["running", "stopped", "paused", "crashed", "suspended"]},
-    "restart": {"type": "str", "choices": ["never", "allowed"], "default": "never"},
+    "restart": {"type": "str", "choices": ["never", "later", "allowed"], "default": "never"},
     "shutdown_timeout": {"type": "int", "default": SHUTDOWN_TIMEOUT},
     "force_after": {"type": "bool", "default": False},
 }

@@ -204,7 +204,7 @@ class VmPlan:
             # A systemd unit on the node starts it before everything that needs it.
             "autostart": False,
             # site.yml runs on all nodes at once; rolling_reboot.yml asks Ceph first.
-            "restart": "never",
+            "restart": "later",
         }
         return {
             "node": node.name,

@@ -253,6 +253,8 @@ def _check_room(vm: Machine, node: Machine, inventory: Inventory) -> Iterator[st
         yield f"vm_nics: the VM has no interface in {link}, which leads to Ceph's network; add {{network: {link}}}."
     elif nics[0].get("address") == "dhcp" or (not nics[0].get("address") and not vm.address):
         yield f"vm_nics: the address in {link}, Ceph's network, must not change; set a fixed one."
+    elif nics[0].get("groups"):
+        yield f"vm_nics: security groups in {link}, Ceph's network, could cut off its OSDs; remove them."
 
 
 def wanted_local_images(inventory: Inventory) -> list[str]:

@@ -187,6 +187,13 @@ def test_a_grown_disk_is_reported_only_to_a_running_domain() -> None:
     assert steps(OFF, None, **wanted) == []
 
 
+def test_restart_later_takes_nothing_from_a_running_guest() -> None:
+    less: dict[str, Any] = {"memory": "512MiB", "nics": []}
+    assert [waits for *_step, waits in steps(CONFIG, LIVE, **less, restart="later")] == [True, True]
+    assert steps(CONFIG | less, LIVE, **less, restart="later") == []
+    assert steps(CONFIG, LIVE, vcpus=3, restart="later") == [("vcpus", "update", False)]
+
+
 def test_restart_allowed_restarts_once() -> None:
     found = plan(CONFIG, LIVE, {"name": "web1", "cpu_model": "EPYC", "vcpus": 3, "restart": "allowed"})
     assert [(c.field, c.action, c.restart) for c in found] == [

@@ -66,7 +66,7 @@ def test_the_plan(storage: Any) -> None:
     assert (domain["vcpus"], domain["memory"], domain["pci_devices"]) == (2, "5952MiB", ["0000:03:00.0"])
     assert domain["disks"] == [{"name": "disk0", "file": "/var/lib/libvirt/images/store1.qcow2"}]
     assert domain["cloud_init"] == {"file": "/var/lib/libvirt/images/store1.seed.iso"}
-    assert (domain["autostart"], domain["restart"]) == (False, "never")
+    assert (domain["autostart"], domain["restart"]) == (False, "later")
     assert store["upload"]["path"] == store["image"]["source"]
     assert store["seed"]["network_config"]["ethernets"]["nic1"]["addresses"] == ["10.10.0.101/24"]
 
@@ -305,3 +305,9 @@ CASES: dict[str, tuple[Change, str]] = {
 def test_one_sentence(storage: Any, change: Change, sentence: str) -> None:
     change(storage)
     assert storage.errors() == [sentence]
+
+
+def test_no_security_group_cuts_off_the_osds(storage: Any) -> None:
+    storage.nodes["network_security_groups"] = {"managed": {"allow": ["tcp/22"]}}
+    storage.hosts["store1"]["vm_nics"][1]["groups"] = ["managed"]
+    assert "could cut off its OSDs" in "".join(storage.judge()[0])
