@@ -196,12 +196,19 @@ def tap(link: Object) -> bool:
     return bool(link["mac"].startswith("fe:"))
 
 
+def check_keys(node: Machine, facts: Object) -> Iterator[str]:
+    """Check that a deleted line doesn't take root's keys with it."""
+    if facts.get("ssh", {}).get("declared_keys") and "base_ssh_keys" not in node.given:
+        yield "base_ssh_keys is gone, which could lock you out; restore it, or set it to [] to remove those keys."
+
+
 def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks on the nodes that answered and are not in `bad`."""
     for node in inventory.nodes.values():
         if node.facts and node.name not in bad:
             problems.extend(node.name, check_system(node, node.facts))
             problems.extend(node.name, check_space(node.facts))
+            problems.extend(node.name, check_keys(node, node.facts))
             problems.extend(node.name, check_links(node, node.facts))
     check_clocks(inventory, problems)
     check_macs(inventory, problems)
@@ -220,3 +227,11 @@ def room_for_vms(node: Machine, facts: Object, osds: int, declared: set[str]) ->
     )
     vcpus = facts["cpus"] * node.get("libvirt_cpu_overcommit") - sum(domain["vcpus"] for domain in others)
     return NodeRoom(node.name, memory, vcpus)
+
+
+def room_for_pacemaker(room: NodeRoom, inventory: Inventory) -> NodeRoom:
+    """Give back what Pacemaker's VMs outside the inventory take, because it counts them itself. They are transient."""
+    domains = (inventory.nodes[room.name].facts or {})["domains"]
+    own = [one for one in domains if one.get("transient") and one["name"] not in inventory.vms]
+    memory, vcpus = sum(one["memory"] + overhead() for one in own), sum(one["vcpus"] for one in own)
+    return NodeRoom(room.name, room.memory + memory, room.vcpus + vcpus)

@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups im
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool, known, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_pacemaker, room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
@@ -237,7 +237,9 @@ def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[s
 def plan_ha(inventory: Inventory, nodes: dict[str, Object], where: Placement) -> Object | None:
     """The plan of high availability. Raise ResourceError for invalid Corosync IDs."""
     addresses = {name: [node["storage_ip"], node["address"]] for name, node in nodes.items()}
-    return ha_plan.plan(inventory, addresses, where.left, len(where.free))
+    return ha_plan.plan(
+        inventory, addresses, [room_for_pacemaker(one, inventory) for one in where.left], len(where.free)
+    )
 
 
 def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str:

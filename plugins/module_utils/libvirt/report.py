@@ -79,6 +79,7 @@ def domain(found: Any) -> Object:
         "memory": maximum * 1024,
         "vcpus": vcpus,
         "active": bool(found.isActive()),
+        "transient": not found.isPersistent(),
         "paused": state == libvirt_connection.binding().VIR_DOMAIN_PAUSED,
         "isolated": is_isolated(ElementTree.fromstring(found.XMLDesc())),
     }
@@ -108,6 +109,7 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "memory": sizes["memory"] * 1024,
                 "vcpus": sizes["vcpu"],
                 "active": (root / "run/libvirt/qemu" / file).exists(),
+                "transient": not (root / "etc/libvirt/qemu" / file).exists(),
                 "isolated": is_isolated(tree),
             }
         )

@@ -124,6 +124,8 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
             f"ceph_monitors: fencing needs monitors on two full members of Pacemaker, but {some(outside)} would be "
             f"remote; choose among {some(list(members))}.",
         )
+    elif len(inventory.cluster("ceph_monitors") or []) == 1 and len(members) > 2:
+        problems.add("", "ceph_monitors: fencing needs monitors on two full members of Pacemaker; list three or five.")
     # Each node has tested the BMC of another one.
     asked = [node.ha.get("bmc") or {} for node in inventory.nodes.values()]
     errors = {one["name"]: one["error"] for one in asked if one.get("error")}

@@ -157,13 +157,19 @@ def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str
 
 
 def crowded_out(nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str]) -> list[str]:
-    """The running VMs that Pacemaker would stop, because their nodes no longer have room, nor do others."""
-    running, left = [vm for vm in vms if vm.settled], {node.name: replace(node) for node in nodes}
-    for vm in running:
-        left[str(vm.home)].take(vm)
-    if all(node.memory >= 0 and node.vcpus >= 0 for node in left.values()):
+    """The running VMs that Pacemaker would stop, because they can't stay, and it moves no others to make room."""
+    left, displaced = {node.name: replace(node) for node in nodes}, []
+    running = inseparable([vm for vm in vms if vm.settled], bonds, list(left))
+    for unit in sorted(running, key=lambda unit: -unit.whole.memory):
+        home = left[str(unit.vms[0].home)]
+        if home.name in unit.able and home.holds(unit.whole):
+            home.take(unit.whole)
+        else:
+            displaced.append(unit)
+    if not displaced:
         return []
-    return homeless(inseparable(running, bonds, list(left)), nodes, bonds, domains)
+    # Only the first one keeps them apart from the VMs that stay.
+    return homeless(running, nodes, bonds, domains) or homeless(displaced, list(left.values()), bonds, domains)
 
 
 def without_domains(
@@ -196,13 +202,14 @@ def check(
     wrong = [("", text) for text in (*contradictions(found, bonds), *too_many(found, bonds, domains))]
     if wrong:
         return wrong
-    if not spare:
-        without = crowded_out(nodes, vms, bonds, domains)
+    if without := crowded_out(nodes, vms, bonds, domains):
         text = (
             f"Pacemaker would stop {some(without)}, because the VMs no longer fit on the nodes (each also needs memory "
-            "for QEMU); make VMs smaller or fewer, add a node, or lower libvirt_reserved_memory."
+            "for QEMU); make room with vm/migrate.yml, make VMs smaller or fewer, or add a node."
         )
-        return [("", text)] if without else []
+        return [("", text)]
+    if not spare:
+        return []
     wrong = list(alone(found, nodes))
     if wrong:
         return wrong

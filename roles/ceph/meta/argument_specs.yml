@@ -14,7 +14,7 @@ argument_specs:
           - The nodes that run a Ceph monitor and manager, an odd number of them. By default, these are the nodes that already have one, and
             then the first others by name, up to three, or up to five in a cluster of at least five nodes. They are spread over the
             failure domains (C(ha_failure_domain)), but existing ones only move for C(ha_survive=domain).
-          - A node that you add gets a monitor. A node that you remove keeps its monitor until you remove that with M(cairn.hci.ceph_mon).
+          - A node that you add gets a monitor, and one that you leave out loses its own.
       ceph_osd_devices:
         type: list
         elements: str
@@ -100,7 +100,7 @@ argument_specs:
         choices: [2, 3, 4]
         description:
           - The number of copies in all pools without a C(size) of their own, including Ceph's own. Without it, pools have 3.
-          - V(4) is for two rooms (C(ha_survive)). V(2) is for two servers and a witness (C(ha_witness)), and accepts writes to a single copy.
+          - V(4) is for two rooms (C(ha_survive)). V(2) is for two servers and a witness (C(ha_witness)), where it accepts writes to a single copy.
       ceph_pools:
         type: dict
         default:

@@ -615,3 +615,10 @@ def test_a_host_that_is_written_twice(world: Any, tmp_path: Path) -> None:
     world.hosts["web1"]["inventory_file"] = str(file)
     (sentence,) = world.errors()
     assert sentence.endswith("web1 is defined twice under hosts (lines 3 and 4); rename or remove one.")
+
+
+def test_keys_are_only_removed_on_purpose(world: Any) -> None:
+    world.facts["node1"]["ssh"] = {"declared_keys": ["ssh-ed25519 AAAA alice"], "manager_keys": [], "host_keys": []}
+    assert "could lock you out" in "".join(world.judge()[0])
+    world.nodes["base_ssh_keys"] = []
+    assert world.judge()[0] == []

@@ -307,10 +307,11 @@ def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any) -> None:
     assert any(line.startswith("db1 - new ") for line in text)
 
 
-def test_monitors_on_remote_nodes_could_not_fence(world: Any) -> None:
+@pytest.mark.parametrize("monitors", [["node1", "node4", "node5"], ["node1"]])
+def test_one_member_with_a_monitor_could_not_be_fenced(world: Any, monitors: list[str]) -> None:
     world.grow(5)
     world.available()
-    world.nodes |= {"ha_members_max": 3, "ceph_monitors": ["node1", "node4", "node5"]}
+    world.nodes |= {"ha_members_max": 3, "ceph_monitors": monitors}
     (sentence,) = world.errors()
     assert "fencing needs monitors on two full members" in sentence
 
@@ -357,3 +358,24 @@ def test_new_members_do_not_set_off_the_watchdogs(world: Any, more: int, timeout
     for name in ids:
         world.facts[name]["ha"] |= {"nodes": ids, "running": True, "watchdog_timeout": timeout}
     assert ["add at most 2 in one run" in sentence for sentence in world.judge()[0]] == [True] * refused
+
+
+@pytest.mark.parametrize("transient", [True, False])
+def test_a_vm_outside_the_inventory_counts_once(cluster: Any, transient: bool) -> None:
+    """Pacemaker counts its own VMs, and would stop those that don't fit."""
+    before = cluster.plan()["ha"]["capacity"]
+    cluster.facts["node1"]["domains"] = [domain("clone", memory=16 * GIB) | {"transient": transient}]
+    assert (cluster.plan()["ha"]["capacity"] == before) == transient
+
+
+@pytest.mark.parametrize(("homes", "refused"), [("23", True), ("22", False)])
+def test_a_running_vm_only_has_to_move_if_there_is_a_gap_for_it(cluster: Any, homes: str, refused: bool) -> None:
+    """Pacemaker moves no other VMs to make one."""
+    cluster.groups["vms"] = []
+    for name, size, home in zip(("db", "a", "b"), (20, 8, 8), f"1{homes}", strict=True):
+        cluster.groups["vms"].append(name)
+        cluster.hosts[name] = {"vm_memory": f"{size}GiB", "vm_vcpus": 1}
+        facts = cluster.facts[f"node{home}"]
+        facts["domains"] = [*facts["domains"], domain(name, memory=size * GIB)]
+    cluster.hosts["db"]["vm_nodes"] = ["node2", "node3"]
+    assert ["Pacemaker would stop db" in one for one in cluster.judge()[0]] == [True] * refused
