@@ -206,6 +206,11 @@ def ports(node: NodeNetwork, where: str, wanted: Object, task: Task, leaving: se
             errors.append(f"{where}: port {port} already belongs to {master}; remove it there first")
         if link_kind(link) == "bridge":
             errors.append(f"{where}: port {port} is itself a bridge; list its ports instead")
+    owner = node.links.get(networkd.vxlan_name(wanted["vxlan"]), {}).get("master") if wanted["vxlan"] else None
+    if owner not in {None, wanted["name"], *task.leaving}:
+        errors.append(
+            f"{where}: VNI {wanted['vxlan']['id']} already belongs to {owner}; keep that name, or remove it first"
+        )
     return errors
 
 

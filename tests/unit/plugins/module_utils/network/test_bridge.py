@@ -555,3 +555,10 @@ def test_the_rollback_of_a_boot_touches_files_only() -> None:
     assert "rm -f /new" in files
     assert "ip " not in files.replace("ip netns", "")
     assert "ip link delete lan" in live
+
+
+def test_a_renamed_overlay_does_not_take_the_tunnel_from_its_vms() -> None:
+    node = replace(FRESH, links=FRESH.links | {"vxlan100": {"master": "blue"}})
+    item = wanted("green", vxlan={"id": 100, "local": "10.10.0.1", "remotes": ["10.10.0.2"], "port": 4789})
+    with pytest.raises(ResourceError, match="VNI 100 already belongs to blue"):
+        network_checks.check(node, item, bridge.Task.of([item]), set())
