@@ -57,7 +57,7 @@
     - name: Fail if the node has VMs that aren't in the inventory
       ansible.builtin.assert:
         that: node_unknown_vms | length == 0
-        fail_msg: "Nothing was changed: {{ inventory_hostname }} has {{ node_unknown_vms | join(', ') }}, not in the inventory; remove it first."
+        fail_msg: "Nothing was changed: {{ inventory_hostname }} has {{ node_unknown_vms | join(', ') }}, not in the inventory; declare or remove it first."
         quiet: true
       vars:
         node_unknown_vms: "{{ cairn_node.domains | map(attribute='name') | difference(groups['vms'] | default([])) }}"

@@ -23,7 +23,8 @@ NODES = 3
 OLD = {"vm_from", "vm_images"}
 # Two VMs can't share them.
 UNIQUE = ("address", "floating", "gateway", "mac")
-OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices")
+# With the labels, a copy could push the original's partners off their nodes.
+OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together")
 LOGIN = ("ansible_host", "ansible_user")
 # For PRIVATE: what a playbook prints is in logs and in the console's history.
 INSTEAD = "not shown, because it may contain passwords: copy it from the old inventory"

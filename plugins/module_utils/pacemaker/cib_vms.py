@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     ALWAYS,
     TEMPLATE,
+    VM_CONSTRAINTS,
     Wanted,
     ident,
     nvpairs,
@@ -160,6 +161,17 @@ def strict(sharing: list[Object]) -> bool:
 def by_domain(sharing: list[Object]) -> bool:
     """Whether a label refers to failure domains, because any of the VMs that share it says so."""
     return any(spec["apart_by"] == "domain" for spec in sharing)
+
+
+def constraints_with(cib: Element, names: set[str]) -> set[str]:
+    """Return the IDs of our constraints that mention these VMs, whichever VM they belong to."""
+    ids = set(map(resource_id, names))
+    return {
+        element.get("id", "")
+        for element in cib.iterfind("configuration/constraints/*")
+        if element.get("id", "").startswith(VM_CONSTRAINTS)
+        and any({one.get("id"), one.get("with-rsc")} & ids for one in element.iter())
+    }
 
 
 def vm_elements(specs: list[Object]) -> Wanted:

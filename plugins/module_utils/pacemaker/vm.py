@@ -49,7 +49,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     merge,
     vm_of,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 Work: TypeAlias = "tuple[Object | None, Object, list[Change]]"
@@ -474,7 +474,7 @@ class Vms(Domains):
         wanted = self.elements(stopped) + (hints or [])
         wanted += [(section, switched_off(one)) for section, one in elements_of(cib, going & stopped)]
         ours = {one.get("id", "") for _place, one in elements_of(cib, {item["name"] for item in self.wanted})}
-        cli.patch(cib, merge(cib, wanted, ours))
+        cli.patch(cib, merge(cib, wanted, ours | constraints_with(cib, going - stopped)))
 
     def wait_for(self, powers: dict[str, str]) -> None:
         """Wait until VMs are running or off."""

@@ -7,6 +7,8 @@ from ansible_collections.cairn.hci.plugins.filter.vms import restored_variables
 OLD = {
     "ansible_host": "10.0.0.5",
     "vm_memory": "2GiB",
+    "vm_apart": ["web"],
+    "vm_together": ["shop"],
     "vm_pci_devices": ["0000:03:00.0"],
     "vm_nics": [{"network": "lan", "address": "10.0.0.5", "mac": "52:54:00:00:00:01"}],
 }

@@ -258,6 +258,13 @@ def test_vms_of_one_task(site: Site, vm: Run) -> None:
     assert not vm(vms=vms)["changed"]
 
 
+@pytest.mark.parametrize(("by", "gone"), [("node", "web2"), ("domain", "web1")])
+def test_a_removed_vm_leaves_the_constraints_of_unlisted_ones(site: Site, vm: Run, by: str, gone: str) -> None:
+    vm(vms=[{**WEB, "name": name, "apart": ["web"], "apart_by": by} for name in ("web1", "web2")])
+    vm(name=gone, state="absent")
+    assert [name for name in site.resources() if name.startswith(("cairn-apart", "cairn-domain"))] == []
+
+
 @pytest.mark.parametrize("home", ["node1", "node3"])
 def test_a_domain_of_one_node_is_taken_over_as_it_runs(
     site: Site, vm: Run, connections: dict[str, Any], home: str
