@@ -53,6 +53,7 @@ def outdated(running: str, root: Path = ROOT) -> Object:
     for number, service, file in sorted(processes(root)):
         if number == 1 or service in FOUNDATIONS:
             reasons.append(f"{service or 'the init process'} still uses the old {file}")
-        elif service not in WATCHERS:
+        # What a timer starts, such as a backup, ends by itself.
+        elif service not in WATCHERS and not (root / "etc/systemd/system" / service).with_suffix(".timer").exists():
             services.add(service)
     return {"reboot": reasons, "services": sorted(services)}

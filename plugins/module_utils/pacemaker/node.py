@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     remove,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX
 
 STATES = ("online", "standby", "maintenance", "unclean")
 
@@ -112,6 +113,8 @@ class ClusterNodes(Resource):
                 domain.name(): drain.passed_through(ET.fromstring(domain.XMLDesc()))
                 for domain in active
                 if domain.name() not in self.running and domain.name() not in self.params["storage_vms"]
+                # The test of a backup can go down with its node.
+                if not domain.name().startswith(PREFIX)
             }
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:

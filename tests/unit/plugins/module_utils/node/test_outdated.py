@@ -21,6 +21,7 @@ DATA = "7f00-7f01 rw-s 00000000 00:05 42   /memfd:x (deleted)\n7f00-7f01 r-xp 00
         (7, "/system.slice/system-ceph\\x2dosd.slice/ceph-osd@0.service", LIBC, {"services": ["ceph-osd@0.service"]}),
         (7, "/system.slice/libvirtd.service", DATA, {}),
         (7, "/system.slice/cairn-storage-vm.service", LIBC, {}),
+        (7, "/system.slice/cairn-backup.service", LIBC, {}),
         (7, "/user.slice/user-0.slice/session-3.scope", LIBC, {}),
         (1, "/init.scope", LIBC, {"reboot": [f"the init process {REPLACED}"]}),
         (9, "/system.slice/dbus.service", LIBC, {"reboot": [f"dbus.service {REPLACED}"]}),
@@ -28,6 +29,7 @@ DATA = "7f00-7f01 rw-s 00000000 00:05 42   /memfd:x (deleted)\n7f00-7f01 r-xp 00
 )
 def test_processes(tmp_path: Path, number: int, group: str, maps: str, found: dict[str, list[str]]) -> None:
     write(tmp_path / f"proc/{number}/maps", maps)
+    write(tmp_path / "etc/systemd/system/cairn-backup.timer", "")
     write(tmp_path / f"proc/{number}/cgroup", f"0::{group}\n")
     assert outdated("6.12.48", tmp_path) == {"reboot": [], "services": []} | found
 
