@@ -123,10 +123,6 @@
             name: cairn-stopped
             state: absent
 
-        - name: Wait until the VMs run
-          cairn.hci.settle:
-            timeout: "{{ start_timeout | default(1800) | int(1800) }}"
-
 - name: Start the VMs that belong to one node
   hosts: answering
   gather_facts: false
@@ -136,6 +132,16 @@
         name: cairn-guests.service
         state: restarted
       changed_when: false
+
+# Last, so that a VM that can't start keeps no other one off.
+- name: Wait for the VMs
+  hosts: monitors[0]
+  gather_facts: false
+  tasks:
+    - name: Wait until the VMs run
+      cairn.hci.settle:
+        timeout: "{{ start_timeout | default(1800) | int(1800) }}"
+      when: ha_enabled | default(true) | bool
 
 - name: Show the cluster
   ansible.builtin.import_playbook: status.yml

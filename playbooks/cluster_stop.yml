@@ -53,6 +53,16 @@
       vars:
         stop_managers: "{{ groups['manager'] | default([]) | intersect(groups['vms'] | default([])) }}"
 
+    - name: Fail if a node would keep running
+      ansible.builtin.assert:
+        that: stop_missed | length == 0
+        fail_msg: >-
+          Nothing was changed: {{ stop_missed | join(', ') }} is online in Pacemaker, but does not answer, so its own VMs would lose their disks.
+          Repair that, or shut it down by its BMC. {{ hostvars | cairn.hci.unanswered(groups['nodes']) | join(' ') }}
+        quiet: true
+      vars:
+        stop_missed: "{{ cairn_node.ha.peers | dict2items | selectattr('value.online') | map(attribute='key') | reject('in', groups['answering']) }}"
+
     - name: Record where the VMs run
       cairn.hci.settle:
         timeout: 0
@@ -88,10 +98,11 @@
 
     - name: Shut down the VMs that belong to this node
       cairn.hci.domain:
-        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped'}) }}"
+        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped', 'shutdown_timeout': stop_timeouts | map('int') | max | default(120)}) }}"
       vars:
         stop_running: "{{ stop_domains.domains | rejectattr('power', 'equalto', 'stopped') | map(attribute='name')
-                         | difference(groups['storage_vms'] | default([])) }}"
+                         | difference(groups['storage_vms'] | default([])) | reject('match', 'cairn-proof-') }}"
+        stop_timeouts: "{{ stop_running | select('in', hostvars) | map('extract', hostvars) | map(attribute='vm_shutdown_timeout', default=120) }}"
       when: stop_running | length > 0
 
     - name: Stop Pacemaker

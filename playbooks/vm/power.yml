@@ -12,19 +12,21 @@
     # Finding it would take a connection of its own.
     ansible_python_interpreter: /usr/bin/python3
     power_names: "{{ vms | default([]) | cairn.hci.comma_separated }}"
+    power_declared: "{{ power_names | select('in', hostvars) | map('extract', hostvars) }}"
   tasks:
     - name: Fail if a VM has no CD
       ansible.builtin.fail:
         msg: Nothing was changed, because only VMs with vm_cdroms can start from a CD; set it, and run site.yml.
       when:
         - power | default('') == 'from_cd'
-        - power_names | select('in', hostvars) | map('extract', hostvars) | map(attribute='vm_cdroms', default=[]) | reject | length > 0
+        - power_declared | map(attribute='vm_cdroms', default=[]) | reject | length > 0
 
     - name: Change the power of the VMs
       cairn.hci.vm_power:
         vms: "{{ power_names | cairn.hci.named({'power': power | default('')}) }}"
         nodes: "{{ groups['nodes'] }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
+        shutdown_timeout: "{{ power_declared | map(attribute='vm_shutdown_timeout', default=120) | map('int') | max | default(omit) }}"
       register: power_result
       ignore_unreachable: true
       failed_when: power_result is failed and 'no quorum' not in power_result.msg

@@ -34,7 +34,8 @@ class World:
         ceph = {"mon_state": "peon", "fsid": self.state.get("fsid", "f"), "mon_store": {}, "ours": True}
         ceph["external"] = None
         ceph["osds"] = [{"osd_uuid": f"new-{ident}"} for ident in self.daemons]
-        ha = {"running": self.state.get("pacemaker", True), "services": [], "nodes": {}, "peers": {}}
+        ha = {"running": self.state.get("pacemaker", True), "services": [], "nodes": {}}
+        ha["peers"] = self.state.get("peers", {})
         node: Object = {"ceph": ceph, "ha": ha, "domains": [], "hosts": {}, "boot_id": f"boot-of-{self.host}"}
         node["hostname"] = self.state["names"].get(self.host, self.host)
         node["in_memory"] = self.host in self.state.get("in_memory", [])

@@ -32,3 +32,10 @@ def test_one_node_that_can_speak_for_the_cluster(
     assert (done.status == 0) == (text == "changed")
     wanted = [{"name": name, "power": "stopped"} for name in ("web1", "web2")] if options == STOP else []
     assert done.calls[-1][2]["vms"] == wanted
+
+
+def test_the_cluster_is_not_stopped_under_a_node_that_runs(play: Play) -> None:
+    world = {"silent": ["node2"], "peers": {"node2": {"online": True}}}
+    done = play("playbooks/cluster_stop.yml", {"nodes": {"hosts": {"node1": None, "node2": None}}}, world)
+    assert "node2 is online in Pacemaker, but does not answer" in done.words
+    assert {call[0] for call in done.calls} == {"node_info"}
