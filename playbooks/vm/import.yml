@@ -32,9 +32,10 @@
 
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
-        import_vm: "{{ import_machine | cairn.hci.imported_vm(import_bridges, import_choices) }}"
+        import_vm: "{{ import_machine | cairn.hci.imported_vm(import_bridges + import_others, import_choices) }}"
       vars:
         import_bridges: "{{ groups['nodes'] | map('extract', hostvars) | map(attribute='network_bridges', default={}) | map('list') | flatten | unique }}"
+        import_others: "{{ network_isolated | default({}, true) | list + network_overlays | default({}, true) | list }}"
         import_choices:
           memory: "{{ memory | default('') }}"
           vcpus: "{{ vcpus | default('') }}"

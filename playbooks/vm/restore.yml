@@ -20,6 +20,7 @@
     # The verb restore_over only asks for `over`.
     restore_vm: "{{ vm | default(over | default(''), true) }}"
     restore_name: "{{ over | default(new_name | default(restore_vm ~ '-restored', true), true) }}"
+    restore_known: "{{ restore_name in groups['vms'] | default([]) }}"
     restore_connected: "{{ connected | default(true) | string | default(true, true) | bool }}"
   tasks:
     - name: Fail if no VM is given
@@ -38,10 +39,10 @@
         fail_msg: Nothing was changed, because network=false is now called connected=false.
         quiet: true
 
-    - name: Fail if the old VM should lose its network
+    - name: Fail if a VM of the inventory should lose its network
       ansible.builtin.assert:
-        that: restore_connected or over | default('', true) | length == 0
-        fail_msg: Nothing was changed, because {{ restore_vm }} would keep its network. Leave out over=, and look at a copy without one.
+        that: restore_connected or not (over | default('', true) or restore_known)
+        fail_msg: Nothing was changed, because {{ restore_name }} would keep its network. Restore a copy, with a name that the inventory doesn't have.
         quiet: true
 
     - name: Fail if there are no backups
@@ -97,8 +98,10 @@
 
     - name: Add the VM to the inventory of this run
       ansible.builtin.add_host: >-
-        {{ restore_vars | combine({'name': restore_name, 'groups': ['vms'], 'vm_from': restore_source, 'inventory_dir': inventory_dir}) }}
+        {{ restore_added | combine({'name': restore_name, 'groups': ['vms'], 'vm_from': restore_source, 'inventory_dir': inventory_dir}) }}
       vars:
+        # The inventory may have put it into another network or security group since the backup.
+        restore_added: "{{ restore_vars | dict2items | rejectattr('key', 'in', restore_known | ternary(['vm_nics', 'ansible_host'], [])) | items2dict }}"
         restore_source: backup:{{ restore_vm }}@{{ restore_from.id }}
       no_log: true
       changed_when: false

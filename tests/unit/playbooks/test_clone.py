@@ -1,4 +1,4 @@
-"""clone.yml never touches a VM that exists."""
+"""What clone.yml and restore.yml refuse before they touch a VM."""
 
 from __future__ import annotations
 
@@ -25,3 +25,11 @@ def test_a_name_that_the_inventory_removes_is_refused(play: Play) -> None:
     inventory = {"nodes": NODES, "vms": {"hosts": {"web1": DISKS, "web5": {"vm_state": "absent"}}}}
     done = play("playbooks/vm/clone.yml", inventory, {"images": {}}, "-e", "vm=web1 new_name=web5")
     assert "because the inventory says that web5 is absent" in done.words
+
+
+@pytest.mark.parametrize("name", ["over", "new_name"])
+def test_a_vm_of_the_inventory_is_not_restored_without_its_network(play: Play, name: str) -> None:
+    """Its vm_nics in host_vars would win."""
+    inventory = {"nodes": NODES, "vms": {"hosts": {"web1": DISKS}}}
+    done = play("playbooks/vm/restore.yml", inventory, {}, "-e", f"vm=web1 {name}=web1 connected=false")
+    assert "web1 would keep its network" in done.words
