@@ -45,7 +45,7 @@
         that: rotate_fixed | length == 0
         fail_msg: >-
           Nothing was changed: {{ rotate_fixed | join(', ') }} can't be moved to another node, which is how a running VM
-          gets the new key of its disks. Shut it down, run this, and start it again.
+          gets the new key of its disks. If the inventory lacks it, add it. Otherwise, shut it down, run this, and start it again.
         quiet: true
 
     - name: Fail if Pacemaker would not move a VM
@@ -163,10 +163,23 @@
             with all other entries.
       run_once: true
       vars:
-        rotate_done: The old keys are no longer valid. Storage VMs get the new ones from site.yml.
+        rotate_done: The old keys are no longer valid.
         rotate_external: All nodes and VMs use the keys in ceph_external.keyring, which only Ceph's administrator can renew.
         rotate_young: >-
           No key was renewed, because all are younger than {{ rotate_seconds }} seconds. To renew them nevertheless, add -e older_than=0.
+
+- name: Install the keys in the storage VMs
+  hosts: "{{ groups['storage_vms'] | default([]) }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Copy the plan of its node
+      ansible.builtin.import_tasks: storage_vm/plan.yml
+
+    - name: Install the keys of Ceph's tools
+      ansible.builtin.include_role:
+        name: cairn.hci.ceph
+        tasks_from: keys.yml
 
 - name: Renew the key with which the manager logs in to the nodes
   ansible.builtin.import_playbook: steps/manager.yml

@@ -13,11 +13,6 @@
   any_errors_fatal: true
   become: true
   pre_tasks:
-    - name: Skip a VM that is absent, or whose node is not in the inventory
-      ansible.builtin.meta: end_host
-      when: vm_state | default('present') == 'absent' or vm_node not in groups['nodes']
-      tags: always
-
     - name: Copy the plan of its node
       ansible.builtin.import_tasks: ../storage_vm/plan.yml
       tags: always

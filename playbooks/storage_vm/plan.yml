@@ -1,4 +1,8 @@
 ---
+- name: Skip a VM that is absent, or whose node is not in the inventory
+  ansible.builtin.meta: end_host
+  when: vm_state | default('present') == 'absent' or vm_node not in groups['nodes']
+
 - name: Copy the OSD options of its node
   ansible.builtin.import_tasks: options.yml
 
