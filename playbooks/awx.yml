@@ -6,6 +6,7 @@
   gather_facts: false
   vars_files: [vars/verbs.yml]
   vars:
+    ansible_become: false
     awx_source: "{{ ansible_inventory_sources[0] | relpath(playbook_dir | dirname) }}"
     awx_cluster: "{{ awx_name | default(awx_source | dirname | basename) }}"
     awx_owner: "{{ awx_organization | default('Default') }}"

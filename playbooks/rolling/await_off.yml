@@ -6,4 +6,4 @@
     state: stopped
     timeout: 600
   delegate_to: localhost
-  vars: {ansible_connection: local, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
+  vars: {ansible_connection: local, ansible_become: false, ansible_python_interpreter: "{{ ansible_playbook_python }}"}

@@ -34,11 +34,19 @@
     - name: Copy the files to the controller
       when: export_away
       block:
+        - name: Get the login user
+          ansible.builtin.command: id --user
+          changed_when: false
+          check_mode: false
+          register: export_user
+          # The keyword would lose against a variable in the inventory.
+          vars: &unprivileged {ansible_become: false}
+
         # Ansible would otherwise read whole files into memory.
         - name: Let the login user read the files
           ansible.builtin.file:
             path: "{{ export_folder }}"
-            owner: "{{ ansible_user | default('root') }}"
+            owner: "{{ export_user.stdout }}"
             recurse: true
 
         - name: Copy the files
@@ -47,8 +55,7 @@
             dest: "{{ export_to.path }}/"
             flat: true
           loop: "{{ export_result.files }}"
-          # The keyword would lose against a variable in the inventory.
-          vars: &unprivileged {ansible_become: false}
+          vars: *unprivileged
 
         - name: Free the space of zeros
           ansible.builtin.command:

@@ -19,13 +19,21 @@
   when: import_from.kind == 'url'
   register: import_download
 
-- name: Read the file
-  cairn.hci.appliance_info:
+- name: Read the file on a node
+  cairn.hci.appliance_info: &file
     path: "{{ import_download.dest | default(import_from.path) }}"
     format: "{{ format | default('auto', true) }}"
-  delegate_to: "{{ {'controller': 'localhost', 'node': import_from.host, 'url': inventory_hostname}[import_from.kind] }}"
+  delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
+  when: import_from.kind != 'controller'
   register: import_file
+
+- name: Read the file on the controller
+  cairn.hci.appliance_info: *file
+  delegate_to: localhost
+  vars: {ansible_become: false}
+  when: import_from.kind == 'controller'
+  register: import_local
 
 - name: Record the old machine
   ansible.builtin.set_fact:
-    import_machine: "{{ import_file.machine }}"
+    import_machine: "{{ import_file.machine | default(import_local.machine) }}"
