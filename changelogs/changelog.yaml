@@ -188,6 +188,8 @@ releases:
   1.0.0:
     changes:
       breaking_changes:
+      - ha - Fencing refuses a single name in ``ceph_monitors`` from three nodes on.
+        List three or five, or remove the variable.
       - 'New variables begin with ``backup_``, ``installer_``, ``manager_``, ``mirror_``,
         ``monitoring_`` and ``services_``. Rename those of your own that ``docs/variables.md``
         lists, too: ``backup_repository`` and ``backup_password``, for example, now
@@ -272,6 +274,13 @@ releases:
       - 'vm - Without ``power``, the module leaves a VM stopped, also a new one. Add
         ``power: running`` to your own tasks.'
       bugfixes:
+      - ha - A VM that is no longer in the inventory counts once against its node's
+        memory, not twice, so that Pacemaker stops no VMs for it.
+      - preflight - Refuses ``ceph_pools`` without a pool that VMs use, and changes
+        after which a running VM has no node to go to.
+      - replace_disk.yml - A new OSD gets the weight of its disk, never 0, and only
+        its share of a new device for databases.
+      - storage_vm - Less memory and changes of ``vm_nics`` wait for ``rolling_reboot.yml``.
       - A job that AWX has sliced is refused, because each slice has only some of
         the nodes. Two of them could have changed the cluster at once, or created
         two clusters.
@@ -400,8 +409,6 @@ releases:
       - backup - Backups belong to a name. A new VM with the name of an earlier one
         expires that VM's backups like its own.
       - backup - The TPM of a VM that isn't highly available is not in its backups.
-      - network - A VM on a bridge loses its security groups if it is deleted from
-        the inventory, but keeps running.
       - vm - If a renamed VM is recreated from its disks, a backup or a mirror, cloud-init
         repeats its first boot.
       major_changes:
