@@ -276,8 +276,8 @@ releases:
       bugfixes:
       - ha - A VM that is no longer in the inventory counts once against its node's
         memory, not twice, so that Pacemaker stops no VMs for it.
-      - preflight - Refuses ``ceph_pools`` without a pool that VMs use, and changes
-        after which a running VM has no node to go to.
+      - preflight - Refuses ``ceph_pools`` without a pool that VMs use, and less
+        room or other ``vm_nodes`` if a running VM would have no node to go to.
       - replace_disk.yml - A new OSD gets the weight of its disk, never 0, and only
         its share of a new device for databases.
       - storage_vm - Less memory and changes of ``vm_nics`` wait for ``rolling_reboot.yml``.

@@ -79,7 +79,10 @@
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
         restore_from: "{{ restore_found.stdout | from_json }}"
-        restore_vars: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_connected) }}"
+        # The inventory may have put it into another network or security group since the backup.
+        restore_vars: "{{ restore_saved | dict2items | rejectattr('key', 'in', restore_known | ternary(['vm_nics', 'ansible_host'], [])) | items2dict }}"
+      vars:
+        restore_saved: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_connected) }}"
       no_log: true
 
     - name: Fail if the new VM exists
@@ -98,10 +101,8 @@
 
     - name: Add the VM to the inventory of this run
       ansible.builtin.add_host: >-
-        {{ restore_added | combine({'name': restore_name, 'groups': ['vms'], 'vm_from': restore_source, 'inventory_dir': inventory_dir}) }}
+        {{ restore_vars | combine({'name': restore_name, 'groups': ['vms'], 'vm_from': restore_source, 'inventory_dir': inventory_dir}) }}
       vars:
-        # The inventory may have put it into another network or security group since the backup.
-        restore_added: "{{ restore_vars | dict2items | rejectattr('key', 'in', restore_known | ternary(['vm_nics', 'ansible_host'], [])) | items2dict }}"
         restore_source: backup:{{ restore_vm }}@{{ restore_from.id }}
       no_log: true
       changed_when: false
