@@ -98,7 +98,7 @@
 
     - name: Shut down the VMs that belong to this node
       cairn.hci.domain:
-        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped', 'shutdown_timeout': stop_timeouts | map('int') | max | default(120)}) }}"
+        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped', 'shutdown_timeout': stop_timeouts | map('int', 120) | max | default(120)}) }}"
       vars:
         stop_running: "{{ stop_domains.domains | rejectattr('power', 'equalto', 'stopped') | map(attribute='name')
                          | difference(groups['storage_vms'] | default([])) | reject('match', 'cairn-proof-') }}"
