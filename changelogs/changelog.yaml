@@ -403,9 +403,10 @@ releases:
       known_issues:
       - Everything was tested on containers and emulated machines, and nothing on
         real hardware. The README lists what to try before you rely on it.
-      - The tests of storage VMs on three nodes last passed before this release. Those
-        that lead from empty servers to a cluster have never run to their end. ``docs/tests.md``
-        has the details.
+      - The test that leads from three empty servers to a cluster has never run to
+        its end. ``docs/tests.md`` has the details.
+      - mirror - A cluster answers for the floating address of a VM that it has given
+        away until ``site.yml`` has run there.
       - backup - Backups belong to a name. A new VM with the name of an earlier one
         expires that VM's backups like its own.
       - backup - The TPM of a VM that isn't highly available is not in its backups.
