@@ -403,7 +403,6 @@ def facts(params: Object) -> Object:
         "links": links.report() if thorough else None,
         "updates": node_updates.due_updates(system["kernel"]) if params["updates"] else None,
         **managed.leavings(),
-        "protected": managed.protected(),
         "services": services,
         **installed,
         "unreachable_urls": node_sources.unreachable_urls(params["urls"]),

@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, TypeVar
 
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable, spread_votes
@@ -371,8 +371,8 @@ def check_names(inventory: Inventory, problems: Problems) -> None:
             problems.add(
                 name, "a VM's name may contain only letters, digits, dots, hyphens and underscores; rename it."
             )
-        if name.startswith(PREFIX):
-            problems.add(name, f"{PREFIX} stands for tests of backups, whose disks are deleted afterwards; rename it.")
+        if name.startswith(PROOF):
+            problems.add(name, f"{PROOF} stands for tests of backups, whose disks are deleted afterwards; rename it.")
     for name in sorted(_CONTROLLER & (inventory.nodes.keys() | inventory.vms.keys())):
         problems.add(name, "this name means the machine that runs Ansible; rename it.")
     for name in sorted(_TARGETS & (inventory.nodes.keys() | inventory.vms.keys())):

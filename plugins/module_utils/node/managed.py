@@ -114,13 +114,18 @@ def services(monitor: str | None, pending: bool) -> dict[str, Object]:
 
 
 def leavings() -> Object:
-    """Whether earlier runs have left certain files."""
+    """What earlier runs have left in certain files."""
     there = OVN_DATABASE.exists()
     left = there and OVN_DATABASE.read_bytes().endswith(OVN_LEFT)
-    return {"uploads": UPLOADS.exists(), "ovn_databases": there and not left, "ovn_left": left}
+    return {
+        "uploads": UPLOADS.exists(),
+        "ovn_databases": there and not left,
+        "ovn_left": left,
+        "protected": _protected(),
+    }
 
 
-def protected() -> list[Object]:
+def _protected() -> list[Object]:
     """The interfaces of VMs that this node's rules protect."""
     try:
         return list(json.loads(PROTECTED.read_bytes()))

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     Object,
@@ -28,7 +29,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     remove,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX
 
 STATES = ("online", "standby", "maintenance", "unclean")
 
@@ -114,7 +114,7 @@ class ClusterNodes(Resource):
                 for domain in active
                 if domain.name() not in self.running and domain.name() not in self.params["storage_vms"]
                 # The test of a backup can go down with its node.
-                if not domain.name().startswith(PREFIX)
+                if not domain.name().startswith(PROOF)
             }
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:

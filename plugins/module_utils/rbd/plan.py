@@ -15,6 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 UNFINISHED = ".cairn-import"
 # While the disks of a VM are rolled back or renamed, their images have this suffix, so that nothing can start the VM.
 HELD = ".cairn-rollback"
+# Begins the name of a VM that tests a backup. All disks of such VMs are deleted after the test.
+PROOF = "cairn-proof-"
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
 

@@ -13,8 +13,6 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-# Begins the name of a VM that tests a backup. All disks of such VMs are deleted after the test.
-PREFIX = "cairn-proof-"
 # What connects a VM to the world, or can't be used twice.
 SHARED = ("interface", "hostdev", "filesystem", "redirdev", "smartcard", "shmem", "vsock", "lease")
 

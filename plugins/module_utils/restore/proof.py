@@ -25,10 +25,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import PREFIX, isolated_domain
+from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
 
@@ -114,14 +115,14 @@ class Proof:
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")
         folders = {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
-        copies = {path: path.replace("/", f"/{PREFIX}", 1) for path in vm.images if disk_of(name, path) in folders}
+        copies = {path: path.replace("/", f"/{PROOF}", 1) for path in vm.images if disk_of(name, path) in folders}
         pools = {path.partition("/")[0] for path in vm.images}
         there = {f"{pool}/{image}" for pool in pools for image in self.pools.images(pool)}
-        console = Path(f"/var/log/libvirt/qemu/{PREFIX}{name}-console.log")
+        console = Path(f"/var/log/libvirt/qemu/{PROOF}{name}-console.log")
         try:
             for path, copy in copies.items():
                 fetch.prepare_image(self.pools, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]})
-            return self.watch(isolated_domain(vm.text, PREFIX + name, copies, there, str(console)), console)
+            return self.watch(isolated_domain(vm.text, PROOF + name, copies, there, str(console)), console)
         finally:
             console.unlink(missing_ok=True)
             self.tidy()
@@ -152,7 +153,7 @@ class Proof:
         """Remove the disks of tests, also of those that were interrupted."""
         for pool, images in self.pools.homes():
             for image in images:
-                if image.startswith(PREFIX):
+                if image.startswith(PROOF):
                     with suppress(ResourceError):
                         fetch.abandon(self.pools, f"{pool}/{image}")
 
