@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
+import pytest
 from _harness import succeed
 from testinfra.host import Host
 
@@ -27,6 +28,12 @@ def own(host: Host) -> dict[str, Any]:
     """Return the OSDs in the cluster's map, by uuid."""
     dump = json.loads(host.check_output("ceph osd dump --format json"))
     return {osd["uuid"]: osd for osd in dump["osds"]}
+
+
+def weights(host: Host) -> dict[int, float]:
+    """Return the CRUSH weights of all OSDs."""
+    tree = json.loads(host.check_output("ceph osd tree --format json"))
+    return {node["id"]: node["crush_weight"] for node in tree["nodes"] if node["type"] == "osd"}
 
 
 def variable(host: Host, name: str, default: Any) -> Any:
@@ -68,7 +75,7 @@ def test_each_disk_has_as_many_osds_as_the_inventory_says(host: Host) -> None:
 
 
 def test_a_disk_is_replaced_and_its_osd_keeps_its_id(host: Host, inventory: Path) -> None:
-    before = of(host, "block")
+    before, weighted = of(host, "block"), weights(host)
     disk = before[0]["devices"][0]
     ids = sorted(volume["tags"]["ceph.osd_id"] for volume in before if volume["devices"][0] == disk)
     # Use the same disk again, wiped, instead of a new one.
@@ -77,5 +84,6 @@ def test_a_disk_is_replaced_and_its_osd_keeps_its_id(host: Host, inventory: Path
     assert sorted(volume["tags"]["ceph.osd_id"] for volume in after) == ids
     old = {volume["tags"]["ceph.osd_fsid"] for volume in before}
     assert old.isdisjoint({volume["tags"]["ceph.osd_fsid"] for volume in after})
+    assert weights(host) == pytest.approx(weighted, rel=0.05)
     test_osds_are_encrypted_where_the_inventory_says_so(host)
     test_each_osd_has_its_database_where_the_inventory_says(host)

@@ -49,7 +49,7 @@ def addresses(inventory: Path) -> dict[str, str]:
         (
             "too little memory for its OSD",
             nodes(ceph_osd_memory="6GiB"),
-            r"vm_memory 1536MiB is too little for 1 OSD with ceph_osd_memory 6GiB",
+            r"vm_memory 1600MiB is too little for 1 OSD with ceph_osd_memory 6GiB",
         ),
         (
             "more memory than the node has",
