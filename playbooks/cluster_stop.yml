@@ -98,11 +98,10 @@
 
     - name: Shut down the VMs that belong to this node
       cairn.hci.domain:
-        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped', 'shutdown_timeout': stop_timeouts | map('int', 120) | max | default(120)}) }}"
+        domains: "{{ stop_running | cairn.hci.named({'power': 'stopped', 'shutdown_timeout': stop_running | cairn.hci.shutdown_timeout(hostvars)}) }}"
       vars:
         stop_running: "{{ stop_domains.domains | rejectattr('power', 'equalto', 'stopped') | map(attribute='name')
                          | difference(groups['storage_vms'] | default([])) | reject('match', 'cairn-proof-') }}"
-        stop_timeouts: "{{ stop_running | select('in', hostvars) | map('extract', hostvars) | map(attribute='vm_shutdown_timeout', default=120) }}"
       when: stop_running | length > 0
 
     - name: Stop Pacemaker

@@ -17,7 +17,7 @@
   cairn.hci.domain:
     name: "{{ rolling_running | first }}"
     power: stopped
-    shutdown_timeout: "{{ hostvars[rolling_running | first].vm_shutdown_timeout | default(omit) }}"
+    shutdown_timeout: "{{ rolling_running | cairn.hci.shutdown_timeout(hostvars) }}"
   vars:
     rolling_on: "{{ rolling_domains.domains | rejectattr('power', 'equalto', 'stopped') | map(attribute='name') }}"
     rolling_running: "{{ rolling_on | intersect(groups['storage_vms']) }}"

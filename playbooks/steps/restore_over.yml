@@ -10,6 +10,7 @@
   cairn.hci.vm_power:
     name: "{{ over }}"
     power: stopped
+    shutdown_timeout: "{{ [over] | cairn.hci.shutdown_timeout(hostvars) }}"
     nodes: "{{ groups['nodes'] }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
 

@@ -26,7 +26,7 @@
         vms: "{{ power_names | cairn.hci.named({'power': power | default('')}) }}"
         nodes: "{{ groups['nodes'] }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-        shutdown_timeout: "{{ power_declared | map(attribute='vm_shutdown_timeout', default=120) | map('int', 120) | max | default(omit) }}"
+        shutdown_timeout: "{{ power_names | cairn.hci.shutdown_timeout(hostvars) }}"
       register: power_result
       ignore_unreachable: true
       failed_when: power_result is failed and 'no quorum' not in power_result.msg

@@ -35,6 +35,7 @@
     - name: Shut the VM down and rename it
       cairn.hci.vm_rename:
         vms: [{name: "{{ rename_old }}", to: "{{ rename_new }}"}]
+        shutdown_timeout: "{{ [rename_new] | cairn.hci.shutdown_timeout(hostvars) }}"
         nodes: "{{ groups['nodes'] }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
 

@@ -22,6 +22,7 @@
         vm: "{{ vm }}"
         name: "{{ snapshot }}"
         state: rolled_back
+        shutdown_timeout: "{{ [vm] | cairn.hci.shutdown_timeout(hostvars) }}"
         nodes: "{{ groups['nodes'] }}"
         by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"

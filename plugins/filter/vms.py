@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Filters for the playbooks and roles that create, reach, restore and remove VMs."""
+"""Filters for the playbooks and roles that create, reach, stop, restore and remove VMs."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 import yaml
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import through
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
@@ -130,6 +131,12 @@ def clone_problem(images: Iterable[Mapping[str, Any]]) -> str:
     )
 
 
+def shutdown_timeout(names: Iterable[str], hostvars: Mapping[str, Object]) -> int:
+    """Return the seconds that the slowest of some VMs has to shut down. A mistake must not keep them from stopping."""
+    given = [str(hostvars[name].get("vm_shutdown_timeout")) if name in hostvars else "" for name in names]
+    return max((int(own) if own.isdecimal() else SHUTDOWN_TIMEOUT for own in given), default=SHUTDOWN_TIMEOUT)
+
+
 class FilterModule:
     """Ansible's entry point."""
 
@@ -140,5 +147,6 @@ class FilterModule:
             "inventory_lines": inventory_lines,
             "proxy_command": proxy_command,
             "restored_variables": restored_variables,
+            "shutdown_timeout": shutdown_timeout,
             "with_user_data": with_user_data,
         }

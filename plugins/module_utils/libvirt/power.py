@@ -128,7 +128,7 @@ class Guest:
                 if not force:
                     raise ResourceError(
                         f"domain {self.name}: the guest did not shut down within {timeout:g} s; check its console, "
-                        "increase shutdown_timeout, or set force_after to cut its power."
+                        "or give it more time (vm_shutdown_timeout, or the module's shutdown_timeout)."
                     )
                 self.domain.destroy()
                 return
