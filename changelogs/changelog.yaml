@@ -412,6 +412,14 @@ releases:
       - backup - The TPM of a VM that isn't highly available is not in its backups.
       - vm - If a renamed VM is recreated from its disks, a backup or a mirror, cloud-init
         repeats its first boot.
+      - backup - A wrong ``backup_password`` reaches the nodes before ``site.yml``
+        fails on it. There are no backups until a run with the right one.
+      - ha - Preflight counts the memory of drained nodes, and a new strict ``vm_apart``
+        can stop a VM for which no other node has room.
+      - network - If a security group is renamed, a VM on a bridge that isn't in the
+        inventory loses that group's rules.
+      - storage_vm - A disk that ``ceph_osd_devices`` no longer matches leaves the
+        storage VM at its next start, even if it has an OSD.
       major_changes:
       - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
         and a cluster can grow from one server while its VMs run.
@@ -729,6 +737,9 @@ releases:
         namespace: null
       - description: Create Pacemaker's resources for S3 and NFS
         name: service_elements
+        namespace: null
+      - description: Tell how long virtual machines may take to shut down
+        name: shutdown_timeout
         namespace: null
       - description: Format snapshots of VMs as a text table
         name: snapshot_table
