@@ -249,7 +249,7 @@ CASES = (
     Case(
         "monitor on no node",
         r"ceph_monitors: node7 is not in the group nodes; did you mean node1\?",
-        put(NODES, ceph_monitors=["node7"]),
+        put(NODES, ceph_monitors=["node2", "node3", "node7"]),
     ),
     Case(
         "shrinking a disk",
