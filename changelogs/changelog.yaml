@@ -188,8 +188,6 @@ releases:
   1.0.0:
     changes:
       breaking_changes:
-      - ha - Fencing refuses a single name in ``ceph_monitors`` from three nodes on.
-        List three or five, or remove the variable.
       - 'New variables begin with ``backup_``, ``installer_``, ``manager_``, ``mirror_``,
         ``monitoring_`` and ``services_``. Rename those of your own that ``docs/variables.md``
         lists, too: ``backup_repository`` and ``backup_password``, for example, now
@@ -232,6 +230,8 @@ releases:
         the inventory's name. A run without ``destroy_cluster`` prints what to pass.
       - 'ha - A node beyond ``ha_members_max`` without a BMC needs a watchdog by name;
         set ``ha_watchdog: /dev/watchdog0`` for it.'
+      - ha - Fencing refuses a single name in ``ceph_monitors`` from three nodes on.
+        List three or five, or remove the variable.
       - 'ha - The nodes log in to IPMI as operators instead of administrators. If
         your BMCs only let administrators switch the power, add ``privilege: administrator``
         to ``ha_bmc``.'
@@ -274,13 +274,6 @@ releases:
       - 'vm - Without ``power``, the module leaves a VM stopped, also a new one. Add
         ``power: running`` to your own tasks.'
       bugfixes:
-      - ha - A VM that is no longer in the inventory counts once against its node's
-        memory, not twice, so that Pacemaker stops no VMs for it.
-      - preflight - Refuses ``ceph_pools`` without a pool that VMs use, and less
-        room or other ``vm_nodes`` if a running VM would have no node to go to.
-      - replace_disk.yml - A new OSD gets the weight of its disk, never 0, and only
-        its share of a new device for databases.
-      - storage_vm - Less memory and changes of ``vm_nics`` wait for ``rolling_reboot.yml``.
       - A job that AWX has sliced is refused, because each slice has only some of
         the nodes. Two of them could have changed the cluster at once, or created
         two clusters.
@@ -360,6 +353,8 @@ releases:
       - domain, vm - In a domain that another tool created, only the requested options
         change. Changing one option used to lose encryption, snapshots, monitors,
         tap names, boot order or memory settings from other parts of the XML.
+      - ha - A VM that is no longer in the inventory counts once against its node's
+        memory, not twice, so that Pacemaker stops no VMs for it.
       - ha - A dead BMC no longer keeps Pacemaker busy with restarts of its fence
         device, for which failovers and playbooks had to wait.
       - ha - A node that loses only its storage network is fenced after 15 seconds,
@@ -384,6 +379,11 @@ releases:
         in the list, so sorting the hosts swapped the addresses of running nodes.
       - preflight - A node with a full file system is no longer reported as having
         no Python, or as not answering.
+      - preflight - Refuses ``ceph_pools`` without a pool that VMs use, and less room
+        or other ``vm_nodes`` if a running VM would have no node to go to.
+      - replace_disk.yml - A new OSD gets the weight of its disk, never 0, and only
+        its share of a new device for databases.
+      - storage_vm - Less memory and changes of ``vm_nics`` wait for ``rolling_reboot.yml``.
       - systemd cut the shutdown of a node short after 30 minutes, even if VMs were
         still migrating.
       - verify - Fails while Pacemaker or a node is in maintenance mode, in which
@@ -405,21 +405,21 @@ releases:
         real hardware. The README lists what to try before you rely on it.
       - The test that leads from three empty servers to a cluster has never run to
         its end. ``docs/tests.md`` has the details.
-      - mirror - A cluster answers for the floating address of a VM that it has given
-        away until ``site.yml`` has run there.
+      - backup - A wrong ``backup_password`` reaches the nodes before ``site.yml``
+        fails on it. There are no backups until a run with the right one.
       - backup - Backups belong to a name. A new VM with the name of an earlier one
         expires that VM's backups like its own.
       - backup - The TPM of a VM that isn't highly available is not in its backups.
-      - vm - If a renamed VM is recreated from its disks, a backup or a mirror, cloud-init
-        repeats its first boot.
-      - backup - A wrong ``backup_password`` reaches the nodes before ``site.yml``
-        fails on it. There are no backups until a run with the right one.
       - ha - Preflight counts the memory of drained nodes, and a new strict ``vm_apart``
         can stop a VM for which no other node has room.
+      - mirror - A cluster answers for the floating address of a VM that it has given
+        away until ``site.yml`` has run there.
       - network - If a security group is renamed, a VM on a bridge that isn't in the
         inventory loses that group's rules.
       - storage_vm - A disk that ``ceph_osd_devices`` no longer matches leaves the
         storage VM at its next start, even if it has an OSD.
+      - vm - If a renamed VM is recreated from its disks, a backup or a mirror, cloud-init
+        repeats its first boot.
       major_changes:
       - Nodes can be removed (``remove_node.yml``) and replaced (``replace_node.yml``),
         and a cluster can grow from one server while its VMs run.
