@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import subprocess
 import sys
@@ -11,8 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-import uvicorn
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from cairn.server.__main__ import web_server
 from cairn.server.app import create_app
 from cairn.server.inventory.reader import Reader
 
@@ -47,16 +48,13 @@ def server(tmp_path_factory: pytest.TempPathFactory, reader: Reader) -> Iterator
     home = tmp_path_factory.mktemp("server")
     manager = demo_manager(home, reader)
     certify(home)
-    manager.settings.certificate = home / "chain.pem"
-    config = uvicorn.Config(
-        create_app(manager.settings, manager),
-        port=0,
-        log_level="warning",
-        ssl_certfile=home / "chain.pem",
-        ssl_keyfile=home / "key.pem",
-        timeout_graceful_shutdown=1,
-    )
-    serving = uvicorn.Server(config)
+    settings = manager.settings
+    settings.certificate, settings.key = home / "chain.pem", home / "key.pem"
+    settings.listen, settings.port = "127.0.0.1", 0
+    serving = web_server(create_app(settings, manager), settings)
+    # Tests read the output of the command, which runs in this process.
+    for name in ("uvicorn.access", "uvicorn.error"):
+        logging.getLogger(name).setLevel(logging.WARNING)
     thread = threading.Thread(target=serving.run)
     thread.start()
     assert wait(lambda: serving.started, 300, pause=0.05)

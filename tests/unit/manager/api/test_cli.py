@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from cairn.cli import main
+from cairn.client import Cairn
 
 from ..demo.manager import TOKEN
 from .conftest import Server
@@ -146,3 +147,11 @@ def test_a_console_in_the_terminal(server: Server) -> None:
         read_to(ours, b"root\x03")
         os.write(ours, b"\x1d")
         assert process.wait(60) == 0
+
+
+def test_no_session_ticket_gets_in_the_way_of_a_console(server: Server) -> None:
+    """With tickets, about one connection in a hundred hung."""
+    with Cairn(server.url, TOKEN, server.authority.read_text()) as client, client.serial("web1") as console:
+        console.recv(60)
+        assert isinstance(console.socket, ssl.SSLSocket)
+        assert not (console.socket.session and console.socket.session.has_ticket)
