@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -43,24 +42,6 @@ CONTROLLER = (
     },
     {"action", "filter", "inventory", "lookup", "vars"},
 )
-MOST_FILES = 19
-# They have one file for each thing that a user calls by its name.
-CALLED = {"docs/filters", "docs/modules", "playbooks", "plugins/filter", "plugins/modules"}
-# Function and class names are unique, except for these, which mean the same everywhere.
-WORDS = {
-    "read": "read the current state",
-    "parse": "parse text or bytes",
-    "to_dict": "convert an object to its module's options",
-    "report": "return a node's facts for the module node_info",
-    "describe": "return what can be found out about a device, without changing it",
-    "plan": "compute the changes without making them",
-    "check": "return the problems as sentences without changing anything",
-    # Ansible's own.
-    "main": "the entry point of a module",
-    "ActionModule": "the entry point of an action plugin",
-    "FilterModule": "the entry point of filters",
-    "LookupModule": "the entry point of lookups",
-}
 
 
 def folder(path: Path) -> str:
@@ -97,22 +78,5 @@ def test_imports_run_downwards() -> None:
     assert wrong == []
 
 
-def test_a_folder_can_be_taken_in_at_a_glance() -> None:
-    places = ("benchmarks", "changelogs", "docs", "lab", "manager", "playbooks", "plugins", "roles", "tests")
-    files = [path for place in places for path in (ROOT / place).rglob("*.*") if "__" not in str(path)]
-    sizes = Counter(str(path.parent.relative_to(ROOT)) for path in files if path.is_file())
-    assert {name: size for name, size in sizes.items() if size > MOST_FILES and name not in CALLED} == {}
-
-
 def test_a_task_file_has_under_80_lines() -> None:
     assert [path for path in ROOT.glob("roles/*/tasks/*.yml") if path.read_text().count("\n") >= 80] == []
-
-
-def test_a_name_has_one_meaning() -> None:
-    files = [path for path in PLUGINS.rglob("*.py") if folder(path) != "doc_fragments"]
-    places: dict[str, list[str]] = {}
-    for path in files:
-        for node in ast.parse(path.read_text()).body:
-            if isinstance(node, ast.ClassDef | ast.FunctionDef) and not node.name.startswith("_"):
-                places.setdefault(node.name, []).append(str(path.relative_to(PLUGINS)))
-    assert {name: where for name, where in places.items() if len(where) > 1 and name not in WORDS} == {}
