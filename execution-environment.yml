@@ -6,7 +6,7 @@ images:
     name: debian:13-slim
 dependencies:
   ansible_core:
-    package_pip: ansible-core>=2.19,<2.20
+    package_pip: ansible-core>=2.22,<2.23
   ansible_runner:
     package_pip: ansible-runner
   python: requirements.txt

@@ -43,5 +43,5 @@ build_ignore:
   - lab
   - molecule
   - pyproject.toml
-  - requirements*
+  - requirements-*
   - tests/execution_environment.sh

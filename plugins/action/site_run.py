@@ -8,16 +8,15 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-from pathlib import Path
 
 from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils import ansible_settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import CLOCKS
-
-SITE = Path(__file__).resolve().parents[2] / "playbooks/site.yml"
+from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import PLAYBOOKS, called_by_name
 
 
 class ActionModule(Dialog):
@@ -28,13 +27,15 @@ class ActionModule(Dialog):
 
     def hold(self, options: Object) -> Object:
         """Raise ResourceError if the run fails."""
-        command = [sys.executable, "-m", "ansible", "playbook", str(SITE), "-i", options["inventory"]]
+        site = "cairn.hci.site" if called_by_name() else str(PLAYBOOKS / "site.yml")
+        command = [sys.executable, "-m", "ansible", "playbook", site, "-i", options["inventory"]]
         # The run installs chrony before the clocks matter.
         command += [f"--vault-password-file={options['passphrase_file']}"]
         command += ["-e", json.dumps({"preflight_max_clock_skew": CLOCKS}), *["-v"] * Display().verbosity]
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         colors = {"ANSIBLE_FORCE_COLOR": "true"} if ANSIBLE_COLOR else {}
-        with start(*command, environment={"PYTHONUNBUFFERED": "1", **colors}, **pipes) as process:
+        environment = {"PYTHONUNBUFFERED": "1", **colors, **ansible_settings.environment()}
+        with start(*command, environment=environment, **pipes) as process:
             for line in process.stdout or ():
                 Display().display(line)
         if process.returncode:

@@ -15,6 +15,8 @@ description:
   - Like P(ansible.builtin.default#callback), but hides what is skipped or unchanged, except for messages to people.
   - With C(-v), it shows every task.
   - Ends with the duration of the run and, if something changed, the state of the cluster.
+  - Shows results as YAML, unless O(result_format) is set.
+  - If you call playbooks by names such as C(cairn.hci.site), its messages do, too.
 extends_documentation_fragment:
   - default_callback
   - result_format_callback
@@ -26,6 +28,13 @@ from typing import Any
 
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback.default import CallbackModule as Default
+from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
+
+
+def _renamed(message: Any) -> Any:
+    if isinstance(message, list):
+        return [_renamed(line) for line in message]
+    return as_called(message) if isinstance(message, str) else message
 
 
 class CallbackModule(Default):
@@ -50,7 +59,21 @@ class CallbackModule(Default):
         """Return an option; without -v, unchanged and skipped results are hidden."""
         if self.brief and k in ("display_ok_hosts", "display_skipped_hosts"):
             return False
+        if k == "result_format" and self.get_option_and_origin(k, hostvars)[1] == "default":
+            return "yaml"
         return super().get_option(k, hostvars)
+
+    def _handle_warnings_and_exception(self, result: Any) -> None:
+        """Name playbooks as the user calls them. The default callback calls this before it shows any result."""
+        values = result.result
+        if (message := _renamed(values.get("msg"))) != values.get("msg"):
+            values["msg"] = message
+            values.pop("exception", None)  # It repeats the message, with the names of a clone.
+        if (warnings := _renamed(values.get("warnings"))) != values.get("warnings"):
+            del values["warnings"]
+            for warning in warnings:
+                self._display.warning(warning)
+        super()._handle_warnings_and_exception(result)
 
     def show_message(self, result: Any) -> None:
         """Show the warnings of a hidden result, and a message that is meant for people, as from debug."""
@@ -118,5 +141,5 @@ class CallbackModule(Default):
         super().v2_playbook_on_stats(stats)
         cluster = stats.custom.get("_run", {}).get("cairn_cluster")
         if cluster and any(stats.changed.values()):
-            self._display.display(f"{cluster.strip()}\n")
+            self._display.display(f"{as_called(cluster.strip())}\n")
         self._display.display(f"Finished in {timedelta(seconds=round(time.monotonic() - self.start))}.")
