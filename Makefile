@@ -20,7 +20,7 @@ NEWEST := build/newest
 CONSOLE := build/console
 APART := backup balance failover growth manager networks scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
-OURS := $(wildcard benchmarks docs installer lab manager molecule roles/installer/files tests)
+OURS := $(wildcard benchmarks docs installer lab manager roles/installer/files)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
@@ -165,6 +165,11 @@ passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
 	molecule destroy $(SCENARIO)
 	$(LIMITED) molecule test --destroy=never $(SCENARIO)
 	molecule destroy $(SCENARIO)
+
+test-brought: export LAB_PACKAGES ?= roles
+test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
+	$(LIMITED) pytest --exitfirst tests/lab/test_brought.py
+	$(LAB) down -i build/brought/hosts
 
 # The following tests have the inventory HOSTS, or a copy if they edit it. ONLY selects lines. A lab stays if its test fails.
 copy = rm -f $(HOSTS)-now; install -D -m 644 $(1) $(HOSTS)
