@@ -66,8 +66,8 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
         isolated = nic["network"] in networks.inventory.isolated
         # In an isolated network, Ansible may reach it by another address.
         own = number == 0 and vm.address and (not isolated or seen.has(vm.address))
-        wanted = "dhcp" if unknown else nic.get("address") or (str(vm.address) if own else "dhcp")
-        address = _address(wanted, seen, f"vm_nics[{number}]", nic["network"])
+        wanted = nic.get("address") or (str(vm.address) if own else "dhcp")
+        address = _address(wanted, seen, f"vm_nics[{number}]", nic["network"], unknown=unknown)
         lease, address = (address, None) if isolated else (None, address)
         first = not any(one["gateways"] for one in found)
         gateways = [nic["gateway"]] if nic.get("gateway") else seen.gateways if first and address else []
@@ -101,10 +101,12 @@ def _check_mtu(nic: Object, seen: VmNetwork, where: str) -> None:
         )
 
 
-def _address(text: str, seen: VmNetwork, where: str, network: str) -> ip.Interface | None:
-    """The address of an interface; None for DHCP."""
+def _address(text: str, seen: VmNetwork, where: str, network: str, *, unknown: bool) -> ip.Interface | None:
+    """The address of an interface; None for DHCP. If the range is `unknown`, as no node was asked, any will do."""
     if text == "dhcp":
         return None
+    if unknown:
+        return ip.interface(text, f"{where}.address")
     if seen.cidr is not None:
         # An address in the second range stands for the same number in the first one.
         second = seen.other is not None and seen.other.version == ip.interface(text, f"{where}.address").version
@@ -320,7 +322,7 @@ def needs_of(vm: Machine, there: dict[str, Object], nodes: frozenset[str], bound
     """What the placement needs to know about a VM. A VM that is not `bound` to its node can migrate."""
     running = [node for node, domain in there.items() if domain["active"]]
     home = next(iter(running or there), None)
-    memory, vcpus, node = parse_size(vm.get("vm_memory")), vm.get("vm_vcpus"), vm.get("vm_node")
+    memory, vcpus, node = parse_size(vm.get("vm_memory")), vm.get("vm_vcpus"), vm.get("vm_node") or None
     now = there.get(home) if home else None
     settled = bool(now and node in (None, home) and now["memory"] >= memory and now["vcpus"] >= vcpus)
     memory += overhead(len(written_disks(vm)))
@@ -435,6 +437,8 @@ def _check_addresses(
     for node in inventory.nodes.values():
         own = or_none(storage_interface, node) if node.facts else None
         taken |= {one: node.name for one in (node.address, own and own.ip) if one is not None}
+    outsiders = [manager for name, manager in inventory.managers.items() if name not in inventory.vms]
+    taken |= {manager.address: manager.name for manager in outsiders if manager.address}
     gateways = [(gateway, nic["network"]) for _vm, nic in used for gateway in nic["gateways"]]
     # OVN must not answer for the gateway of an uplink, which may be a VM.
     outside = list(_outside_addresses(inventory, used))

@@ -74,6 +74,7 @@ class VmPlan:
         storage = [vm for vm in self.inventory.osd_vms() if vm.name in self.among]
         absent = [vm for vm in self.inventory.vms.values() if vm.get("vm_state") == "absent"]
         lost = [vm for vm in absent if vm.name not in self.inventory.storage_vms]
+        erased = [vm for vm in lost if vm.get("vm_delete_disks")]
         return {
             "images": self.images(),
             "uploads": self.uploads(),
@@ -85,11 +86,16 @@ class VmPlan:
             + [{"name": f"{vm.name}.{SEED}", "pool": self.pool} for vm in present if vm.get("vm_answer_files")],
             "domains": self.domains(present, absent),
             **self.protected(present, absent),
-            "disks_absent": [disk for vm in lost if vm.get("vm_delete_disks") for disk in self.lost_disks(vm)],
+            "disks_absent": [disk for vm in erased for disk in self.lost_disks(vm)],
+            "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
             "seeds_absent": [self.lost_seed(vm) for vm in lost if vm.get("vm_image") or vm.get("vm_answer_files")],
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
         }
+
+    def runs(self, vm: Machine) -> bool:
+        """Whether a VM runs or is paused before this run changes anything."""
+        return any(domain["active"] for domain in self.homes[vm.name].values())
 
     def used_images(self) -> dict[str, Object]:
         """The images from which disks still have to be created."""
@@ -377,6 +383,7 @@ class VmPlan:
             "vcpus": vm.get("vm_vcpus"),
             "address": str(vm.address) if vm.address else None,
             "defined_on": sorted(there),
+            "runs": self.runs(vm),
             "away": self.inventory.away.get(vm.name),
             "changes": self.changes(vm),
         }

@@ -35,10 +35,15 @@ _verify_risky: >-
   {{ _verify_ceph.ceph.pools | selectattr('size', 'gt', 2) | selectattr('min_size', 'equalto', 1) | map(attribute='name')
      | map('regex_replace', '$', ': writes need only one copy (min_size 1); run site.yml again if the inventory says otherwise') }}
 # Nobody can log in while a VM is being installed, nor to Windows with this user, nor to a VM that only others like it reach.
+# A VM that ran all along has no start to wait for, and only gets a changed address at its next one.
 _verify_wait: >-
-  {{ vm_wait | default(0 if vm_cdroms | default([]) or vm_os | default('linux') == 'windows'
+  {{ 0 if _verify_ran and vm_restart | default('never') != 'allowed' else
+     vm_wait | default(0 if vm_cdroms | default([]) or vm_os | default('linux') == 'windows' or _verify_foreign
                        or vm_nics | default([{}]) | map(attribute='network', default='') is subset(_verify_alone)
                           and vm_nics | default([{}]) | selectattr('floating', 'defined') | length == 0 else 600) }}
+_verify_ran: "{{ hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].runs | default(false) }}"
+# Neither cloud-init nor the inventory says how to reach it, as with an empty disk or an imported VM.
+_verify_foreign: "{{ not vm_image | default('') and 'ansible_host' not in hostvars[inventory_hostname] }}"
 _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}

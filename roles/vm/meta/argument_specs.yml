@@ -316,7 +316,8 @@ argument_specs:
         type: int
         default: 600
         description:
-          - Seconds to wait until the VM accepts logins after it was started or changed.
+          - Seconds to wait until the VM accepts logins after it was started. By default, nobody waits for a VM with a CD, with Windows,
+            or with neither O(vm_image) nor C(ansible_host).
           - V(0) doesn't wait. Use it for a VM in a network that the controller can't reach.
       vm_pci_devices:
         type: list

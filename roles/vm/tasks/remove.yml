@@ -1,11 +1,20 @@
 ---
 - name: Move the disks of removed VMs to the trash
   cairn.hci.rbd_image:
-    images: "{{ cairn_plan.disks_absent }}"
+    images: "{{ cairn_plan.disks_absent | reject('in', _vm_open_disks) }}"
     timeout: "{{ ceph_timeout | default(60) }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
-  when: cairn_plan.disks_absent | length > 0
+  when: cairn_plan.disks_absent | length > _vm_open_disks | length
+
+- name: Show the disks that go to the trash once their VMs are off
+  ansible.builtin.debug:
+    msg: "{{ item.pool }}/{{ item.name }}: goes to the trash"
+  loop: "{{ _vm_open_disks }}"
+  loop_control:
+    label: "{{ item.name }}"
+  changed_when: true
+  run_once: true
 
 - name: Remove the seeds of removed VMs
   cairn.hci.cloud_init_seed:

@@ -1,6 +1,8 @@
 ---
 # In check mode, moved disks are still in their old pools.
 _vm_moving: "{{ ansible_check_mode | ternary(cairn_plan.moves | map(attribute='name') | list, []) }}"
+# In check mode, removed VMs still run, and rbd_image refuses images that are in use.
+_vm_open_disks: "{{ ansible_check_mode | ternary(cairn_plan.disks_in_use, []) }}"
 # The first node reports the VMs of the cluster, so that each appears once.
 _vm_restarts: >-
   {{ _vm_domains.domains | default([])

@@ -99,6 +99,9 @@ class World:
     def awake_node(self, **_options: Any) -> Object:
         return dict(self.state["trouble"][self.host])
 
+    def rbd_image(self, **_options: Any) -> Object:
+        return {"changed": True}
+
     def vm_snapshot(self, **_options: Any) -> Object:
         return {"changed": True}
 

@@ -1,0 +1,40 @@
+"""Removing or changing a VM that runs."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from .conftest import Play
+
+DISKS = [{"name": f"{vm}.disk0", "pool": "vms", "state": "absent"} for vm in ("on", "off")]
+
+
+@pytest.mark.parametrize(("options", "asked"), [(["--check"], DISKS[1:]), ([], DISKS)])
+def test_check_mode_predicts_the_removal_of_disks_in_use(play: Play, options: list[str], asked: list[object]) -> None:
+    plan = {"speaker": "a", "disks_absent": DISKS, "disks_in_use": DISKS[:1], "seeds_absent": []}
+    task = {"ansible.builtin.import_role": {"name": "cairn.hci.vm", "tasks_from": "remove"}}
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": [task], "vars": {"cairn_plan": plan}}]
+    done = play(plays, {"nodes": {"hosts": {"a": None}}}, {}, *options)
+    assert done.status == 0, done.text
+    assert [call[2]["images"] for call in done.calls if call[0] == "rbd_image"] == [asked]
+    assert ("vms/on.disk0: goes to the trash" in done.text) == bool(options)
+
+
+def test_nobody_waits_for_a_login_that_cannot_come(play: Play) -> None:
+    """A running VM gets a new address at its next start, and an empty disk has no system."""
+    system = {"vm_image": "debian-13", "vm_nics": [{"network": "lan"}]}
+    vms = {
+        "new": system,
+        "ran": system | {"vm_wait": 600},
+        "restarted": system | {"vm_restart": "allowed"},
+        "empty": system | {"vm_image": ""},
+        "imported": system | {"vm_image": "", "ansible_host": "127.0.0.1"},
+    }
+    node = {
+        "_vm_cluster": {"vms": [{"name": name, "changed": True, "power": "running"} for name in vms]},
+        "cairn_plan": {"ovn": None, "vms": {name: {"runs": name in ("ran", "restarted")} for name in vms}},
+    }
+    done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": {"a": node}}, "vms": {"hosts": vms}}, {})
+    assert re.findall(r"^(\w+) +: ok=", done.text, re.MULTILINE) == ["imported", "new", "restarted"], done.text
