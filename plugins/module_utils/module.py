@@ -87,6 +87,8 @@ def run_module(resource: type[Resource], options: Object, common: Object | None 
         hide(module, thing.hidden)
         module.fail_json(msg=str(error), **given)
     hide(module, thing.hidden)
+    for warning in thing.warnings:
+        module.warn(warning)
     module.exit_json(**outcome, **given)
 
 

@@ -105,6 +105,8 @@ class Resource:
         self.wanted: list[Object] = []
         # Values that Ansible masks in the results, in addition to options with no_log.
         self.hidden: set[str] = set()
+        # What Ansible shows as warnings, also in check mode.
+        self.warnings: list[str] = []
 
     def expand(self, items: list[Object]) -> list[Object]:
         """Replace items that stand for several objects with those objects; called before :meth:`open`."""
