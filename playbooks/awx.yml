@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/awx.yml -i inventories/mine/hosts -e @inventories/mine/awx.yml   (docs/handbook/setup/awx.md explains the variables)
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: steps/read.yml
+
 - name: Set up AWX for this cluster
   hosts: localhost
   connection: local
@@ -92,6 +95,8 @@
         source_project: "{{ awx_cluster }}"
         source_path: "{{ awx_source }}"
         execution_environment: "{{ awx_cluster }}"
+        # AWX fails an import only if no file at all can be parsed. It passes these variables as the environment.
+        source_vars: {ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "true"}
         overwrite: true
         overwrite_vars: true
         update_on_launch: true
@@ -115,7 +120,9 @@
         execution_environment: "{{ awx_cluster }}"
         credentials: "{{ awx_keys }}"
         # In a job, the inventory is a file somewhere else, but its variables may look for files beside it.
-        extra_vars: {inventory_dir: "/runner/project/{{ awx_source | dirname }}"}
+        extra_vars:
+          inventory_dir: /runner/project/{{ awx_source | dirname }}
+          awx_inventory_source: /runner/project/{{ awx_source }}
         diff_mode: true
         ask_job_type_on_launch: "{{ item.value.can_check }}"
         job_slice_count: 1

@@ -1,5 +1,8 @@
 ---
 # ansible-playbook playbooks/cluster_start.yml [-e wait=60]
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: steps/read.yml
+
 - name: Wait for the nodes
   hosts: nodes
   gather_facts: false

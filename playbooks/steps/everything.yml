@@ -1,4 +1,7 @@
 ---
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: read.yml
+
 # Imported by the playbooks that stop or erase all nodes. Whoever names a node or a VM means less, and is told what to use `instead`.
 - name: Fail if only a part of the cluster is meant
   hosts: "{{ (node | default('') or vm | default('') or vms | default('')) | ternary('all', 'all:!all') }}"

@@ -1,4 +1,7 @@
 ---
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: read.yml
+
 # If --limit leaves the manager out, a node stands in for it.
 - name: Compare the inventory with the manager's
   hosts: "{{ groups['manager'] | default([]) | ternary('manager,nodes' if ansible_limit is defined else 'manager', 'all:!all') }}"

@@ -1,4 +1,7 @@
 ---
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: read.yml
+
 # Imported by the playbooks that need all nodes, before they ask for their state. They decide whether they can do without one.
 - name: Wake the sleeping nodes
   hosts: "{{ groups['nodes'] | default([]) or 'all:!all' }}"

@@ -1,4 +1,7 @@
 ---
+- name: Fail if Ansible has read only a part of the inventory
+  ansible.builtin.import_playbook: read.yml
+
 # Ansible skips a play that has no hosts, or whose hosts are all left out, and calls that a success.
 - name: Fail if there are no nodes
   hosts: "{{ groups['nodes'] | default([]) | ternary('all:!all', 'localhost') }}"

@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import (
     controller,
+    inventory_sources,
     kernel_options,
     manager,
     members,
@@ -71,7 +72,10 @@ class ActionModule(ActionBase):
         return result | {"changed": False, "plan": text, "cairn_plan": plan}
 
     def refused(self, variables: dict[str, Any]) -> str | None:
-        """Return the message of a node that another run has locked. Other problems may be the work of that run."""
+        """Return what other problems may only follow from: a half-read inventory, or the lock of another run."""
+        source = inventory_sources.manager_of(variables["hostvars"])
+        if source and (unread := inventory_sources.unread(source)):
+            return "\n".join(unread)
         asked = [variables["hostvars"][name].get(ANSWER) for name in variables["groups"].get("nodes", [])]
         answers = [one for one in [*asked, *(self._task.args.get("others") or [])] if one and "holder" in one]
         return answers[0]["msg"] if answers else None

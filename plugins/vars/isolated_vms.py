@@ -63,8 +63,9 @@ class VarsModule(BaseVarsPlugin):
 
     def networks(self, loader: Any, path: str, host: Host) -> Mapping[str, Any]:
         """Return the isolated networks."""
-        (whole,) = (group for group in host.get_groups() if group.name == "all")
-        nodes = (node for group in whole.get_descendants() if group.name == "nodes" for node in group.get_hosts())
+        # If Ansible gave up on the inventory, its hosts are not in the group all. The playbooks refuse such a one.
+        groups = (group for whole in host.get_groups() if whole.name == "all" for group in whole.get_descendants())
+        nodes = (node for group in groups if group.name == "nodes" for node in group.get_hosts())
         found = None
         # A file that can't be read is reported when its variables are needed.
         with suppress(AnsibleError):
