@@ -38,6 +38,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import check as check_inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan import build, cluster, placement, plan_osds
+from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
@@ -59,16 +60,19 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         if refused := self.refused(variables):
-            return result | {"failed": True, "msg": f"{refused}\nNothing was changed."}
+            return result | {"failed": True, "msg": as_called(f"{refused}\nNothing was changed.")}
         problems = Problems()
         inventory = self.read(variables, problems)
         plan = self.check(inventory, problems, variables)
         if problems or plan is None:
-            return result | {"failed": True, "msg": "\n".join([*problems.sentences(), "Nothing was changed."])}
+            return result | {
+                "failed": True,
+                "msg": as_called("\n".join([*problems.sentences(), "Nothing was changed."])),
+            }
         text = plan_text.plan_lines(plan)
         # The VMs of nodes that leave would look new, and site.yml shows the plan after a move.
         if not inventory.leaving | inventory.moving:
-            Display().display("\n".join(text))
+            Display().display(as_called("\n".join(text)))
         return result | {"changed": False, "plan": text, "cairn_plan": plan}
 
     def refused(self, variables: dict[str, Any]) -> str | None:

@@ -15,6 +15,7 @@ description:
     with file and line for each such mistake, and for hosts and variables that Ansible skips because of their place.
   - A job of AWX only gets what AWX has imported. If the variable C(awx_inventory_source) has the path of the inventory
     in the project, those files are checked, too.
+  - If the inventory is whole and the collection is installed, it warns of the settings that C(ansible.cfg) lacks.
 """
 
 EXAMPLES = """
@@ -33,6 +34,7 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.cairn.hci.plugins.plugin_utils.ansible_settings import advise
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import unread, unread_in_project
 
 
@@ -44,4 +46,6 @@ class LookupModule(LookupBase):
         found = unread(variables["hostvars"]._inventory)
         if source := self._templar.template(variables.get("awx_inventory_source")):
             found += unread_in_project(str(source), self._loader)
+        if not found:
+            advise(variables)
         return found
