@@ -32,7 +32,8 @@ options:
   repositories:
     description:
       - Package sources that will be added later, each with C(uris) and C(suites) as in a C(.sources) file of apt.
-      - If a package is missing, the module tests whether these sources and those of the server can be reached.
+      - If a package is missing, the module tests whether apt can use these sources and those of the server.
+        It runs C(apt-get update) on a temporary copy of the package lists.
     type: list
     elements: dict
     default: []
@@ -55,7 +56,7 @@ options:
     default: []
   bmc:
     description:
-      - BMC of another server to test. C(ha.bmc) shows whether it responds and accepts the password.
+      - BMC of another server to test. C(ha.bmc) shows whether the fence agent could use it.
       - Use a different server for the test, because many BMCs can't be reached from their own server.
     type: dict
     suboptions:
@@ -71,6 +72,14 @@ options:
         choices: [operator, administrator]
         default: operator
       verify: {description: Whether to verify the certificate of the BMC., type: bool, default: false}
+      system:
+        description: ID of the server's system, if Redfish lists several.
+        type: str
+        version_added: 1.1.0
+      timeout:
+        description: Seconds that the BMC may take, 20 by default. The module waits between 4 and 30 seconds.
+        type: int
+        version_added: 1.1.0
   mirror:
     description: The clusters that mirror VMs for each other. C(mirror) contains the disks that each of them has.
     type: dict
@@ -135,6 +144,7 @@ node:
       be determined.
     - C(boot) contains the vendor of the CPU, the kernel options of the running system and of the next boot, and whether
       GRUB is installed.
+    - C(board_uuid) is the UUID in the firmware's SMBIOS tables, or empty.
     - C(free_percent) is what is left of the file system of C(/var/lib).
     - C(pci_devices) has the fields that M(cairn.hci.pci_device_info) returns.
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
@@ -315,6 +325,8 @@ BMC: Object = {
     "password": {"type": "str", "required": True, "no_log": True},
     "privilege": {"type": "str", "choices": ["operator", "administrator"], "default": "operator"},
     "verify": {"type": "bool", "default": False},
+    "system": {"type": "str"},
+    "timeout": {"type": "int"},
 }
 MIRROR: Object = {
     "sites": {"type": "dict"},
@@ -335,10 +347,8 @@ def packages(params: Object, release: str) -> Object:
     interrupted = {"packages_interrupted": node_system.packages_interrupted()}
     if not missing:
         return {"missing_packages": [], "unreachable_sources": [], **interrupted}
-    sources = node_sources.configured()
-    for extra in params["repositories"]:
-        sources += node_sources.of_options(extra)
-    return {"missing_packages": missing, "unreachable_sources": node_sources.unreachable(sources), **interrupted}
+    broken = node_sources.unreachable(params["repositories"])
+    return {"missing_packages": missing, "unreachable_sources": broken, **interrupted}
 
 
 def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:

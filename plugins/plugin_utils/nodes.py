@@ -78,11 +78,23 @@ def check_system(node: Machine, facts: Object) -> Iterator[str]:
             "libvirt_domain_type is kvm, but the node has no hardware virtualization (vmx or svm, and /dev/kvm); "
             "enable it in the firmware, or use auto."
         )
-    for source in facts["unreachable_sources"]:
-        yield (
-            f"the package source {source['uri']} {source['suite']} can't be reached ({source['reason']}), but "
-            "packages must be installed; correct it in /etc/apt, or give the node access to it."
+    yield from map(explain_source, facts["unreachable_sources"])
+
+
+def explain_source(source: Object) -> str:
+    """Explain why apt can't use a source. Without a suite, apt can't read its configuration."""
+    name, reason = f"{source['uri']} {source['suite']}".strip(), source["reason"]
+    if name.startswith("cdrom:"):
+        return (
+            f"the package source {name} is an installation medium, on which apt-get update fails; remove the cdrom "
+            "line from /etc/apt/sources.list, and make sure that a mirror of Debian is listed."
         )
+    if not source["suite"]:
+        return f"apt-get update fails ({reason}), but packages must be installed; correct that in /etc/apt."
+    return (
+        f"the package source {name} can't be reached ({reason}), but packages must be installed; correct it in "
+        "/etc/apt, or give the node access to it."
+    )
 
 
 def check_space(facts: Object) -> Iterator[str]:

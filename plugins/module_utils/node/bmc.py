@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check whether a BMC answers and accepts the password, without ipmitool: a bare node doesn't have it yet.
+"""Check whether the fence agent can use a BMC, without ipmitool: a bare node doesn't have it yet.
 
 IPMI: chapter 13 of the IPMI v2.0 specification (RMCP+ sessions). The second reply of the handshake proves that both
 sides know the password, so no session is opened.
@@ -11,19 +11,29 @@ Private to the collection.
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import hmac
 import os
 import socket
 import struct
-import urllib.error
+import time
+from contextlib import closing
 
-from ansible.module_utils.urls import open_url
+from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import (
+    REFUSED,
+    RESETS,
+    SILENT,
+    BmcError,
+    Redfish,
+    field,
+    power_state,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
-SECONDS, TRIES = 2.0, 2
+# Seconds that a BMC has: by default as many as the fence agent gives it. All facts of a node have only a minute.
+PATIENCE, LEAST, MOST = 20, 4, 30
+# Seconds until a message is repeated, as by the fence agent.
+REPEAT = 2.0
 RMCP = b"\x06\x00\xff\x07"
 OPEN, RAKP1 = 0x10, 0x12
 # Cipher suites: authentication, integrity and confidentiality algorithm, and the hash of the first.
@@ -34,40 +44,47 @@ PRIVILEGES = {"operator": 3, "administrator": 4}
 BY_NAME = 0x10
 # Status codes: invalid role, unauthorized role.
 TOO_HIGH = {0x09, 0x0A}
-SILENT = "does not answer"
-REFUSED = "rejects the user or password"
+NO_RESOURCES = 0x01
+# The longest user name and password of IPMI 2.0, in bytes.
+LONGEST = {"user": 16, "password": 20}
+BUSY = "has no free session, because other programs hold them all"
+NO_SUITE = "supports neither cipher suite 17 nor 3"
 UNPRIVILEGED = "does not grant the user the privilege {}"
 
 
-def ask_bmc(connection: socket.socket, kind: int, payload: bytes) -> bytes | None:
-    """Send one message of the handshake, outside of any session. Return the payload of the reply, if there is one."""
+def ask_bmc(connection: socket.socket, kind: int, payload: bytes, end: float) -> bytes:
+    """Send one message of the handshake, outside of any session, until `end`. Return the payload of the reply."""
     header = struct.pack("<BBIIH", 0x06, kind, 0, 0, len(payload))
-    for _attempt in range(TRIES):
+    problem = SILENT
+    while (now := time.monotonic()) < end:
         connection.send(RMCP + header + payload)
-        try:
-            answer = connection.recv(1024)
-        except TimeoutError:
-            continue
-        if len(answer) > 16 and answer[5] & 0x3F == kind + 1:
-            return answer[16:]
-    return None
+        again = min(now + REPEAT, end)
+        while (left := again - time.monotonic()) > 0:
+            connection.settimeout(left)
+            try:
+                answer = connection.recv(1024)
+            except TimeoutError:
+                break
+            # A slow BMC also answers the repetitions of the message before.
+            if len(answer) > 17 and answer[5] & 0x3F == kind + 1:
+                if answer[17] != NO_RESOURCES:
+                    return answer[16:]
+                problem = BUSY
+    raise BmcError(problem)
 
 
-def handshake(connection: socket.socket, bmc: Object, suite: tuple[int, int, int, str]) -> str | None:
-    """Return what is wrong, or None if the password is right. Raise LookupError for an unusable cipher suite."""
+def handshake(connection: socket.socket, bmc: Object, suite: tuple[int, int, int, str], end: float) -> str | None:
+    """Return what is wrong with the login, or None. Raise BmcError if another cipher suite may do better."""
     user, password, level = bmc["user"].encode(), bmc["password"].encode(), PRIVILEGES[bmc["privilege"]]
     console, random = os.urandom(4), os.urandom(16)
     algorithms = b"".join(struct.pack("<BHBBBH", n, 0, 8, number, 0, 0) for n, number in enumerate(suite[:3]))
-    opened = ask_bmc(connection, OPEN, bytes([0, level, 0, 0]) + console + algorithms)
-    if opened is None:
-        return SILENT
+    opened = ask_bmc(connection, OPEN, bytes([0, level, 0, 0]) + console + algorithms, end)
     if opened[1] != 0 or len(opened) < 12:
-        raise LookupError(opened[1])
+        # Each cipher suite has its own limit.
+        raise BmcError(UNPRIVILEGED.format(bmc["privilege"]) if opened[1] in TOO_HIGH else NO_SUITE)
     managed = opened[8:12]
     name = struct.pack("<BB", BY_NAME | level, len(user)) + user
-    answer = ask_bmc(connection, RAKP1, bytes(4) + managed + random + name[:1] + bytes(2) + name[1:])
-    if answer is None:
-        return SILENT
+    answer = ask_bmc(connection, RAKP1, bytes(4) + managed + random + name[:1] + bytes(2) + name[1:], end)
     if answer[1] in TOO_HIGH:
         return UNPRIVILEGED.format(bmc["privilege"])
     if answer[1] != 0 or len(answer) < 40:
@@ -76,40 +93,42 @@ def handshake(connection: socket.socket, bmc: Object, suite: tuple[int, int, int
     return None if hmac.compare_digest(proof, answer[40 : 40 + len(proof)]) else REFUSED
 
 
-def check_ipmi(bmc: Object) -> Object:
+def check_ipmi(bmc: Object, seconds: float) -> Object:
     """Return what is wrong with an IPMI BMC, and the cipher suite that it supports."""
-    problem = "supports neither cipher suite 17 nor 3"
+    for name, most in LONGEST.items():
+        if len(bmc[name].encode()) > most:
+            return {"error": f"IPMI allows at most {most} bytes for the {name}", "cipher": None}
+    problems = []
     for number, suite in SUITES.items():
         try:
-            family = socket.AF_INET6 if ":" in bmc["address"] else socket.AF_INET
+            family, *_, place = socket.getaddrinfo(bmc["address"], bmc["port"], type=socket.SOCK_DGRAM)[0]
             with socket.socket(family, socket.SOCK_DGRAM) as connection:
-                connection.settimeout(SECONDS)
-                connection.connect((bmc["address"], bmc["port"]))
-                return {"error": handshake(connection, bmc, suite), "cipher": number}
-        except LookupError as status:
-            # Each cipher suite has its own limit, so the next one may do.
-            if status.args[0] in TOO_HIGH:
-                problem = UNPRIVILEGED.format(bmc["privilege"])
-        except OSError as error:
-            return {"error": f"{SILENT} ({error.strerror or error})", "cipher": None}
-    return {"error": problem, "cipher": None}
+                connection.connect(place)
+                # To fence a node, the agent needs two sessions in that time.
+                return {"error": handshake(connection, bmc, suite, time.monotonic() + seconds / 2), "cipher": number}
+        except BmcError as error:
+            problems.append(str(error))
+        except (OSError, UnicodeError, OverflowError) as error:
+            return {"error": f"{SILENT} ({getattr(error, 'strerror', None) or error})", "cipher": None}
+    # Some BMCs ignore a cipher suite that they lack.
+    return {"error": min(problems, key=lambda text: (text == SILENT, text == NO_SUITE)), "cipher": None}
 
 
-def check_redfish(bmc: Object) -> str | None:
-    """Return what is wrong with a Redfish BMC; without `verify`, any certificate is accepted."""
-    token = base64.b64encode(f"{bmc['user']}:{bmc['password']}".encode()).decode()
-    host = in_brackets(bmc["address"])
-    url = f"https://{host}:{bmc['port']}/redfish/v1/Systems"
-    headers = {"Authorization": f"Basic {token}"}
+def check_redfish(bmc: Object, seconds: float) -> Object:
+    """Take the fence agent's steps, except for the reset. Return what is wrong, or the `uuid` of the system."""
+    login, verify = (bmc["user"], bmc["password"]), bool(bmc.get("verify"))
     try:
-        with open_url(url, headers=headers, timeout=int(SECONDS * TRIES), validate_certs=bool(bmc.get("verify"))):
-            return None
-    except urllib.error.HTTPError as error:
-        return REFUSED if error.code in {401, 403} else f"answers {error.code} {error.reason}"
-    except OSError as error:
-        return f"{SILENT} ({getattr(error, 'reason', error)})"
+        with closing(Redfish(bmc["address"], bmc["port"], login, verify=verify, seconds=seconds)) as service:
+            system = service.get(service.find(bmc.get("system")))
+            power_state(system)
+            for state in RESETS:
+                service.reset_for(system, state)
+    except BmcError as error:
+        return {"error": str(error), "cipher": None}
+    return {"error": None, "cipher": None, "uuid": str(field(system, "UUID") or "").lower()}
 
 
 def check(bmc: Object) -> Object:
     """Check a BMC: `error` is None if it can be used, `cipher` is the IPMI cipher suite."""
-    return {"error": check_redfish(bmc), "cipher": None} if bmc.get("type") == "redfish" else check_ipmi(bmc)
+    seconds = min(max(bmc.get("timeout") or PATIENCE, LEAST), MOST)
+    return (check_redfish if bmc.get("type") == "redfish" else check_ipmi)(bmc, seconds)

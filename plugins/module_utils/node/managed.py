@@ -55,6 +55,8 @@ PATTERNS = (
     "/usr/lib/ocf/resource.d/cairn/*",
     "/usr/local/bin/cairn",
     "/usr/local/lib/cairn/*",
+    "/usr/local/lib/cairn/fence/*.py",
+    "/usr/local/lib/cairn/fence/ansible_collections/cairn/hci/plugins/module_utils/node/*.py",
     "/usr/local/sbin/cairn-*",
     "/usr/sbin/fence_cairn_*",
     "/var/lib/cairn/.ssh/*.pub",

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check whether the sources of packages and images can be reached; used only if something must be downloaded.
+"""Check whether the sources of packages and images can be used; called only if something must be downloaded.
 
 Private to the collection.
 """
@@ -9,88 +9,106 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+import shlex
+import shutil
+import subprocess
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from urllib.error import HTTPError, URLError
-from urllib.parse import urlsplit
-from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener, getproxies
+from urllib.request import OpenerDirector, Request, build_opener
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import output
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
+from ansible_collections.cairn.hci.plugins.module_utils.command import output, start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 TIMEOUT = 5.0
-Source = tuple[str, str]
-_LINE = re.compile(r"^deb\s+(?:\[[^]]*]\s+)?(\S+)\s+(\S+)", re.MULTILINE)
+# Seconds for apt, because all facts of a node have only a minute. A source that is still sending by then works.
+PATIENCE = 25
+# apt reads this after the node's configuration. It runs no hooks, and writes only to the folder.
+SETTINGS = """
+#clear APT::Update::Pre-Invoke;
+#clear APT::Update::Post-Invoke;
+#clear APT::Update::Post-Invoke-Success;
+#clear APT::Update::Post-Invoke-Stats;
+Dir::State::Lists "{folder}/lists";
+Dir::Cache::pkgcache "";
+Dir::Cache::srcpkgcache "";
+pkgCacheFile::Generate "false";
+APT::Update::Error-Mode "any";
+Acquire::Languages "none";
+Acquire::Retries "1";
+Acquire::Retries::Delay "false";
+Acquire::http::Timeout "10";
+Acquire::https::Timeout "10";
+quiet "1";
+"""
+# For sources that the node doesn't have yet.
+INSTEAD = 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "{folder}";\n'
+# Such as "Err:2 http://deb.debian.org/debian trixie/main amd64 Packages", and the reason in the next line.
+FAILURE = re.compile(r"^Err:\d+ (cdrom:.*(?= \S+ \w*Release$)|\S+) ?(\S*).*\n +(.*)", re.MULTILINE)
 
 
-def of_list(text: str) -> Iterator[Source]:
-    """URI and suite of each line of a sources.list."""
-    for match in _LINE.finditer(text):
-        yield match[1], match[2]
+def stanza(options: Object) -> str:
+    """The text of a .sources file with these fields, each a list or a string (man 5 sources.list)."""
+    fields = {
+        name.lower().replace("_", "-"): " ".join(map(str, value)) if isinstance(value, list) else str(value)
+        for name, value in options.items()
+    }
+    usual = {"types": "deb"} | ({} if fields.get("suites", "").endswith("/") else {"components": "main"})
+    return "".join(f"{name}: {value}\n" for name, value in (usual | fields).items())
 
 
-def of_deb822(text: str) -> Iterator[Source]:
-    """URI and suite of each stanza of a .sources file (man 5 sources.list)."""
-    for stanza in re.split(r"\n\s*\n", re.sub(r"^#.*\n?", "", text, flags=re.MULTILINE)):
-        fields = {
-            key.lower(): value.split()
-            for key, value in re.findall(r"^([\w-]+):((?:.*\n?)(?:[ \t].*\n?)*)", stanza, re.MULTILINE)
-        }
-        if fields.get("enabled", ["yes"])[0].lower() in ("no", "false") or "deb" not in fields.get("types", []):
-            continue
-        yield from ((uri, suite) for uri in fields.get("uris", []) for suite in fields.get("suites", []))
+def copy_lists(folder: Path) -> None:
+    """Copy the node's package lists, so that apt fetches only what has changed, and objects to what it would there."""
+    (folder / "partial").mkdir(parents=True)
+    for line in shlex.split(output("apt-config", "shell", "LISTS", "Dir::State::Lists/d")):
+        for file in Path(line.removeprefix("LISTS=")).glob("*_*"):
+            if re.search(r"(Release|Packages|Sources)(\.\w+)?$", file.name):
+                with suppress(FileNotFoundError):  # apt's timer may be at work.
+                    shutil.copy2(file, folder)
 
 
-def of_options(options: Object) -> list[Source]:
-    """URI and suite of a source from the fields of a .sources file, each a list or a string."""
-    fields = {key.lower(): value.split() if isinstance(value, str) else value or [] for key, value in options.items()}
-    return [(uri, suite) for uri in fields.get("uris", []) for suite in fields.get("suites", [])]
+def failures(text: str) -> list[Object]:
+    """The sources that the output of apt-get update complains about, each once and without a password."""
+    text = re.sub(r"://[^/\s]*@", "://", text)
+    errors, failed = re.findall(r"^E: (.*)", text, re.MULTILINE), FAILURE.findall(text)
+    # apt also reports files that it can do without. Its summary has only what counts, unless the time was up.
+    fatal = [(uri, *rest) for uri, *rest in failed if any(uri in error for error in errors)]
+    found: dict[tuple[str, str], str] = {}
+    for uri, suite, reason in fatal or failed:
+        found.setdefault((uri, suite), " ".join(reason.split()).rstrip("."))
+    if errors and not found:
+        found["/etc/apt", ""] = errors[0].rstrip(".")
+    return [{"uri": uri, "suite": suite, "reason": reason} for (uri, suite), reason in found.items()]
 
 
-def configured(root: Path = Path("/")) -> list[Source]:
-    """Every source that apt uses."""
-    directory = root / "etc/apt"
-    lists = [directory / "sources.list", *sorted(directory.glob("sources.list.d/*.list"))]
-    found = [source for file in lists for source in of_list(read_text(file))]
-    found += [
-        source for file in sorted(directory.glob("sources.list.d/*.sources")) for source in of_deb822(read_text(file))
-    ]
-    return list(dict.fromkeys(found))
+def update(instead: Object | None) -> list[Object]:
+    """Rehearse apt-get update with the node's sources, or with one `instead`. Return those that fail."""
+    with tempfile.TemporaryDirectory(prefix="cairn-apt-") as name:
+        folder = Path(name)
+        folder.chmod(0o711)  # apt downloads as the user _apt.
+        (folder / "apt.conf").write_text((SETTINGS + (INSTEAD if instead else "")).format(folder=folder), "utf-8")
+        if instead:
+            (folder / "lists/partial").mkdir(parents=True)
+            (folder / "new.sources").touch(0o600)
+            (folder / "new.sources").write_text(stanza(instead), "utf-8")
+        else:
+            copy_lists(folder / "lists")
+        command = ("timeout", str(PATIENCE), "apt-get", f"--config-file={folder}/apt.conf", "update")
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        with start(*command, environment={"LANGUAGE": "C"}, **pipes) as process:
+            text = process.communicate()[0]
+    return failures(text) if process.returncode else []
 
 
-def release_file(source: Source) -> str:
-    """The URL of a source's index; a suite that ends in a slash is itself a directory."""
-    uri, suite = source
-    return (
-        f"{uri.rstrip('/')}/{suite}InRelease" if suite.endswith("/") else f"{uri.rstrip('/')}/dists/{suite}/InRelease"
-    )
-
-
-def proxies() -> dict[str, str]:
-    """The proxies that apt uses."""
-    found = dict(getproxies())
-    for scheme in ("http", "https"):
-        proxy = output("apt-config", "dump", "--format", "%v%n", f"Acquire::{scheme}::Proxy").strip()
-        if proxy:
-            found[scheme] = proxy
-            found.setdefault("https", proxy)
-    return found
-
-
-def why_unreachable(source: Source, proxy: dict[str, str]) -> str | None:
-    """Return why a source can't be used, or None if it can."""
-    address = release_file(source)
-    scheme = urlsplit(address).scheme
-    if scheme in ("file", "copy"):
-        return None if Path(urlsplit(address).path).exists() else "the directory does not exist"
-    if scheme not in ("http", "https"):
-        return None
-    opener = build_opener(ProxyHandler(proxy))
-    return refusal(opener, Request(address, method="HEAD")) and refusal(
-        opener, Request(address.removesuffix("InRelease") + "Release", method="HEAD")
-    )
+def unreachable(repositories: list[Object]) -> list[Object]:
+    """The node's sources, and those of `repositories`, that apt can't use, each with the reason."""
+    # A full disk has a message of its own.
+    with suppress(OSError), ThreadPoolExecutor() as pool:
+        found = [one for some in pool.map(update, [None, *filter(None, repositories)]) for one in some]
+        return list({(one["uri"], one["suite"]): one for one in found}.values())
+    return []
 
 
 def refusal(opener: OpenerDirector, request: Request) -> str | None:
@@ -102,18 +120,6 @@ def refusal(opener: OpenerDirector, request: Request) -> str | None:
     except (URLError, OSError, ValueError) as error:
         return str(getattr(error, "reason", error))
     return None
-
-
-def unreachable(sources: list[Source]) -> list[Object]:
-    """The sources that can't be used, each with the reason; checked in parallel."""
-    proxy = proxies()
-    with ThreadPoolExecutor(max_workers=8) as pool:
-        reasons = list(pool.map(lambda source: why_unreachable(source, proxy), sources))
-    return [
-        {"uri": uri, "suite": suite, "reason": reason}
-        for (uri, suite), reason in zip(sources, reasons, strict=True)
-        if reason
-    ]
 
 
 def unreachable_urls(urls: list[str]) -> dict[str, str]:

@@ -58,6 +58,7 @@ def system(root: Path = ROOT) -> Object:
         "release": release.get("VERSION_CODENAME", ""),
         "kernel": machine.release,
         "boot_id": read_text(root / "proc/sys/kernel/random/boot_id").strip(),
+        "board_uuid": read_text(root / "sys/class/dmi/id/product_uuid").strip().lower(),
         "architecture": machine.machine,
         "container": container(root),
         "in_memory": (root / INSTALLER).exists(),

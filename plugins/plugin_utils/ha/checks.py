@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import system_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, spare_capacity, ups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
@@ -126,21 +127,36 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
         )
     elif len(inventory.cluster("ceph_monitors") or []) == 1 and len(members) > 2:
         problems.add("", "ceph_monitors: fencing needs monitors on two full members of Pacemaker; list three or five.")
-    # Each node has tested the BMC of another one.
-    asked = [node.ha.get("bmc") or {} for node in inventory.nodes.values()]
-    errors = {one["name"]: one["error"] for one in asked if one.get("error")}
+    _check_bmcs(inventory, problems)
     for node in inventory.nodes.values():
-        bmc = node.get("ha_bmc")
-        if bmc and node.name in errors:
-            error = errors[node.name].rstrip(".")
-            problems.add(node.name, f"ha_bmc: {_place(bmc)}: {error}; correct ha_bmc, or the settings of the BMC.")
         problems.extend(node.name, _check_watchdog(node))
         # The watchdogs of a node that did not answer are unknown.
         remote = node.name not in members
         if not levels(node, inventory, remote) and (node.facts or node.get("ha_watchdog") == "none"):
             problems.add(node.name, NO_FENCE[remote])
+
+
+def _check_bmcs(inventory: Inventory, problems: Problems) -> None:
+    """Check that each BMC can be used, and switches its own node. Each node has tested the BMC of another one."""
+    tested = {one["name"]: one for node in inventory.nodes.values() if (one := node.ha.get("bmc"))}
     bmcs = [(node.name, node.get("ha_bmc")) for node in inventory.nodes.values() if node.get("ha_bmc")]
+    for name, bmc in bmcs:
+        if error := tested.get(name, {}).get("error"):
+            problems.add(
+                name, f"ha_bmc: {_place(bmc)}: {error.rstrip('.')}; correct ha_bmc, or the settings of the BMC."
+            )
+        elif other := _other_owner(tested.get(name, {}), inventory):
+            problems.add(name, f"ha_bmc: {_place(bmc)} would switch off {other}; correct its address or system.")
+        if bmc["system"] and bmc["type"] != "redfish":
+            problems.add(name, "ha_bmc.system: IPMI can't choose a system; set type: redfish, or remove system.")
     check_once(((name, _place(bmc)) for name, bmc in bmcs if bmc["address"]), "ha_bmc", problems)
+
+
+def _other_owner(bmc: Object, inventory: Inventory) -> str | None:
+    """The node that has the UUID of a tested BMC's system, if the BMC's own node is known to have another one."""
+    boards = {name: (node.facts or {}).get("board_uuid") for name, node in inventory.nodes.items()}
+    owners = [name for name, uuid in boards.items() if uuid and uuid == bmc.get("uuid")]
+    return owners[0] if len(owners) == 1 and boards.get(bmc["name"]) and owners != [bmc["name"]] else None
 
 
 def _check_watchdog(node: Machine) -> Iterator[str]:
@@ -162,8 +178,9 @@ def _check_watchdog(node: Machine) -> Iterator[str]:
 
 
 def _place(bmc: Object) -> str:
-    """The address and port of a BMC."""
-    return f"{bmc['address']} port {bmc['port'] or PORTS[bmc['type']]}"
+    """The address and port of a BMC, and the system if it has several."""
+    system = f" system {system_id(bmc['system'])}" if bmc["system"] else ""
+    return f"{bmc['address']} port {bmc['port'] or PORTS[bmc['type']]}{system}"
 
 
 def affinities(inventory: Inventory) -> list[Affinity]:

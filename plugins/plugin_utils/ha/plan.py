@@ -190,8 +190,9 @@ def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
         parameters["cipher"] = cipher(node.name, inventory)
         if bmc["privilege"] != "operator":  # the agent's default
             parameters["privlvl"] = bmc["privilege"]
-    elif not bmc["verify"]:
-        parameters["ssl_insecure"] = "1"
+    else:
+        parameters |= {} if bmc["verify"] else {"ssl_insecure": "1"}
+        parameters |= {"system": bmc["system"]} if bmc["system"] else {}
     return {"id": bmc_id(node.name), "agent": "fence_cairn_bmc", "away": [node.name], "parameters": parameters}
 
 

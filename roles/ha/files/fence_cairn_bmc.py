@@ -20,6 +20,9 @@ import sys
 import syslog
 import time
 from collections.abc import Callable
+from contextlib import closing
+
+from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import BmcError, Redfish, power_state
 
 # How long to retry a BMC that has stopped answering, to power its node on again.
 ON_SECONDS = 600.0
@@ -55,6 +58,8 @@ Pacemaker's timeout.</longdesc>
 <shortdesc lang="en">Privilege level of IPMI: operator or administrator</shortdesc></parameter>
 <parameter name="ssl_insecure" unique="0" required="0"><content type="boolean" default="0"/>
 <shortdesc lang="en">Accept any certificate for Redfish</shortdesc></parameter>
+<parameter name="system" unique="0" required="0"><content type="string"/>
+<shortdesc lang="en">ID of the node's system, if Redfish lists several</shortdesc></parameter>
 <parameter name="patience" unique="0" required="0"><content type="integer" default="20"/>
 <shortdesc lang="en">Seconds that the BMC may take</shortdesc></parameter>
 </parameters>
@@ -68,15 +73,20 @@ Pacemaker's timeout.</longdesc>
 </resource-agent>"""
 
 
+def password(given: dict[str, str]) -> str:
+    """Return the BMC's password."""
+    done = subprocess.run((given["password_script"],), capture_output=True, text=True, check=True)
+    return done.stdout.removesuffix("\n")
+
+
 def ipmi(given: dict[str, str], action: str, seconds: float) -> str:
     """Send a command by IPMI. The password is in the environment, because anyone can read the command line."""
-    password = subprocess.run((given["password_script"],), capture_output=True, text=True, check=True).stdout
     place = ("-H", given["ip"], "-p", given["ipport"], "-U", given["username"], "-C", given.get("cipher", "3"))
     level = given.get("privlvl", "operator").upper()
     command = (IPMITOOL, "-I", "lanplus", "-L", level, *place, "-E", *REPEAT, "chassis", "power", action)
     done = subprocess.run(
         command,
-        env={"IPMI_PASSWORD": password.removesuffix("\n")},
+        env={"IPMI_PASSWORD": password(given)},
         capture_output=True,
         text=True,
         check=False,
@@ -86,11 +96,15 @@ def ipmi(given: dict[str, str], action: str, seconds: float) -> str:
 
 
 def redfish(given: dict[str, str], action: str, seconds: float) -> str:
-    """Send a command by Redfish. fence_redfish runs the password script itself."""
-    options = {name: value for name, value in given.items() if name not in {"plug", "protocol", "cipher", "patience"}}
-    text = "".join(f"{name}={value}\n" for name, value in (options | {"action": action}).items())
-    done = subprocess.run(("fence_redfish",), input=text, capture_output=True, text=True, check=False, timeout=seconds)
-    return {0: "on", OFF: "off"}.get(done.returncode, "") if action == "status" else ""
+    """Send a command by Redfish. Of several systems, none is switched unless `system` names it."""
+    login = (given["username"], password(given))
+    verify = given.get("ssl_insecure", "0").lower() not in {"1", "yes", "on", "true"}
+    with closing(Redfish(given["ip"], int(given["ipport"]), login, verify=verify, seconds=seconds)) as service:
+        link = service.find(given.get("system"))
+        if action == "status":
+            return power_state(service.get(link))
+        service.switch(link, action)
+        return ""
 
 
 def ask(given: dict[str, str], action: str, seconds: float) -> str:
@@ -98,6 +112,9 @@ def ask(given: dict[str, str], action: str, seconds: float) -> str:
     try:
         return (redfish if given.get("protocol") == "redfish" else ipmi)(given, action, seconds)
     except subprocess.TimeoutExpired:
+        return ""
+    except BmcError as error:
+        print(f"the BMC at {given['ip']} {error}", file=sys.stderr)
         return ""
     except (OSError, subprocess.CalledProcessError) as error:
         print(error, file=sys.stderr)
@@ -162,6 +179,7 @@ def act(given: dict[str, str], action: str) -> int:
 
 def main() -> int:
     """Entry point."""
+    syslog.openlog("fence_cairn_bmc")
     pairs = (line.strip().partition("=") for line in ([] if "metadata" in sys.argv[1:] else sys.stdin))
     given = {name: value for name, equals, value in pairs if equals and not name.startswith("#")}
     action = given.pop("action", "metadata")

@@ -54,6 +54,10 @@ argument_specs:
             type: bool
             default: false
             description: Whether V(redfish) requires a certificate that the nodes trust.
+          system:
+            type: str
+            version_added: 1.1.0
+            description: The ID of the node's system below C(/redfish/v1/Systems). V(redfish) needs it if the BMC has several systems.
           timeout:
             type: int
             description:

@@ -67,8 +67,16 @@ ha_files:
   - path: /usr/lib/ocf/resource.d/cairn/vm
     content: "{{ lookup('ansible.builtin.file', 'vm.sh', rstrip=false) }}"
     mode: "0755"
+  - path: /usr/local/lib/cairn/fence/ansible_collections/cairn/hci/plugins/module_utils/node/redfish.py
+    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/node/redfish.py', rstrip=false) }}"
+  - path: /usr/local/lib/cairn/fence/fence_cairn_bmc.py
+    content: "{{ lookup('ansible.builtin.file', 'fence_cairn_bmc.py', rstrip=false) }}"
+  # After the two files that it needs, because Pacemaker may run it at any time.
   - path: /usr/sbin/fence_cairn_bmc
-    content: "#!/usr/bin/python3 -I\n{{ lookup('ansible.builtin.file', 'fence_cairn_bmc.py', rstrip=false) }}"
+    content: |
+      #!/bin/sh
+      # Written by cairn.hci.
+      exec /usr/bin/python3 -BES /usr/local/lib/cairn/fence/fence_cairn_bmc.py "$@"
     mode: "0755"
   - path: /usr/sbin/fence_cairn_storage
     content: "#!/usr/bin/python3 -I\n{{ lookup('ansible.builtin.file', 'fence_cairn_storage.py', rstrip=false) }}"

@@ -11,6 +11,7 @@ import threading
 from collections.abc import Iterator
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
 from ansible_collections.cairn.hci.plugins.module_utils.node.bmc import check
 
 USER, PASSWORD = "admin", "S3cret"
@@ -24,6 +25,8 @@ class Bmc(threading.Thread):
 
     # The highest privilege of the channel.
     limit = 4
+    # How many requests for a session find none free, and whether other cipher suites get no answer.
+    busy, deaf = 0, False
 
     def __init__(self, authentication: int, digest: str) -> None:
         super().__init__(daemon=True)
@@ -40,12 +43,17 @@ class Bmc(threading.Thread):
             except OSError:
                 return
             kind, payload = message[5], message[16:]
+            if self.deaf and kind == 0x10 and payload[12] != self.authentication:
+                continue
             answer = self.opened(payload) if kind == 0x10 else self.proof(payload)
             header = b"\x06\x00\xff\x07" + struct.pack("<BBIIH", 6, kind + 1, 0, 0, len(answer))
             self.socket.sendto(header + answer, sender)
 
     def opened(self, payload: bytes) -> bytes:
         self.console = payload[4:8]
+        if self.busy:
+            self.busy -= 1
+            return b"\x00\x01" + bytes(6)
         if payload[12] != self.authentication:
             return b"\x00\x11" + bytes(6)
         if payload[1] > self.limit:
@@ -109,3 +117,21 @@ def test_nobody_answers() -> None:
         port = free.getsockname()[1]
     found = check(GIVEN | {"port": port})
     assert found["error"].startswith("does not answer")
+
+
+@pytest.mark.parametrize(
+    ("habit", "error"),
+    [({"busy": 2}, None), ({"busy": 10**6}, node_bmc.BUSY), ({"deaf": True}, None)],
+    ids=["busy for a moment", "no free session", "ignores other suites"],
+)
+def test_habits(bmc: tuple[int, int], monkeypatch: pytest.MonkeyPatch, habit: dict, error: str | None) -> None:
+    for name, value in habit.items():
+        monkeypatch.setattr(Bmc, name, value)
+    monkeypatch.setattr(node_bmc, "REPEAT", 0.05)
+    found = check(GIVEN | {"port": bmc[0], "timeout": 4})
+    assert found == {"error": error, "cipher": None if error else bmc[1]}
+
+
+def test_a_password_that_ipmitool_would_refuse(bmc: tuple[int, int]) -> None:
+    found = check(GIVEN | {"port": bmc[0], "password": "x" * 21})
+    assert found["error"] == "IPMI allows at most 20 bytes for the password"

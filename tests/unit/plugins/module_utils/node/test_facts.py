@@ -133,36 +133,10 @@ def test_the_kernel_s_configuration(tmp_path: Path) -> None:
     assert node_system.kernel_filters_vlans(tmp_path) is False
 
 
-def test_sources(tmp_path: Path) -> None:
-    write(tmp_path / "etc/apt/sources.list", "# deb http://no a b\ndeb [arch=amd64] http://one trixie main\n")
-    write(
-        tmp_path / "etc/apt/sources.list.d/two.sources",
-        "Types: deb deb-src\nURIs: http://two\nSuites: trixie trixie-updates\nComponents: main\n\n"
-        "Types: deb\nURIs: http://off\nSuites: x\nEnabled: no\n",
-    )
-    assert node_sources.configured(tmp_path) == [
-        ("http://one", "trixie"),
-        ("http://two", "trixie"),
-        ("http://two", "trixie-updates"),
-    ]
-    assert node_sources.of_options({"URIs": "http://a http://b", "suites": ["x"]}) == [
-        ("http://a", "x"),
-        ("http://b", "x"),
-    ]
-    assert node_sources.release_file(("http://one/", "trixie")) == "http://one/dists/trixie/InRelease"
-    assert node_sources.release_file(("http://one", "./")) == "http://one/./InRelease"
-
-
 def test_an_unreachable_url() -> None:
     assert node_sources.unreachable_urls(["http://127.0.0.1:9/image"]) == {
         "http://127.0.0.1:9/image": "[Errno 111] Connection refused"
     }
-
-
-def test_an_unreachable_source() -> None:
-    (found,) = node_sources.unreachable([("http://127.0.0.1:9/debian", "trixie")])
-    assert (found["uri"], found["suite"]) == ("http://127.0.0.1:9/debian", "trixie")
-    assert "refused" in found["reason"]
 
 
 def test_domains_are_found_where_libvirt_does_not_answer(tmp_path: Path) -> None:
@@ -180,7 +154,7 @@ def test_domains_are_found_where_libvirt_does_not_answer(tmp_path: Path) -> None
 
 
 def test_the_module_runs_here(run_module: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(node_sources, "configured", list)
+    monkeypatch.setattr(node_sources, "unreachable", list)
     node = run_module("node_info", packages=["no-such-package"])["node"]
     assert node["missing_packages"] == ["no-such-package"]
     assert node["cpus"] > 0

@@ -1,0 +1,11 @@
+---
+minor_changes:
+  - ha - ha_bmc.system names the node's system on a Redfish BMC that has several. Nodes can share the BMC of a chassis.
+  - ha - Redfish also powers on with ForceOn or PushPowerButton, where a BMC lacks On.
+bugfixes:
+  - ha - With a Redfish BMC that lists several systems, fencing switched off the last one and reported success.
+    Such a BMC is refused until ha_bmc.system is set, and so is one whose system has the UUID of another node.
+  - preflight - A BMC has as much time as for fencing, and Redfish is tested with the fence agent's own code.
+    An IPMI BMC without a free session is asked again, and the message says so.
+  - preflight - apt itself tests the package sources, on a copy of its lists. That finds a cdrom line and missing keys,
+    and respects proxy exceptions and auth.conf.
