@@ -212,7 +212,7 @@ def test_an_appliance_boots_from_its_gzipped_second_disk(tmp_path):
     play("vm.import", "-e", "vm=box", "-e", f"source={pack_appliance(tmp_path)}")
 
     def no_login():
-        shown = "".join(on(node, "cat /var/log/libvirt/qemu/box-serial*.log 2>/dev/null | strings") for node in NODES)
+        shown = "".join(on(node, "cat /var/log/libvirt/qemu/box-console.log 2>/dev/null | strings") for node in NODES)
         return [] if "login:" in shown else ["the appliance shows no login"]
 
     wait(no_login, GUEST_SECONDS)
