@@ -1,4 +1,4 @@
-# "make" lists the targets. docs/tests.md has the durations and figures of tests and benchmarks.
+# "make" lists the targets. docs/tests.md says what tests and benchmarks prove, docs/results.md has their figures.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
@@ -9,8 +9,10 @@ LAB := python3 lab/lab.py
 LINES_OF := python tests/acceptance/field.py
 # Ends a test that hangs; field.py has a limit for each of its lines.
 LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
+# Keeps the result of a whole suite in build/results, for "make docs".
+RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
-PYTEST := pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
+PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
 APT := $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o DPkg::Lock::Timeout=300
@@ -25,7 +27,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -62,7 +64,10 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 
 # Packages are installed first, because two apt processes would block each other. Molecule's faults need the processors for themselves.
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
-	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console
+	$(RECORDED) $(MAKE) everything
+
+everything:
+	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console site
 	$(MAKE) last-release
 	$(MAKE) molecule
 
@@ -99,7 +104,7 @@ $(TOOLS) &:
 
 # Debian's Chromium, Debian 13's JavaScript, and axe-core, which finds what people with disabilities could not use.
 # After the other tools, because two apt processes would block each other.
-console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a cluster that is played
+console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a simulated cluster
 	$(PYTEST) tests/console
 
 $(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
@@ -134,7 +139,7 @@ sanity: artifact ## run ansible-test sanity on the built artifact
 # Whether a host exists or a value makes sense is more than a schema can say, and answers to a verb's questions may also be texts.
 test-api: venv ## send thousands of generated requests to the manager's API
 	PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo 8099 & trap "kill $$!" EXIT; \
-	st run http://127.0.0.1:8099/api/v1/openapi.json --wait-for-schema 60 -H 'Authorization: Bearer cairn' \
+	$(RECORDED) st run http://127.0.0.1:8099/api/v1/openapi.json --wait-for-schema 60 -H 'Authorization: Bearer cairn' \
 	  --exclude-path /api/v1/events --exclude-checks positive_data_acceptance,negative_data_rejection --max-examples 50 \
 	  --phases examples,coverage,fuzzing
 
@@ -163,23 +168,23 @@ test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
 SCENARIO = --scenario-name $(subst -,_,$(@:test-%=%))
 passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
 	molecule destroy $(SCENARIO)
-	$(LIMITED) molecule test --destroy=never $(SCENARIO)
+	$(RECORDED) $(LIMITED) molecule test --destroy=never $(SCENARIO)
 	molecule destroy $(SCENARIO)
 
 test-brought: export LAB_PACKAGES ?= roles
 test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
-	$(LIMITED) pytest --exitfirst tests/lab/test_brought.py
+	$(RECORDED) $(LIMITED) pytest --exitfirst tests/lab/test_brought.py
 	$(LAB) down -i build/brought/hosts
 
 # The following tests have the inventory HOSTS, or a copy if they edit it. ONLY selects lines. A lab stays if its test fails.
 copy = rm -f $(HOSTS)-now; install -D -m 644 $(1) $(HOSTS)
 new_cluster = $(MAKE) clean lab INVENTORY=$(HOSTS); $(LIMITED) ansible-playbook -i $(HOSTS) playbooks/site.yml
-lines = $(LINES_OF) $(1) $(HOSTS) $(ONLY); $(LAB) down -i $(HOSTS)
+lines = $(RECORDED) $(LINES_OF) $(1) $(HOSTS) $(ONLY); $(LAB) down -i $(HOSTS)
 
 test-faults test-field test-manager: HOSTS = molecule/default/hosts
 test-faults: venv ## inject every fault of tests/faults into a separate lab
 	$(new_cluster)
-	$(LIMITED) python tests/faults/run.py $(HOSTS) $(ONLY)
+	$(RECORDED) $(LIMITED) python tests/faults/run.py $(HOSTS) $(ONLY)
 	$(MAKE) clean INVENTORY=$(HOSTS)
 
 test-field: venv ## test outages, manual edits, expired certificates and leaked secrets
@@ -238,7 +243,7 @@ test-manager: venv console ## test the console in a browser, its API, and a mana
 	$(call lines,--manager)
 
 test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes
-	$(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
+	$(RECORDED) $(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
 
 test-second-year: HOSTS = tests/acceptance/years/labs/rooms
 test-second-year: venv ## test updates, losses, full disks and changes by hand on one cluster with 200 VMs, or VMS
@@ -273,16 +278,21 @@ bench-placement: ## compare an OSD in a storage VM with one on the node; needs t
 bench-encryption: ## measure what encrypted storage traffic costs
 
 bench-placement bench-encryption: venv
-	$(LIMITED) python benchmarks/storage.py $(@:bench-%=%)
+	$(RECORDED) $(LIMITED) python benchmarks/storage.py $(@:bench-%=%)
 
 bench-%: venv
-	$(LIMITED) python benchmarks/$*.py
+	$(RECORDED) $(LIMITED) python benchmarks/$*.py
 
-docs: venv ## generate the reference pages
+docs: venv ## generate the reference pages, the changelog, and the results of the suites that have run here
+	python docs/results.py collect
 	python docs/generate.py
+
+site: venv ## build the documentation as a static site with search, in build/site
+	sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir build/site-cache . build/site
 
 changelog: venv ## collect the changelog fragments and new plugins for the version in galaxy.yml
 	antsibull-changelog release --update-existing --reload-plugins
+	python docs/generate.py
 
 pins: venv ## update the pinned versions in requirements-dev.txt and requirements-newest.txt
 	uv pip compile -q --upgrade --universal --python-version 3.11 --no-annotate --custom-compile-command "make pins" \

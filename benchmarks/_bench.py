@@ -19,11 +19,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+# Benchmarks import these, but a script only finds modules in its own directory.
+sys.path.extend(str(Path(__file__).resolve().parents[1] / one) for one in (".", "collections", "lab", "tests/faults"))
+from _harness import record
+
 ROOT = Path(__file__).resolve().parents[1]
 INVENTORY = ROOT / os.environ.get("INVENTORY", "inventories/lab/hosts")
 OUTPUT = ROOT / "build/bench"
-# Some benchmarks import these, but a script only finds modules in its own directory.
-sys.path += [str(ROOT / folder) for folder in (".", "collections", "lab", "tests/faults")]
 # On the nodes: the interpreter that measures modules, and its log.
 MEASURE = "/var/tmp/cairn-bench-python"
 MODULE_LOG = "/var/tmp/cairn-bench-modules"
@@ -74,6 +76,10 @@ class Bench:
         """Print the table and save the figures."""
         print(f"\n{self.name}, on {os.cpu_count()} cores, Python {platform.python_version()}\n")
         print(table(self.figures))
+        for figure in self.figures:
+            ratio = f"factor {figure['factor']:g} against {figure['compared_with']}" if "factor" in figure else ""
+            note = "; ".join(filter(None, (ratio, figure.get("note"))))
+            record(figure["metric"], figure["value"], figure["unit"], figure.get("target", ""), note)
         OUTPUT.mkdir(parents=True, exist_ok=True)
         path = OUTPUT / f"{self.name}.json"
         path.write_text(json.dumps(self.figures, indent=2) + "\n")

@@ -7,9 +7,10 @@ keep_fragments: false
 mention_ancestor: true
 new_plugins_after_name: removed_features
 notesdir: fragments
+# docs/changelog.py writes CHANGELOG.md.
 output:
-  - file: CHANGELOG.md
-    format: md
+  - file: build/CHANGELOG.rst
+    format: rst
 prelude_section_name: release_summary
 prelude_section_title: Release Summary
 sanitize_changelog: true

@@ -19,6 +19,9 @@ import sys
 import time
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "faults"))
+from _harness import record
+
 ROOT = Path(__file__).resolve().parents[2]
 FAULTS, ACCEPTANCE = "tests/faults", "tests/acceptance"
 OUTAGES = "switch_1 switch_4 switch_10 switch_60 switch_300 switch_mgmt switch_storage switch_flaps late lossy"
@@ -216,6 +219,7 @@ def attempt(number: int, inventory: Path) -> tuple[bool, str]:
         done = subprocess.run(command, cwd=ROOT, env=environment, stdout=output, stderr=subprocess.STDOUT, check=False)
         good = not done.returncode
     seen = ([line.strip() for line in log.read_text(encoding="utf-8").splitlines() if line.strip()] or ["nothing"])[-1]
+    record(title, round(time.monotonic() - start), "s", note=seen if good else "failed")
     return good, f"{number:4} {'ok' if good else 'FAIL':5} {time.monotonic() - start:6.0f} s  {title}: {seen[:110]}"
 
 

@@ -140,6 +140,15 @@ def expect_no_change(inventory: Path, playbook: str, *words: str) -> None:
     expect(not changed, f"another run of {playbook}.yml has changed {', '.join(changed)}")
 
 
+def record(metric: str, value: float | str, unit: str = "", target: str = "", note: str = "") -> None:
+    """Add a figure to the results of the suite that runs (docs/results.py), unless only a part of it runs."""
+    if path := os.environ.get("CAIRN_FIGURES"):
+        with Path(path).open("a", encoding="utf-8") as file:
+            print(
+                json.dumps({"metric": metric, "value": value, "unit": unit, "target": target, "note": note}), file=file
+            )
+
+
 def report(outcomes: Iterable[Outcome]) -> None:
     """Print a row for each case as it ends, and their number last. Exit with 1 if any had a problem."""
     failed, begin = [], time.monotonic()

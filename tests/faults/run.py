@@ -18,7 +18,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from _harness import Failure, wait
+from _harness import Failure, record, wait
 from cluster import Cluster
 from locks import returned
 from network import IN, OUT, SILENT
@@ -264,6 +264,8 @@ def main() -> int:
                 bad += bool(trial.wrong)
                 trials.append(trial)
                 print(row(trial), file=sys.stderr, flush=True)
+                if trial.moved:
+                    record(f"VMs run elsewhere after `{scenario.name}`", round(max(trial.moved), 1), "s")
             gap = f"; the guests were checked at least every {cluster.sampler.late:.2f} s"
     except (Failure, LabError) as failure:
         print(f"faults: {failure}", file=sys.stderr)

@@ -1,0 +1,57 @@
+"""The page of results: how figures get there, and that other pages agree with it."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import results
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+MEASURES = (
+    "import sys; from _harness import record; record('a | b', 1234.5, 's', '2 s', 'slow'); sys.exit(int(sys.argv[1]))"
+)
+
+
+@pytest.mark.parametrize(("status", "word"), [(0, "passed"), (3, "failed")])
+def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, word):
+    monkeypatch.setattr(results, "KEPT", tmp_path)
+    monkeypatch.setattr(results, "FRESH", tmp_path / "fresh")
+    monkeypatch.setattr(results.signal, "signal", lambda *_: None)
+    monkeypatch.setenv("PYTHONPATH", str(ROOT / "tests/faults"))
+    (tmp_path / "bench-x.json").write_text(json.dumps({"machine": "old", "result": "passed", "figures": []}))
+    assert results.run("bench-x", [sys.executable, "-c", MEASURES, str(status)]) == status
+    results.collect()
+    page = results.page()
+    assert f"`make bench-x` {word}" in page
+    assert f"Machine: {results.machine()}." in page
+    assert "| a \\| b | 1,234.5 s | 2 s | slow |" in page
+
+
+def test_every_suite_has_a_result():
+    suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text(), re.MULTILINE)
+    assert set(suites) - {path.stem for path in results.KEPT.glob("*.json")} == set()
+
+
+def test_the_readme_repeats_the_results():
+    figures = {one["metric"]: one for one in json.loads((results.KEPT / "bench-failover.json").read_text())["figures"]}
+
+    def seconds(metric):
+        return re.findall(r"(?:median|longest) ([\d.]+) s", figures[metric]["note"])
+
+    section = (ROOT / "README.md").read_text().partition("## When a server fails")[2].partition("\n## ")[0]
+    rows = [re.findall(r"([\d.]+) s\b", line) for line in section.splitlines() if re.match(r"\|.*\d", line)]
+    faults = ("killed", "cut", "stall")
+    assert rows == [[*seconds(f"{fault}_p95"), seconds(f"baseline_{fault}_p95")[0]] for fault in faults]
+
+
+def test_no_page_names_a_commit():
+    commits = subprocess.check_output(("git", "log", "--format=%H"), cwd=ROOT, text=True).split()
+    short = {commit[:7] for commit in commits}
+    named = [(page, word) for page in PAGES for word in re.findall(r"\b[0-9a-f]{7,40}\b", page.read_text())]
+    assert [(page, word) for page, word in named if word[:7] in short] == []
