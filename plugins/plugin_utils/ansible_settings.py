@@ -79,14 +79,6 @@ SETTINGS = (
         _chosen("VARIABLE_PLUGINS_ENABLED"),
     ),
     Setting(
-        "inventory",
-        "any_unparsed_is_failed",
-        "true",
-        "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED",
-        "Stop your own playbooks, too, at a syntax error in the inventory.",
-        _chosen("INVENTORY_ANY_UNPARSED_IS_FAILED"),
-    ),
-    Setting(
         "connection",
         "pipelining",
         "true",
