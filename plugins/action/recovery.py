@@ -11,6 +11,7 @@ import socket
 from contextlib import suppress
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import copies, inventory_folder, laptop, login
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
@@ -75,7 +76,7 @@ class ActionModule(Dialog):
         if not text.startswith("$ANSIBLE_VAULT"):
             raise ResourceError(f"{file} is not a recovery file; name yours with -e recovery=FILE. {UNCHANGED}")
         passphrase = inventory_folder.passphrase_for(text, file.parent, given)
-        content = json.loads(str(inventory_folder.decrypted(text, passphrase)))
+        content = understood("recovery", json.loads(str(inventory_folder.decrypted(text, passphrase))), str(file))
         laptop.write_safely(laptop.scratch("recovery_key"), content["ssh_key"], 0o600)
         lines = [f"{address} {key}\n" for address, keys in content["host_keys"].items() for key in keys]
         # A node may have been reinstalled since. Then only this machine can know its key.

@@ -12,10 +12,9 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, run
+from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import Held, read_side, reason_to_stay_off
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECONDS, SILENT, load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -26,10 +25,17 @@ GUESTS: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.libvirt", "ti
 
 
 def ask_other_site(settings: Object, vm: str, seconds: int) -> list[Held] | None:
-    """Return the disks that the other cluster has of a VM; None if it does not answer."""
-    with suppress(ResourceError), other_site(settings, seconds) as other, other.ioctx(settings["pool"]) as pool:
-        return read_side(pool, vm).get(vm, [])
-    return None
+    """Return the disks that the other cluster has of a VM; None if it does not answer.
+
+    Raise UnknownFormat if its answer can't be read: it may have taken the VM over.
+    """
+    try:
+        with other_site(settings, seconds) as other, other.ioctx(settings["pool"]) as pool:
+            return read_side(pool, vm).get(vm, [])
+    except UnknownFormat:
+        raise
+    except ResourceError:
+        return None
 
 
 def contact() -> str | None:
@@ -65,7 +71,10 @@ def refuse_start(vm: str) -> str | None:
     if not any(disk.site for disk in here):
         return None
     peer, known = settings["peer"], contact()
-    there = ask_other_site(settings, vm, SILENT if known == QUIET else SECONDS)
+    try:
+        there = ask_other_site(settings, vm, SILENT if known == QUIET else SECONDS)
+    except UnknownFormat as error:
+        return f"{peer}: {error}"
     if there is None and known is None:
         return (
             f"{peer} does not answer, and this cluster or its Ceph was down, so {peer} may have taken over {vm}. If it "

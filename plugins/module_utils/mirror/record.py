@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, write_omap
+from ansible_collections.cairn.hci.plugins.module_utils.formats import understood, versioned
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import directory
@@ -49,7 +50,7 @@ Side = Mapping[str, list[Held]]
 def held(image: str, features: bytes, record: bytes) -> Held:
     """Describe a disk by its header."""
     copy = bool(number_in(features) & NON_PRIMARY)
-    found = json.loads(record or "{}")
+    found = understood("mirror", json.loads(record or "{}"), f"The mirror record of {image}")
     # A clone of the disk has inherited its metadata.
     if image not in found.get("images", ()):
         return Held(image, image.rpartition(".")[0], copy)
@@ -58,7 +59,7 @@ def held(image: str, features: bytes, record: bytes) -> Held:
 
 def record_text(vm: str, site: str, term: int, images: Iterable[str]) -> str:
     """Return the record for each of the disks of a VM."""
-    return json.dumps({"vm": vm, "site": site, "term": term, "images": list(images)})
+    return json.dumps(versioned("mirror", {"vm": vm, "site": site, "term": term, "images": list(images)}))
 
 
 def read_side(pool: Any, vm: str | None = None) -> dict[str, list[Held]]:

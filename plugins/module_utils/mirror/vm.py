@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import ANSWERS, contact, remember_contact
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import has_demotion, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.promote import NOTES, Promotion
@@ -128,6 +129,8 @@ class MirroredVms(RbdResource):
             return None
         try:
             return read_side(self.far[self.pool])
+        except UnknownFormat:
+            raise
         except ResourceError:
             self.far.close()
             self.other.close()

@@ -18,12 +18,14 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time.
+# Records of every format have `vm` and `disks`.
 RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."
 
 
@@ -48,7 +50,11 @@ def list_snapshots(pools: Pools, vms: Iterable[str] | None = None, *, space: boo
             # A clone inherits the records of its parent.
             path = f"{pool}/{image.removesuffix(HELD)}"
             records = [one for one in read_records(pools[pool], number) if one["disks"][0] == path]
-            own = [one for one in records if wanted is None or one["vm"] in wanted]
+            own = [
+                understood("snapshot", one, f"The snapshot {one['name']} of {one['vm']}")
+                for one in records
+                if wanted is None or one["vm"] in wanted
+            ]
             if own:
                 found.setdefault(own[0]["vm"], []).extend(with_disks(pools, own, space=space))
     return {vm: sorted(there, key=lambda one: int(one["id"])) for vm, there in found.items()}

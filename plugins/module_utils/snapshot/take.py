@@ -16,6 +16,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import refuse_clones
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, clones_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -70,7 +71,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
         record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
         with pools.explained(vm.images[0]):
             first.metadata_set(DEFINITION + name, vm.text)
-            first.metadata_set(RECORD + name, json.dumps(record))
+            first.metadata_set(RECORD + name, json.dumps(versioned("snapshot", record)))
         try:
             # The VM goes on first. Then the threads end: a late snapshot would stay behind, or find its image closed.
             with ThreadPoolExecutor(len(images)) as threads, Stillness(finder, vm) as stillness:
@@ -82,7 +83,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
             raise
         record |= {"clean": stillness.clean, "why": stillness.why, "taken": True}
         with pools.explained(vm.images[0]):
-            first.metadata_set(RECORD + name, json.dumps(record))
+            first.metadata_set(RECORD + name, json.dumps(versioned("snapshot", record)))
             identity = next(entry["id"] for entry in first.list_snaps() if entry["name"] == name)
     return record | {"name": name, "id": identity, "complete": True}
 
