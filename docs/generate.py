@@ -18,21 +18,14 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
-# Modules that 1.0.0 has removed, with their successors.
-REMOVED = {
-    "ceph_config_info": "ceph_config in check mode",
-    "ceph_flag_info": "ceph_flag in check mode",
-    "ceph_mgr_info": "ceph_info",
-    "ceph_mon_info": "ceph_info",
-    "ceph_osd_info": "ceph_osd_map_info and ceph_osd_daemon_info",
-    "ceph_pool_info": "ceph_pool in check mode",
-    "cib_info": "ha_info, or cib in check mode",
-    "cloud_init_seed_info": "cloud_init_seed in check mode",
-    "config_file_info": "config_file in check mode",
-    "image_file_info": "image_file in check mode",
-    "libvirt_secret_info": "libvirt_secret in check mode",
-    "migration_info": "ha_info",
-    "vm_info": "domain_info and ha_info",
+STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
+# The steps that these versions have added were released with a promise.
+PROMISED = ("0.1.0", "1.0.0")
+SECTIONS = {
+    "For your playbooks": "What a release has offered here keeps working in every later one.",
+    "Steps of our playbooks": "Use the playbooks instead. These were released, so they keep working.",
+    "Internal": "These are only steps of our playbooks, and may change or disappear in any release.",
+    "Deprecated": "These keep working, with a warning. Each page names the successor.",
 }
 PLAY = """\
 - hosts: {group}
@@ -110,7 +103,29 @@ def table(head: str, options: dict[str, Any]) -> str:
     return "\n".join([f"| {head} | Type | Meaning |", "|---|---|---|", *rows(options)]) + "\n"
 
 
-def plugin_page(name: str, entry: dict[str, Any]) -> str:
+def section_of(kind: str, name: str, doc: dict[str, Any]) -> str:
+    """The section of the list to which a plugin belongs, which says what it promises."""
+    if doc["short_description"].endswith("(deprecated)"):
+        return "Deprecated"
+    if name.removeprefix("cairn.hci.") not in STEPS.get(kind, ()):
+        return "For your playbooks"
+    return "Steps of our playbooks" if doc["version_added"] in PROMISED else "Internal"
+
+
+def list_page(kind: str, plugins: dict[str, Any]) -> str:
+    """All plugins of a kind, by what they promise."""
+    listed: dict[str, str] = dict.fromkeys(SECTIONS, "")
+    for name, entry in sorted(plugins.items()):
+        short, text = name.removeprefix("cairn.hci."), markdown(entry["doc"]["short_description"])
+        listed[section_of(kind, name, entry["doc"])] += f"| [`{short}`]({short}.md) | {text} |\n"
+    parts = [MADE, f"# {KINDS[kind].capitalize()}\n"]
+    for title, lines in listed.items():
+        if lines:
+            parts += [f"## {title}\n", f"{SECTIONS[title]}\n", f"| Name | Purpose |\n|---|---|\n{lines}"]
+    return "\n".join(parts)
+
+
+def plugin_page(kind: str, name: str, entry: dict[str, Any]) -> str:
     """The page of one module or other plugin."""
     doc = entry["doc"]
     parts = [
@@ -119,6 +134,8 @@ def plugin_page(name: str, entry: dict[str, Any]) -> str:
         f"{doc['short_description']}.\n",
         paragraphs(doc["description"]),
     ]
+    if section_of(kind, name, doc) == "Internal":
+        parts += ["**Internal.** This is only a step of our playbooks, and may change or disappear in any release.\n"]
     if doc.get("options"):
         parts += ["## Options\n", table("Option", doc["options"])]
     if doc.get("notes"):
@@ -233,12 +250,7 @@ def runtime() -> str:
     """meta/runtime.yml, with one action group of all modules, for `module_defaults: {group/cairn.hci.all: ...}`."""
     modules = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
     names = "".join(f"    - {name}\n" for name in modules)
-    gone = {
-        name: {"tombstone": {"removal_version": "1.0.0", "warning_text": f"Use {successor}."}}
-        for name, successor in REMOVED.items()
-    }
-    routing = yaml.safe_dump({"plugin_routing": {"modules": gone}})
-    return f'---\n# Made by `make docs`.\nrequires_ansible: ">=2.19.0"\naction_groups:\n  all:\n{names}{routing}'
+    return f'---\n# Made by `make docs`.\nrequires_ansible: ">=2.19.0"\naction_groups:\n  all:\n{names}'
 
 
 def files() -> dict[Path, str]:
@@ -259,7 +271,9 @@ def files() -> dict[Path, str]:
     for kind, title in KINDS.items():
         for name, entry in plugins.get(kind, {}).items():
             folder = ROOT / "docs" / title.replace(" ", "_")
-            made[folder / f"{name.removeprefix('cairn.hci.')}.md"] = plugin_page(name, entry)
+            made[folder / f"{name.removeprefix('cairn.hci.')}.md"] = plugin_page(kind, name, entry)
+        if kind in STEPS:
+            made[ROOT / "docs" / title / "README.md"] = list_page(kind, plugins[kind])
     return made
 
 

@@ -12,8 +12,10 @@ action_groups:
     - bridge
     - bridge_info
     - ceph_config
+    - ceph_config_info
     - ceph_external_pool
     - ceph_flag
+    - ceph_flag_info
     - ceph_fs
     - ceph_host
     - ceph_info
@@ -21,32 +23,42 @@ action_groups:
     - ceph_key_info
     - ceph_location
     - ceph_mgr
+    - ceph_mgr_info
     - ceph_mirror
     - ceph_mon
+    - ceph_mon_info
     - ceph_osd
     - ceph_osd_daemon
     - ceph_osd_daemon_info
+    - ceph_osd_info
     - ceph_osd_map
     - ceph_osd_map_info
     - ceph_pool
+    - ceph_pool_info
     - ceph_purge
     - ceph_release
     - ceph_settle
     - ceph_share
     - cib
+    - cib_info
     - cloud_init_seed
+    - cloud_init_seed_info
     - cluster_node
     - cluster_node_info
     - config_file
+    - config_file_info
     - debian_release
     - domain
     - domain_info
     - first_login
     - ha_info
     - image_file
+    - image_file_info
     - installation
     - libvirt_secret
+    - libvirt_secret_info
     - migration
+    - migration_info
     - mirrored_vm
     - node_info
     - outdated_info
@@ -74,61 +86,8 @@ action_groups:
     - vm_clone
     - vm_disk
     - vm_export
+    - vm_info
     - vm_power
     - vm_rename
     - vm_snapshot
     - vm_snapshot_info
-plugin_routing:
-  modules:
-    ceph_config_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_config in check mode.
-    ceph_flag_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_flag in check mode.
-    ceph_mgr_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_info.
-    ceph_mon_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_info.
-    ceph_osd_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_osd_map_info and ceph_osd_daemon_info.
-    ceph_pool_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ceph_pool in check mode.
-    cib_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ha_info, or cib in check mode.
-    cloud_init_seed_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use cloud_init_seed in check mode.
-    config_file_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use config_file in check mode.
-    image_file_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use image_file in check mode.
-    libvirt_secret_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use libvirt_secret in check mode.
-    migration_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use ha_info.
-    vm_info:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: Use domain_info and ha_info.

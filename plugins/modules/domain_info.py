@@ -48,6 +48,23 @@ domains:
   type: list
   elements: dict
   contains:
+    name:
+      description: Name of the domain.
+      type: str
+      returned: always
+    power:
+      description: V(running), V(stopped), V(paused), V(crashed) or V(suspended).
+      type: str
+      returned: always
+    restart_required:
+      description: Whether the running domain differs from its configuration.
+      type: bool
+      returned: when it does
+    restart_fields:
+      description: The fields that differ.
+      type: list
+      elements: str
+      returned: when there are any
     xml:
       description: XML of the domain.
       type: str

@@ -11,8 +11,6 @@ from typing import Any
 import pytest
 import yaml
 
-from .last_release import git, last_release
-
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = sorted(path for path in (ROOT / "plugins/modules").glob("*.py") if path.name != "__init__.py")
 # The role cairn is only a dependency of the others.
@@ -49,12 +47,6 @@ def functions(path: Path) -> Iterator[tuple[str, int]]:
 def test_the_action_group_has_every_module() -> None:
     groups = load(ROOT / "meta/runtime.yml")["action_groups"]
     assert groups == {"all": [path.stem for path in MODULES]}, "run `make docs`"
-
-
-def test_no_module_disappears_without_a_word() -> None:
-    then = {Path(name).stem for name in git("ls-tree", "--name-only", f"{last_release()}:plugins/modules").split()}
-    routed = load(ROOT / "meta/runtime.yml")["plugin_routing"]["modules"]
-    assert then - {path.stem for path in MODULES} <= routed.keys(), "add it to REMOVED in docs/generate.py"
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)

@@ -53,10 +53,6 @@ def output(play: Play, task: dict[str, Any], **variables: Any) -> str:
     return play(playbook, {"nodes": {"hosts": {"node1": variables}}}, {}).words
 
 
-def test_a_removed_module_names_its_successor(play: Play) -> None:
-    assert "Use domain_info and ha_info." in output(play, {"cairn.hci.vm_info": {}})
-
-
 def test_the_role_network_says_what_it_leaves_undone(play: Play) -> None:
     links: dict[str, Any] = {kind: [] for kind in ("interfaces", "bonds", "vlans", "bridges", "overlays")}
     plan = {"nodes": {"node1": links | {"in_use": True, "left_out": False}}}

@@ -1,0 +1,48 @@
+---
+# The modules and filters that are only steps of our playbooks. The docs list them apart, and one that is here when it is first
+# released promises nothing. Those of 0.1 and 1.0.0 keep working.
+module:
+  - awake_node
+  - benchmark_probe
+  - ceph_external_pool
+  - ceph_host
+  - ceph_purge
+  - ceph_release
+  - debian_release
+  - first_login
+  - installation
+  - mirrored_vm
+  - preflight
+  - proposal
+  - rbd_import
+  - recovery
+  - restored_vm
+  - server_info
+  - site_run
+filter:
+  - balance_table
+  - benchmark_table
+  - cib_elements
+  - clone_problem
+  - cluster_problems
+  - declared_usage
+  - disk_replacement
+  - ending
+  - foreign_machine
+  - import_disks
+  - import_source
+  - imported_vm
+  - inventory_lines
+  - job_templates
+  - password_files
+  - restored_variables
+  - service_elements
+  - shutdown_timeout
+  - snapshot_table
+  - started_before_key
+  - status_table
+  - unanswered
+  - upgrade_order
+  - usage_table
+  - waiting_updates
+  - with_user_data

@@ -1,0 +1,4 @@
+---
+# Deprecated, with no date of removal: use playbooks/vm/migrate.yml.
+- name: Migrate VMs (deprecated name of cairn.hci.vm.migrate)
+  ansible.builtin.import_playbook: vm/migrate.yml
