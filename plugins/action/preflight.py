@@ -8,6 +8,7 @@ from __future__ import annotations
 import uuid
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import wake_first
@@ -15,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import (
     controller,
+    inherited,
     inventory_sources,
     kernel_options,
     manager,
@@ -53,7 +55,7 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
-    _VALID_ARGS = frozenset(("leaving", "moving", "installing", "upgrading", "others"))
+    _VALID_ARGS = frozenset(("leaving", "moving", "installing", "upgrading", "others", "facts"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the plan, or fail with a sentence for each error."""
@@ -73,7 +75,8 @@ class ActionModule(ActionBase):
         # The VMs of nodes that leave would look new, and site.yml shows the plan after a move.
         if not inventory.leaving | inventory.moving:
             Display().display(as_called("\n".join(text)))
-        return result | {"changed": False, "plan": text, "cairn_plan": plan}
+        facts = {"ansible_facts": {"cairn_plan": plan}} if boolean(self._task.args.get("facts", True)) else {}
+        return result | facts | {"changed": False, "plan": text, "cairn_plan": plan}
 
     def refused(self, variables: dict[str, Any]) -> str | None:
         """Return what other problems may only follow from: a half-read inventory, or the lock of another run."""
@@ -123,6 +126,8 @@ class ActionModule(ActionBase):
 
     def check(self, inventory: Inventory, problems: Problems, variables: dict[str, Any]) -> Object | None:
         """Check everything that the available data allows. Return the plan if there are no errors."""
+        for sentence in inherited.check(inventory, problems, variables.get("groups", {})):
+            Display().warning(as_called(sentence))
         bad = problems.hosts()
         storage_vms.complete_storage_vms(inventory, problems, bad)
         check_inventory(inventory, problems, bad)

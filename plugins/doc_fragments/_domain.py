@@ -385,6 +385,11 @@ STORAGE = r"""
     type: str
     choices: [auto, kvm, qemu]
     default: auto
+  warn_of_defaults:
+    description: Whether to warn if a new guest gets a default that differs from that of version 0.1.
+    type: bool
+    default: true
+    version_added: 1.1.0
 """
 
 

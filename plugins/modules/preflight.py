@@ -20,6 +20,13 @@ description:
   - Runs once on the controller, and considers all hosts even with C(--limit).
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
+  facts:
+    description:
+      - Whether to set the fact C(cairn_plan), too. Ansible copies facts for each host and task, which is slow in large
+        clusters.
+    type: bool
+    default: true
+    version_added: 1.1.0
   leaving:
     description:
       - Names of nodes that are being removed from the cluster. The inventory is checked, and the cluster is planned, as
@@ -68,6 +75,15 @@ plan:
   type: list
   elements: str
   sample: ["Ceph cluster 6f0c... (new), storage network 10.10.0.0/24"]
+ansible_facts:
+  description: The plan as a fact.
+  returned: with O(facts)
+  type: dict
+  contains:
+    cairn_plan:
+      description: The same as RV(cairn_plan).
+      returned: success
+      type: dict
 cairn_plan:
   description:
     - C(fsid), C(ceph) and C(monitors) describe the Ceph cluster, and C(storage_cidr) its network.

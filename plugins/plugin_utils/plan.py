@@ -98,9 +98,10 @@ def _osds(node: Machine, fsid: str | None, problems: Problems) -> list[Object]:
 
 
 def _check_wipe(node: Machine, words: list[str], problems: Problems) -> None:
-    """Refuse consent to erase any content, and show the line that covers all of `words`."""
+    """Refuse consent to erase any content where a disk has some, and show the line that covers all of `words`."""
     wipe = node.get("ceph_osd_wipe") or []
-    if names := [name for name in wipe if "@" not in name]:
+    names = [name for name in wipe if "@" not in name]
+    if names and words:
         problems.add(
             node.name,
             f"ceph_osd_wipe: {', '.join(names)} names a disk, not its content, and could erase later data; replace it "

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Variables of the inventory and of playbooks whose old names work until 2.0. Pure.
+"""Variables of the inventory and of playbooks whose old names keep working. Pure.
 
 Private to the collection.
 """
@@ -21,6 +21,7 @@ RENAMED = {
 }
 # Unanswered questions of a survey, and the defaults of roles.
 _UNSET: tuple[Any, ...] = (None, "", {})
+_GROUP_OPTIONS = {"allow", "antispoofing"}
 
 
 def new_name(name: str) -> str:
@@ -28,15 +29,29 @@ def new_name(name: str) -> str:
     return RENAMED.get(name, name)
 
 
+def is_users_own(name: str, value: Any) -> bool:
+    """Whether a variable only shares an old name of ours: network_groups meant nothing to 0.1."""
+    if name != "network_groups" or value in _UNSET:
+        return False
+    if not isinstance(value, Mapping):
+        return True
+    filled = [group for group in value.values() if group]
+    return bool(filled) and not any(isinstance(group, Mapping) and _GROUP_OPTIONS & set(group) for group in filled)
+
+
 def spellings(name: str, among: Container[str]) -> list[str]:
     """The names, new and old, under which `among` has a variable."""
     return [one for one in (name, *RENAMED) if new_name(one) == name and one in among]
 
 
-def rename_warnings(names: Container[str]) -> list[str]:
+def rename_warnings(values: Mapping[str, Any]) -> list[str]:
     """A sentence for each old name in use."""
     return [
-        f"{old} is now called {new}; rename it before cairn.hci 2.0." for old, new in RENAMED.items() if old in names
+        f"{old} is ignored, because it has no security groups; if it should, correct it and call it {new}."
+        if is_users_own(old, values[old])
+        else f"{old} is now called {new}; rename it."
+        for old, new in RENAMED.items()
+        if old in values
     ]
 
 
@@ -47,6 +62,7 @@ def _as_typed(value: Any) -> Any:
 
 def with_new_names(values: Mapping[str, Any]) -> Object:
     """The same variables under today's names. Raise ResourceError if the two names of one disagree."""
+    values = {name: value for name, value in values.items() if not is_users_own(name, value)}
     found = {name: value for name, value in values.items() if name not in RENAMED}
     for old, new in RENAMED.items():
         if old in values and found.get(new) in _UNSET:

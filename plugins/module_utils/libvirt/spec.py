@@ -101,4 +101,5 @@ STORAGE: Object = {
     "ceph_user": {"type": "str", "default": "libvirt"},
     "ceph_secret_uuid": SECRET,
     "domain_type": {"type": "str", "choices": ["auto", "kvm", "qemu"], "default": "auto"},
+    "warn_of_defaults": {"type": "bool", "default": True},
 }

@@ -19,6 +19,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import cached_property
+from types import MappingProxyType
 from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
@@ -153,6 +154,9 @@ class Vms(Domains):
     """VMs, read with one operation on the registry, one query of the CIB and one listing per node."""
 
     plural = "vms"
+    changed_defaults = MappingProxyType(
+        {**Domains.changed_defaults, "power": "a new VM stays stopped; set power to running or stopped."}
+    )
 
     def __init__(self, params: Object) -> None:
         """Keep the options."""

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import INSTANCE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     RECORD,
+    list_snapshots,
     open_image,
     refuse_unfinished,
     split,
@@ -116,7 +117,14 @@ class VmRenames(FinderResource):
             raise ResourceError(f"{old} is a storage VM, which can't be renamed.")
         if there and not self.held(new):
             raise ResourceError(f"{old} can't be renamed, because {new} exists; choose another name.")
+        for path in self.vms[old].images if old in self.vms else ():
+            if split(path)[1].startswith(f"{old}.") and "." in split(path)[1].removeprefix(f"{old}."):
+                raise ResourceError(
+                    f"{old} can't be renamed, because the name of its disk {path} has a further dot; stop the VM, run "
+                    "'rbd rename', and change vm_disks to match."
+                )
         refuse_unfinished(self.connected().pools, self.images.get(old, []))
+        list_snapshots(self.connected().pools, [old])  # It refuses records of a newer format.
         if any(map(self.is_mirrored, self.images.get(old, []))):
             raise ResourceError(
                 f"{old} is mirrored, and the second cluster would run it under that name. Under its old name, set "

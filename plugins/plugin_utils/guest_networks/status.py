@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import spellings
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import is_users_own, spellings
 from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
 
 HEADERS = {
@@ -73,7 +73,8 @@ def guest_networks(
 ) -> dict[str, list[Object]]:
     """What the cluster has, by kind. `ovn` is the result of the module ovn_info; None if OVN doesn't answer."""
     isolated, live = node.get("network_isolated") or {}, ovn or {"interfaces": [], "routers": None}
-    groups: Object = next((node[name] for name in spellings("network_security_groups", node) if node[name]), {})
+    names = [name for name in spellings("network_security_groups", node) if not is_users_own(name, node[name])]
+    groups: Object = next((node[name] for name in names if node[name]), {})
     balancers = node.get("network_balancers") or {}
     return {
         "networks": list(network_rows(node, live["routers"])),

@@ -29,6 +29,7 @@
   cairn.hci.domain:
     domains: ["{{ storage_vm_own.domain }}"]
     domain_type: "{{ cairn_plan.nodes[inventory_hostname].domain_type }}"
+    warn_of_defaults: false
   register: _storage_vm_domain
 
 - name: Show which changes need a restart

@@ -22,6 +22,7 @@
     domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].domain_type }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
+    warn_of_defaults: false
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
@@ -47,6 +48,7 @@
     domain_type: "{{ cairn_plan.nodes[inventory_hostname].domain_type }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
+    warn_of_defaults: false
   register: _vm_domains
   when: cairn_plan.domains[inventory_hostname] | length > 0
 

@@ -27,7 +27,16 @@ def test_an_old_name_gives_the_same_plan_and_a_warning(world: Any, monkeypatch: 
     assert expected[0] == warnings == []
     world.nodes[old] = world.nodes.pop(RENAMED[old])
     assert world.judge() == expected != without
-    assert set(warnings) == {f"{old} is now called {RENAMED[old]}; rename it before cairn.hci 2.0."}
+    assert set(warnings) == {f"{old} is now called {RENAMED[old]}; rename it."}
+
+
+@pytest.mark.parametrize("own", [["dmz", "lan"], "dmz", 3, {"dmz": ["web1"]}, {"dmz": {"vlan": 7}}])
+def test_a_variable_of_the_user_is_not_taken_for_security_groups(world: Any, own: Any) -> None:
+    world.nodes["network_groups"] = own
+    assert world.plan()["unused_groups"] == []
+    assert guest_networks({"network_groups": own}, {}, None)["groups"] == []
+    world.nodes["network_security_groups"] = VALUES["network_groups"]
+    assert world.judge()[0] == []
 
 
 def test_both_names_must_agree(world: Any) -> None:

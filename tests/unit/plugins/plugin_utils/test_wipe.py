@@ -55,10 +55,11 @@ def test_a_cluster_is_not_replaced_while_a_configuration_still_names_it(world: A
     assert [osd["plan"] for osd in world.plan()["nodes"]["node1"]["osds"]] == ["erase"], "not reported as kept"
 
 
-def test_a_pattern_of_earlier_versions_is_refused(world: Any) -> None:
-    world.nodes["ceph_osd_wipe"] = ["/dev/sd*"]
-    (sentence,) = world.errors()
-    assert sentence.startswith("node1, node2, node3: ceph_osd_wipe: /dev/sd* names a disk, not its content, ")
+def test_a_pattern_of_earlier_versions_is_refused_where_it_would_erase(world: Any) -> None:
+    world.nodes["ceph_osd_wipe"] = ["/dev/nvme*"]
+    assert [osd["plan"] for osd in world.plan()["nodes"]["node1"]["osds"]] == ["enrol"]
+    world.facts["node1"]["osd_devices"][0]["signatures"] = ["ext4"]
+    assert world.errors()[-1].startswith("node1: ceph_osd_wipe: /dev/nvme* names a disk, not its content, ")
 
 
 def test_one_line_allows_erasing_several_disks(world: Any) -> None:
