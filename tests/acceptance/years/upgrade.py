@@ -15,12 +15,12 @@ import subprocess
 import time
 from pathlib import Path
 
-from _harness import Failure, expect, expect_no_change, lab, main, play, start, succeed, wait
+from _harness import Failure, expect, expect_no_change, lab, main, play, recreate, start, succeed, wait
 from cluster import Cluster
-from release import build_with_last_release
+from release import released_playbooks
 from years import witnessed
 
-from tests.unit.last_release import last_release
+from tests.unit.last_release import chosen_release
 
 LONG = 1800
 # About the seconds that a node takes.
@@ -38,8 +38,10 @@ def releases(cluster: Cluster) -> list[str]:
 def released(inventory: Path) -> None:
     """The last release builds a cluster on Debian 12."""
     lab(inventory, "guest-image")
-    build_with_last_release(inventory, "-e", OLD_VARIABLES)
-    print(f"built by {last_release()}")
+    recreate(inventory)
+    with released_playbooks(inventory) as old:
+        old("site", "-e", OLD_VARIABLES)
+    print(f"built by {chosen_release()}")
 
 
 def adopted(inventory: Path) -> None:

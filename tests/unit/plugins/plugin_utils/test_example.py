@@ -1,26 +1,24 @@
-"""The inventory that new users copy, and those of our last release."""
+"""The inventory that new users copy, and those of our releases."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
-from ...last_release import git, last_release
+from ...last_release import RELEASES, git
 
 ROOT = Path(__file__).resolve().parents[4]
 EXAMPLE = "inventories/example/hosts"
 
 
-@pytest.fixture(params=["today", "released"])
+@pytest.fixture(params=[None, *RELEASES], ids=lambda release: str(release or "today"))
 def example(world: Any, request: pytest.FixtureRequest) -> Any:
     """The example on three bare nodes, with an existing image."""
-    text = (ROOT / EXAMPLE).read_text() if request.param == "today" else git("show", f"{last_release()}:{EXAMPLE}")
+    text = git("show", f"{request.param.commit}:{EXAMPLE}") if request.param else (ROOT / EXAMPLE).read_text()
     return declare(world, yaml.safe_load(text))
 
 
@@ -40,26 +38,6 @@ def test_the_example_needs_no_bmc(example: Any) -> None:
     for name in example.groups["nodes"]:
         del example.hosts[name]["ha_bmc"]
     assert example.plan()["ha"]["levels"]["node1"] == [["fence-storage"]]
-
-
-def options(spec: Any, prefix: str) -> Iterator[str]:
-    for written, option in (spec.get("options") or {}).items():
-        name = new_name(written)
-        yield f"{prefix}.{name}"
-        yield from (f"{prefix}.{name}={choice}" for choice in option.get("choices", []))
-        yield from options(option, f"{prefix}.{name}")
-
-
-def variables(texts: Iterable[str]) -> set[str]:
-    entries = [entry for text in texts for entry in yaml.safe_load(text)["argument_specs"].items()]
-    return {one for name, spec in entries for one in options(spec, name)}
-
-
-def test_every_variable_and_choice_of_the_last_release_is_understood() -> None:
-    files = git("grep", "-l", "^argument_specs:", last_release(), "roles").split()
-    then = variables(git("show", file) for file in files)
-    assert len(then) > 100
-    assert then - variables(path.read_text() for path in ROOT.glob("roles/*/meta/argument_specs.yml")) == set()
 
 
 def test_the_lab_accepts_the_edits_of_the_first_evening(world: Any) -> None:

@@ -1,0 +1,48 @@
+"""What a newer release has stored is refused, and never taken for missing."""
+
+from __future__ import annotations
+
+import json
+from contextlib import nullcontext
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.mirror import guard
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import held, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import records
+
+
+def test_a_vm_stays_off_if_the_other_cluster_s_record_is_newer(monkeypatch: pytest.MonkeyPatch) -> None:
+    texts = {"here": record_text("web1", "east", 1, ["web1.disk0"]), "there": '{"format": 99}'}
+
+    def site(name: str) -> Any:
+        return lambda *_settings: nullcontext(SimpleNamespace(ioctx=lambda _pool: nullcontext(name)))
+
+    monkeypatch.setattr(guard, "load_settings", lambda: {"pool": "vms", "site": "east", "peer": "west"})
+    monkeypatch.setattr(guard, "Cluster", site("here"))
+    monkeypatch.setattr(guard, "other_site", site("there"))
+    monkeypatch.setattr(guard, "contact", lambda: guard.ANSWERS)
+    monkeypatch.setattr(guard, "read_side", lambda pool, vm: {vm: [held("web1.disk0", b"", texts[pool].encode())]})
+    assert str(guard.refuse_start("web1")).startswith("west: The mirror record of web1.disk0 has format 99")
+    texts["there"] = texts["here"]
+    assert guard.refuse_start("web1") is None
+
+
+def test_a_newer_snapshot_concerns_only_its_vm(monkeypatch: pytest.MonkeyPatch) -> None:
+    class Pools(dict[str, None]):
+        def homes(self) -> Any:
+            return [("vms", {"web1.disk0": "web1", "db1.disk0": "db1"})]
+
+    def omap(_pool: None, header: str, prefix: str) -> dict[str, str]:
+        vm = header.removeprefix("rbd_header.")
+        record = {"vm": vm, "disks": [f"vms/{vm}.disk0"], "id": 1} | ({"format": 99} if vm == "db1" else {})
+        return {f"{prefix}monday": json.dumps(record)}
+
+    monkeypatch.setattr(records, "read_omap", omap)
+    monkeypatch.setattr(records, "with_disks", lambda _pools, found, space: found)
+    pools: Any = Pools(vms=None)
+    assert [one["name"] for one in records.list_snapshots(pools, ["web1"])["web1"]] == ["monday"]
+    with pytest.raises(UnknownFormat, match="The snapshot monday of db1 has format 99"):
+        records.list_snapshots(pools, ["db1"])
