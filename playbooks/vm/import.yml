@@ -37,12 +37,23 @@
         import_bridges: "{{ groups['nodes'] | map('extract', hostvars) | map(attribute='network_bridges', default={}) | map('list') | flatten | unique }}"
         import_others: "{{ network_isolated | default({}, true) | list + network_overlays | default({}, true) | list }}"
         import_choices:
+          vm: "{{ vm }}"
+          boot_disk: "{{ boot_disk | default('') }}"
           memory: "{{ memory | default('') }}"
           vcpus: "{{ vcpus | default('') }}"
           firmware: "{{ firmware | default('') }}"
           bus: "{{ bus | default('') }}"
           network: "{{ network | default('') }}"
           networks: "{{ networks | default({}) }}"
+
+    - name: Compare the VM with the old machine
+      ansible.builtin.set_fact:
+        import_notes: "{{ import_machine | cairn.hci.import_notes(import_vm, hostvars[vm] if vm in groups['vms'] | default([]) else {}) }}"
+
+    - name: Show what is not carried over
+      ansible.builtin.debug:
+        msg: "{{ [vm ~ ' differs from the old machine:'] + import_notes }}"
+      when: import_notes | length > 0
 
     - name: Add the VM to the inventory of this run
       ansible.builtin.add_host:
@@ -54,11 +65,22 @@
         vm_vcpus: "{{ import_vm.vm_vcpus }}"
         vm_firmware: "{{ import_vm.vm_firmware }}"
         vm_clock: "{{ import_vm.vm_clock | default('utc') }}"
+        vm_secure_boot: "{{ import_vm.vm_secure_boot | default(omit) }}"
+        vm_tpm: "{{ import_vm.vm_tpm | default(omit) }}"
+        vm_machine: "{{ import_vm.vm_machine | default(omit) }}"
         vm_disks: "{{ import_vm.vm_disks }}"
         vm_nics: "{{ import_vm.vm_nics }}"
       changed_when: false
       when: vm not in groups['vms'] | default([])
       register: import_added
+
+    - name: Record whether CDs are imported
+      ansible.builtin.set_fact:
+        import_cds: "{{ import_added is not skipped and 'vm_cdroms' in import_vm and not ansible_check_mode }}"
+
+- name: Import the CDs of an appliance
+  ansible.builtin.import_playbook: foreign/cds.yml
+  when: hostvars[groups['speakers'][0]].import_cds
 
 - name: Check the inventory and the nodes
   ansible.builtin.import_playbook: ../steps/preflight.yml

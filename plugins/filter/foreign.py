@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, foreign_notes
 
 
 def explaining(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -27,7 +27,7 @@ def explaining(function: Callable[..., Any]) -> Callable[..., Any]:
 
 def foreign_machine(text: str, kind: str, answers: Sequence[str] | None = None, host: str = "") -> dict[str, Any]:
     """Return the machine that the tools of libvirt or Proxmox describe, with what its host answered for each disk."""
-    machine = foreign.from_proxmox(text) if kind == "proxmox" else foreign.from_libvirt(text)
+    machine = foreign.read_settings(text, kind)
     if answers is not None:
         pairs = zip(machine["disks"], answers, strict=True)
         machine["disks"] = [foreign.measured(disk, answer, host) for disk, answer in pairs]
@@ -41,6 +41,9 @@ class FilterModule:
         """Return the filters by name."""
         functions: dict[str, Callable[..., Any]] = {
             "foreign_machine": foreign_machine,
+            "import_cds": foreign.cd_images,
+            "import_files": foreign.source_files,
+            "import_notes": foreign_notes.differences,
             "import_disks": foreign.import_tasks,
             "import_source": foreign.locate,
             "imported_vm": foreign.host_variables,

@@ -6,6 +6,7 @@ DOCUMENTATION:
   author: The cairn.hci authors (@cairn-hci)
   description:
     - Returns C(vm_memory), C(vm_vcpus), C(vm_firmware), C(vm_disks) and C(vm_nics). MAC addresses are kept.
+    - If the machine needs them, it also returns C(vm_clock), C(vm_secure_boot), C(vm_tpm), C(vm_machine), C(vm_cdroms) and C(vm_images).
   positional: networks, choices
   options:
     _input:
@@ -20,7 +21,7 @@ DOCUMENTATION:
     choices:
       description:
         - What to change, with the keys C(memory), C(vcpus), C(firmware), C(bus), C(network) and C(networks), which has the new name for each
-          old one.
+          old one. C(boot_disk) is the number of the disk to boot from, from 1. The images of CDs are named after C(vm).
       type: dict
       required: true
 

@@ -12,13 +12,13 @@ short_description: Read a virtual machine that another system has exported
 version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
-  - Reads an OVA, an OVF description with its disks beside it, or a single disk image, without unpacking anything.
-  - Fails if a disk is missing, damaged, compressed or depends on other files.
+  - Reads an OVA, an OVF description with its disks beside it, or a single disk image, without writing anything.
+  - Fails if a disk is missing, damaged or depends on other files, and if the machine could not boot as a VM.
 extends_documentation_fragment:
   - cairn.hci._attributes.info
 options:
   path:
-    description: The file on the node.
+    description: The file on the node, or a folder with one OVF description.
     type: path
     required: true
   format:
@@ -30,6 +30,11 @@ options:
     description: Whether to compare the files with the checksums of the OVF manifest.
     type: bool
     default: true
+  name:
+    description: The name or ID of the machine to read, for an appliance that has several.
+    type: str
+    default: ""
+    version_added: 1.1.0
 seealso:
   - module: cairn.hci.rbd_import
 """
@@ -46,6 +51,8 @@ machine:
   description:
     - The machine. Sizes are in bytes. A single disk image only has C(disks).
     - Each disk has the options of M(cairn.hci.rbd_import). One without a C(path) is empty.
+    - C(cdroms) are the CDs that come with it, each with its C(sha256).
+    - C(notes) has a sentence for each setting that is not carried over.
   returned: success
   type: dict
   sample:
@@ -65,13 +72,16 @@ OPTIONS = {
     "path": {"type": "path", "required": True},
     "format": {"type": "str", "choices": ["auto", *FORMATS], "default": "auto"},
     "verify": {"type": "bool", "default": True},
+    "name": {"type": "str", "default": ""},
 }
 
 
 def main() -> None:
     """Entry point."""
     run_query(
-        "machine", lambda params: read_machine(params["path"], params["format"], verify=params["verify"]), OPTIONS
+        "machine",
+        lambda params: read_machine(params["path"], params["format"], verify=params["verify"], name=params["name"]),
+        OPTIONS,
     )
 
 

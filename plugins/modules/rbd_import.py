@@ -16,6 +16,8 @@ description:
     the rest with O(disks[].copied=true), also while the VM runs.
   - Until they are copied, the images need this node and the source. After an interruption, run the module again.
   - QEMU reads the source where it is, so no space is needed for converting it.
+  - Only a disk with O(pieces) is unpacked first, below C(/var/lib/cairn-import), where it stays until it is copied.
+    That fails if less than a tenth of the file system would stay free.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph
@@ -47,6 +49,26 @@ options:
     type: str
     choices: [raw, qcow2, vmdk, vdi, vpc, vhdx]
     default: raw
+  pieces: &pieces
+    description:
+      - For a disk that is split or compressed with gzip, where its pieces are, in their order.
+      - O(length) is then that of the unpacked whole.
+    type: list
+    elements: dict
+    version_added: 1.1.0
+    suboptions:
+      path:
+        description: The file with the piece, on this node.
+        type: path
+        required: true
+      offset:
+        description: The byte at which the piece begins in the file.
+        type: int
+        default: 0
+      length:
+        description: The number of bytes that the piece has in the file.
+        type: int
+        required: true
   host: &host
     description: The host whose C(qemu-nbd) shows the disk, instead of O(path).
     type: str
@@ -77,6 +99,7 @@ options:
       offset: *offset
       length: *length
       format: *format
+      pieces: *pieces
       host: *host
       port: *port
       export: *export
@@ -123,6 +146,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORM
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import ArrivingImages
 
+PIECE = {
+    "path": {"type": "path", "required": True},
+    "offset": {"type": "int", "default": 0},
+    "length": {"type": "int", "required": True},
+}
 OPTIONS = {
     "name": {"type": "str", "required": True},
     "pool": {"type": "str", "default": "vms"},
@@ -130,6 +158,7 @@ OPTIONS = {
     "offset": {"type": "int", "default": 0},
     "length": {"type": "int", "default": 0},
     "format": {"type": "str", "choices": list(FORMATS), "default": "raw"},
+    "pieces": {"type": "list", "elements": "dict", "options": PIECE},
     "host": {"type": "str"},
     "port": {"type": "int"},
     "export": {"type": "str", "default": ""},

@@ -23,6 +23,7 @@
   cairn.hci.appliance_info: &file
     path: "{{ import_download.dest | default(import_from.path) }}"
     format: "{{ format | default('auto', true) }}"
+    name: "{{ source_vm | default('', true) }}"
   delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
   when: import_from.kind != 'controller'
   register: import_file

@@ -15,15 +15,32 @@
   check_mode: false
   register: import_settings
 
+- name: Get the state of the old machine
+  ansible.builtin.raw: "LC_ALL=C virsh dominfo {{ import_from.name | quote }}"
+  delegate_to: import_host
+  changed_when: false
+  check_mode: false
+  register: import_state
+  when: import_from.kind == 'libvirt'
+
+- name: Fail if the old machine is saved
+  ansible.builtin.assert:
+    that: import_state.stdout | default('') is not search('Managed save:\s+yes')
+    fail_msg: "{{ import_from.name }} is saved, so its disks lack what is in its memory; start it on {{ import_from.host }}, and run this again."
+    quiet: true
+
 - name: Read the disks of the old machine
   ansible.builtin.raw: |
     set -e
     export LC_ALL=C
+    command -v qemu-nbd >/dev/null || { echo "qemu-nbd is not installed on this host; Debian's package is qemu-utils." >&2; exit 1; }
     p={{ item.place | quote }} f={{ item.format | default('') | quote }}
     {% if import_from.kind == 'proxmox' %}
-    p=$(pvesm path "$p")
-    case $p in *.qcow2) f=qcow2 ;; *.vmdk) f=vmdk ;; *) f=raw ;; esac
+    case $p in /*) ;; *) p=$(pvesm path "$p") ;; esac
+    [ -n "$f" ] || case $p in *.qcow2) f=qcow2 ;; *.vmdk) f=vmdk ;; *) f=raw ;; esac
     case $p in /dev/zvol/*) ;; /dev/*) lvchange -ay "$p" >/dev/null 2>&1 || : ;; esac
+    {% elif item.pool is defined %}
+    p=$(virsh vol-path --pool {{ item.pool | quote }} --vol "$p")
     {% endif %}
     echo "$f $p"
     qemu-img info --force-share --output=json -f "$f" "$p"

@@ -4,4 +4,4 @@
     src: "{{ item }}"
     dest: "{{ import_folder }}/{{ item | basename }}"
     mode: "0600"
-  loop: "{{ import_machine.disks | selectattr('path', 'defined') | map(attribute='path') | unique }}"
+  loop: "{{ import_machine | cairn.hci.import_files }}"

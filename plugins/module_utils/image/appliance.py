@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read a machine that another system has exported: an OVA, an OVF beside its disks, or only a disk image.
 
-Nothing is unpacked. A disk is a part of a file, which QEMU can read where it is.
+Nothing is written. A disk is a part of a file, which QEMU can read where it is, unless it is compressed or split.
 
 Private to the collection.
 """
@@ -11,161 +11,183 @@ Private to the collection.
 from __future__ import annotations
 
 import hashlib
-import json
 import os
-import re
-import tarfile
-import unicodedata
-from collections.abc import Iterator
-from dataclasses import dataclass
-from pathlib import Path
-from urllib.parse import unquote
+import posixpath
+from itertools import count
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, inspect
+from ansible_collections.cairn.hci.plugins.module_utils.image import manifest
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import (
+    READERS,
+    SECTOR,
+    fixed_vhd_size,
+    in_sectors,
+    inspect,
+    refuse_other,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import parse_ovf
-from ansible_collections.cairn.hci.plugins.module_utils.image.serve import block_device
-from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import Fields, position
+from ansible_collections.cairn.hci.plugins.module_utils.image.packed import Content
+from ansible_collections.cairn.hci.plugins.module_utils.image.parts import (
+    BLOCK,
+    Part,
+    find_part,
+    packed_parts,
+    parts_beside,
+    plain,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import refuse_missing_end
+from ansible_collections.cairn.hci.plugins.module_utils.image.vhdx import vhdx_size
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
-BLOCK = 1024 * 1024
-# A description of a hundred disks takes 100 KiB.
-LONGEST_TEXT = 4 * BLOCK
-MOST_PARTS = 1000
-# A line of a manifest, as OVF tools and OpenSSL write it.
-DIGEST = re.compile(r"\s*(SHA\d+)\s*\((.+)\)\s*=\s*([0-9a-f]+)\s*", re.IGNORECASE)
+LARGEST_DISK = 64 * 1024**4
+LARGEST_CD = 64 * 1024**3
 
 
-@dataclass(frozen=True)
-class Part:
-    """A file, or a part of one."""
-
-    path: str
-    offset: int
-    length: int
-
-    def blocks(self, most: int | None = None) -> Iterator[bytes]:
-        """Yield the content, at most `most` bytes of it."""
-        left = self.length if most is None else min(most, self.length)
-        with open(self.path, "rb") as file:
-            file.seek(self.offset)
-            while left > 0 and (data := file.read(min(BLOCK, left))):
-                left -= len(data)
-                yield data
-
-    def text(self) -> bytes:
-        """Return the whole content. Raise ResourceError if it is too long for a text."""
-        if self.length > LONGEST_TEXT:
-            raise ResourceError(f"has {self.length} bytes, which is too long for a description")
-        return b"".join(self.blocks())
-
-    def digest(self, algorithm: str) -> str:
-        """Return the checksum of the content."""
-        found = hashlib.new(algorithm, usedforsecurity=False)
-        for block in self.blocks():
-            found.update(block)
-        return found.hexdigest()
+def longest_image(head: bytes, size: int | None) -> int:
+    """Return how many bytes the image of a disk may have, whose description says `size`."""
+    stated = next((measure(head) for mark, _kind, measure in READERS if head.startswith(mark)), None)
+    if stated is None:
+        return min(size or LARGEST_DISK, LARGEST_DISK) + SECTOR
+    # Tables and partly used blocks take room, too.
+    most = min(stated or size or LARGEST_DISK, LARGEST_DISK)
+    return most + most // 8 + 64 * BLOCK
 
 
-def packed_parts(path: str) -> dict[str, Part]:
-    """Return the files in an OVA by name. Raise ResourceError for what doesn't belong in one."""
-    found: dict[str, Part] = {}
-    length = os.path.getsize(path)
-    try:
-        with tarfile.open(path, "r:") as archive:
-            for entry in archive:
-                if "/" in entry.name.removeprefix("./") or not entry.isreg() or entry.issparse():
-                    raise ResourceError(f"has {entry.name!r}, but an OVA has only plain files without folders")
-                if entry.offset_data + entry.size > length:
-                    raise ResourceError(f"is truncated: {entry.name!r} is incomplete; copy the file again")
-                found[entry.name.removeprefix("./")] = Part(path, entry.offset_data, entry.size)
-                if len(found) > MOST_PARTS:
-                    raise ResourceError(f"has more than {MOST_PARTS} files, so it is not an OVA")
-    except tarfile.TarError as error:
-        raise ResourceError(f"is a damaged OVA: {error}") from error
-    return found
+def read_disk(content: Content, wanted: str = "auto", size: int | None = None) -> Object:
+    """Return format, size and place of a disk image. `size` is what a description says."""
+    if content.compressed:
+        refuse_other(content.head)
+    content.measure(longest_image(content.head, size))
+    place, length = content.place(), content.length
+    footer = content.read(max(0, length - SECTOR), SECTOR)
+    if wanted in {"auto", "vpc"} and (fixed := fixed_vhd_size(footer, length)):
+        return place | {"format": "raw", "size": fixed, "length": fixed}
+    # A data disk may have no signature.
+    sparse = any(content.head.startswith(mark) for mark, _kind, _measure in READERS)
+    kind, found = inspect(content.head, length, "raw" if length == size and not sparse else wanted)
+    refuse_missing_end(kind, content.read, length)
+    return place | {"format": kind, "size": in_sectors(vhdx_size(content.read, length) if kind == "vhdx" else found)}
 
 
-def parts_beside(path: str) -> dict[str, Part]:
-    """Return the files in the folder of an OVF description."""
-    with os.scandir(os.path.dirname(path) or ".") as entries:
-        return {
-            entry.name: Part(entry.path, 0, entry.stat().st_size)
-            for entry in entries
-            if entry.is_file(follow_symlinks=False)
-        }
+def pieces_of(parts: dict[str, Part], folder: str, file: Fields) -> tuple[str, list[Part]]:
+    """Return the name of a file that a description refers to, and its pieces (DSP0243, 7.1)."""
+    reference, chunk = file["href"], position(file.get("chunkSize"))
+    if name := find_part(parts, folder, reference):
+        return name, [parts[name]]
+    first = find_part(parts, folder, f"{reference}.{0:09}")
+    if not first or not chunk:
+        raise ResourceError(f"lacks the disk {reference!r}; copy or export it again, with all its files")
+    name = first.rpartition(".")[0]
+    number = next(one for one in count() if f"{name}.{one:09}" not in parts)
+    pieces = [parts[f"{name}.{one:09}"] for one in range(number)]
+    later = sum(one.rpartition(".")[0] == name and one.rpartition(".")[2].isdecimal() for one in parts) > number
+    short = sum(piece.length for piece in pieces) < position(file.get("size"))
+    if later or short or any(piece.length != chunk for piece in pieces[:-1]):
+        raise ResourceError(f"lacks a piece of {reference!r}, or has a truncated one; copy all its files again")
+    return name, pieces
 
 
-def check_manifest(name: str, parts: dict[str, Part], used: set[str]) -> None:
-    """Compare the files with the manifest of the description `name`, if there is one."""
-    manifest = parts.get(str(Path(name).with_suffix(".mf")))
-    lines = manifest.text().decode("utf-8", "replace").splitlines() if manifest else []
-    for match in filter(None, map(DIGEST.fullmatch, lines)):
-        algorithm, file, digest = match[1].lower(), match[2], match[3].lower()
-        if algorithm not in {"sha1", "sha256", "sha384", "sha512"}:
-            raise ResourceError(f"has checksums of the unknown kind {match[1]}")
-        if file in used and parts[file].digest(algorithm) != digest:
-            raise ResourceError(f"has a damaged {file!r}: its checksum is not that of the manifest; export it again")
+def described_disk(disk: Object, file: Fields, pieces: list[Part]) -> Object:
+    """Return a disk of a description, with its place."""
+    content = Content(pieces)
+    found = read_disk(content, size=disk["size"])
+    # Nothing in a raw image says where it ends. For a piece, the description may not say it either.
+    expected = position(file.get("size")) or (disk["size"] if len(pieces) > 1 or file.get("chunkSize") else 0)
+    if found["format"] == "raw" and not content.compressed and content.length < (expected or 0):
+        raise ResourceError(f"is truncated: it has {content.length} of {expected} bytes; copy the file again")
+    return disk | found | {"size": max(found["size"], in_sectors(disk["size"] or 0))}
 
 
-def read_disk(part: Part, wanted: str = "auto") -> Object:
-    """Return format, size and place of a disk image."""
-    kind, size = inspect(b"".join(part.blocks(HEAD)), part.length, wanted)
-    with open(part.path, "rb") as file:
-        refuse_missing_end(kind, lambda at, count: os.pread(file.fileno(), count, part.offset + at), part.length)
-    disk = {"path": part.path, "offset": part.offset, "length": part.length, "format": kind}
-    return disk | {"size": size or measure(disk)}
+def described_cd(file: Fields, pieces: list[Part]) -> Object:
+    """Return a CD of a description, with its place and the checksum by which the cluster knows it."""
+    content, digest = Content(pieces), hashlib.sha256()
+    content.measure(LARGEST_CD)
+    if not content.length or (not content.compressed and content.length < position(file.get("size"))):
+        raise ResourceError("is truncated; copy the file again")
+    for block in content.blocks(LARGEST_CD):
+        digest.update(block)
+    found = {"name": posixpath.basename(file["href"]), "format": "raw", "size": in_sectors(content.length)}
+    return content.place() | found | {"sha256": digest.hexdigest()}
 
 
-def measure(disk: Object) -> int:
-    """Return the size that QEMU sees."""
-    report = qemu_img("info", "--output=json", f"json:{json.dumps(block_device(disk))}")
-    return int(json.loads(report)["virtual-size"])
-
-
-def named_part(parts: dict[str, Part], reference: str) -> str:
-    """Return the name of the file that a description refers to: as it is, as a URL, or with other umlauts."""
-    plain = {unicodedata.normalize("NFC", name): name for name in parts}
-    for text in (reference, unquote(reference)):
-        if found := plain.get(unicodedata.normalize("NFC", text.removeprefix("./"))):
-            return found
-    raise ResourceError(f"lacks the disk {reference!r}; copy or export it again, with all its files")
-
-
-def read_described(name: str, parts: dict[str, Part], verify: bool) -> Object:
-    """Return the machine of an OVF description, with the places of its disks."""
-    machine = parse_ovf(parts[name].text())
-    used = {name}
-    for disk in machine["disks"]:
-        if reference := disk.pop("file"):
-            file = named_part(parts, reference)
-            used.add(file)
+def read_media(machine: Object, files: dict[str, Fields], found: dict[str, list[Part]]) -> None:
+    """Add their places to the disks and CDs of a machine. `found` has the pieces of each file."""
+    for kind in ("disks", "cdroms"):
+        for medium in machine[kind]:
+            if not (reference := medium.pop("file")):
+                continue
+            file, pieces = files[reference], found[reference]
             try:
-                found = read_disk(parts[file])
-                disk.update(found | {"size": max(found["size"], disk["size"] or 0)})
+                medium.update(described_disk(medium, file, pieces) if kind == "disks" else described_cd(file, pieces))
             except ResourceError as error:
-                raise ResourceError(f"has {file!r}, which {error}") from error
-    if verify:
-        check_manifest(name, parts, used)
+                raise ResourceError(f"has {reference!r}, which {error}") from error
+
+
+def read_described(machine: Object, name: str, parts: dict[str, Part], manifests: list[str] | None) -> Object:
+    """Return the machine of the description `name`, with the places of its disks. None stands for not verifying."""
+    files = machine.pop("files")
+    references = [one["file"] for one in machine["disks"] + machine["cdroms"] if one["file"]]
+    found = {one: pieces_of(parts, posixpath.dirname(name), files[one]) for one in references}
+    if manifests is not None:
+        machine["notes"] += manifest.verify(manifests, parts, dict(found.values()))
+    if f"{posixpath.splitext(name)[0]}.cert" in parts:
+        machine["notes"].append("It is signed, but the signature is not verified.")
+    read_media(machine, files, {reference: pieces for reference, (_name, pieces) in found.items()})
     return machine
 
 
-def read_machine(path: str, wanted: str = "auto", *, verify: bool = True) -> Object:
-    """Return the machine in a file. Only a description has more than disks."""
-    if not os.path.isfile(path):
+def ending_with(suffix: str, parts: dict[str, Part]) -> list[str]:
+    """The files of one kind."""
+    return [name for name in parts if name.lower().endswith(suffix)]
+
+
+def only_description(parts: dict[str, Part]) -> str:
+    """Return the name of the description among these files."""
+    names = ending_with(".ovf", parts)
+    if len(names) != 1:
+        raise ResourceError(f"has {len(names)} OVF descriptions instead of one; give the path of an unpacked .ovf file")
+    return names[0]
+
+
+def read_ovf(path: str, name: str, verify: bool) -> Object:
+    """Return the machine of a description in a folder, where other appliances may have their manifests, too."""
+    machine = parse_ovf(Part(path, 0, os.path.getsize(path)).text(), name)
+    parts, own = parts_beside(os.path.dirname(path) or ".", machine["files"]), plain(os.path.basename(path))
+    others = {one.lower()[:-4] for one in ending_with(".ovf", parts) + ending_with(".ova", parts)} - {own.lower()[:-4]}
+    manifests = [one for one in ending_with(".mf", parts) if one.lower()[:-3] not in others]
+    manifests = [one for one in manifests if one.lower()[:-3] == own.lower()[:-4]] or manifests
+    return read_described(machine, own, parts, manifests if verify else None)
+
+
+def read_file(path: str, wanted: str, name: str, verify: bool) -> Object:
+    """Return the machine in a file or folder."""
+    if os.path.isdir(path):
+        parts = parts_beside(path)
+        return read_ovf(parts[only_description(parts)].path, name, verify)
+    if path.lower().endswith(".ovf"):
+        return read_ovf(path, name, verify)
+    whole = Part(path, 0, os.path.getsize(path))
+    if whole.read(257, 5) != b"ustar":
+        # A compressed one too, because nothing says how large it may become.
+        if whole.length:
+            refuse_other(whole.read(0, BLOCK))
+        return {"disks": [read_disk(Content([whole]), wanted)]}
+    parts = packed_parts(path)
+    own = only_description(parts)
+    return read_described(parse_ovf(parts[own].text(), name), own, parts, ending_with(".mf", parts) if verify else None)
+
+
+def read_machine(path: str, wanted: str = "auto", *, verify: bool = True, name: str = "") -> Object:
+    """Return the machine in a file, or of several the one with this name. Only a description has more than disks."""
+    if not os.path.isfile(path) and not os.path.isdir(path):
         raise ResourceError(f"{path} is not a file on this node: copy it here first.")
     try:
-        if path.lower().endswith(".ovf"):
-            return read_described(os.path.basename(path), parts_beside(path), verify)
-        whole = Part(path, 0, os.path.getsize(path))
-        if b"".join(whole.blocks(512))[257:262] != b"ustar":
-            return {"disks": [read_disk(whole, wanted)]}
-        parts = packed_parts(path)
-        names = [name for name in parts if name.lower().endswith(".ovf")]
-        if len(names) != 1:
-            raise ResourceError(f"has {len(names)} OVF descriptions instead of one")
-        return read_described(names[0], parts, verify)
+        machine = read_file(path, wanted, name, verify)
+        if (size := max((disk["size"] for disk in machine["disks"]), default=0)) > LARGEST_DISK:
+            raise ResourceError(f"has a disk of {human(size)}, and the limit is {human(LARGEST_DISK)}")
     except ResourceError as error:
         raise ResourceError(f"{path} {error}.") from error
     except OSError as error:
         raise ResourceError(f"{path} can't be read: {error.strerror}.") from error
+    return machine

@@ -69,6 +69,11 @@ def inspect(head: bytes, length: int, wanted: str = "auto") -> tuple[str, int]:
     return "raw", length
 
 
+def in_sectors(length: int) -> int:
+    """Round a length up to whole sectors, as QEMU does with a file."""
+    return length + -length % SECTOR
+
+
 def refuse_other(head: bytes) -> None:
     """Raise ResourceError for a text file, or another known kind of file."""
     start = head[:1024].lstrip().lower()
@@ -147,6 +152,16 @@ def vhd_size(head: bytes) -> int:
     if kind != 3:
         raise ResourceError("is a VHD image that needs another file; merge its checkpoints first")
     return int(size)
+
+
+def fixed_vhd_size(footer: bytes, length: int) -> int:
+    """Return the size of a fixed VHD image, which is a raw image with one more sector; 0 for other files."""
+    if len(footer) < SECTOR or not footer.startswith(b"conectix"):
+        return 0
+    size, kind = struct.unpack_from(">Q4xI", footer, 48)
+    if kind == 2 and size > length - SECTOR:
+        raise ResourceError(f"is truncated: it has {length - SECTOR} of {size} bytes; copy the file again")
+    return int(size) if kind == 2 else 0
 
 
 # The size of a VHDX image is too far from its beginning.

@@ -25,7 +25,9 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_sectors
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img, whole_size
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 SETTINGS, READY = "settings.json", "ready.json"
@@ -38,17 +40,35 @@ LAYERED = {"qcow2", "vmdk"}
 
 
 def block_device(disk: Object) -> Object:
-    """Return a disk in the notation of QEMU's option --blockdev."""
+    """Return a disk as the options of QEMU's drivers."""
     if disk.get("host"):
         server = {"type": "inet", "host": disk["host"], "port": str(disk["port"])}
         nbd = {"driver": "nbd", "server": server, "export": disk["export"], "reconnect-delay": RECONNECT}
         return nbd | {"tls-creds": "key", "read-only": True}
     place = {"driver": "file", "filename": disk["path"], "read-only": True}
-    part = {"driver": "raw", "offset": disk["offset"], "size": disk["length"], "file": place, "read-only": True}
+    size = in_sectors(disk["length"])
+    part = {"driver": "raw", "offset": disk["offset"], "size": size, "file": place, "read-only": True}
     if disk["format"] == "raw":
         return part
     alone = {"backing": None} if disk["format"] in LAYERED else {}
-    return {"driver": disk["format"], "file": part, "read-only": True} | alone
+    return {"driver": disk["format"], "file": part, "read-only": True} | alone | whole_size(disk["format"])
+
+
+def unpacked_file(folder: Path, name: str) -> Path:
+    """Return where a disk is that had to be unpacked."""
+    return folder / f"{name}.unpacked"
+
+
+def daemon_device(folder: Path, name: str, disk: Object) -> Object:
+    """Return a disk for QEMU's daemon. That takes the option of VHD only in the name of a backing file."""
+    if disk.get("pieces"):
+        disk = disk | {"path": str(unpacked_file(folder, name)), "offset": 0}
+    device = block_device(disk)
+    if device["driver"] != "vpc":
+        return device
+    overlay = str(folder / f"{name}.overlay")
+    qemu_img("create", "-q", "-f", "qcow2", "-F", "vpc", "-b", f"json:{json.dumps(device)}", overlay)
+    return {"driver": "qcow2", "file": {"driver": "file", "filename": overlay}, "read-only": True}
 
 
 def show_disks(folder: Path, disks: dict[str, Object]) -> subprocess.Popen[str]:
@@ -59,7 +79,7 @@ def show_disks(folder: Path, disks: dict[str, Object]) -> subprocess.Popen[str]:
     for number, (name, disk) in enumerate(disks.items()):
         place = folder / name
         place.touch()
-        command += ["--blockdev", json.dumps({"node-name": f"disk{number}"} | block_device(disk))]
+        command += ["--blockdev", json.dumps({"node-name": f"disk{number}"} | daemon_device(folder, name, disk))]
         command += ["--export", f"type=fuse,id=file{number},node-name=disk{number},mountpoint={place}"]
     daemon = start(*command, stdin=subprocess.DEVNULL)
     deadline = time.monotonic() + PATIENCE

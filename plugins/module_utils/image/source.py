@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, CommandFailed, run
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, inspect
+from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import refuse_missing_end
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
 # Ansible sees this import and ships the file. It is loaded only for a download, because its HTTP modules take longer to
@@ -55,6 +56,14 @@ def qemu_img(*arguments: str, seconds: float = PATIENCE, expected: Container[int
         raise ResourceError("qemu-img is not installed; Debian's package is qemu-utils.") from error
 
 
+def whole_size(kind: str) -> Object:
+    """Return the options with which QEMU reads all of an image.
+
+    For a VHD of a tool that it doesn't know, it would take the size from the geometry, which is rounded down.
+    """
+    return {"force_size_calc": "current_size"} if kind == "vpc" else {}
+
+
 class Source:
     """The open source file of an image; :meth:`close` frees the space of a download.
 
@@ -82,8 +91,10 @@ class Source:
 
     @property
     def path(self) -> str:
-        """A path to the open file, for another process of the same user."""
-        return f"/proc/{os.getpid()}/fd/{self.handle}"
+        """What qemu-img calls the open file."""
+        file = f"/proc/{os.getpid()}/fd/{self.handle}"
+        options = whole_size("vpc") if os.pread(self.handle, 8, 0) == b"conectix" else {}
+        return f"json:{json.dumps(options | {'file': {'driver': 'file', 'filename': file}})}" if options else file
 
     def remaining(self) -> float:
         """Return the seconds left. Raise ResourceError if there are none."""
@@ -112,7 +123,7 @@ class Source:
         if not self.checksum:
             return
         algorithm, digits = self.checksum.split(":")
-        with open(self.path, "rb") as file:
+        with open(f"/proc/self/fd/{self.handle}", "rb") as file:
             actual = hashlib.file_digest(file, algorithm).hexdigest()
         if actual != digits:
             raise ResourceError(
@@ -131,6 +142,8 @@ class Source:
         """Return format and virtual size. Raise ResourceError if the file is not a complete image."""
         try:
             kind, size = inspect(head, self.length, wanted)
+            if kind != "qcow2":
+                refuse_missing_end(kind, lambda at, count: os.pread(self.handle, count, at), self.length)
         except ResourceError as error:
             raise ResourceError(f"{self.name} {error}.") from error
         if kind == "qcow2":

@@ -26,8 +26,8 @@ LARGEST_TABLE = 128 * 1024 * 1024
 OFFSET, COMPRESSED, ZEROS = (1 << 56) - SECTOR, 1 << 62, 1
 
 
-def refuse_missing_end(kind: str, read: ReadAt, length: int) -> None:
-    """Raise ResourceError if an image of `length` bytes refers to a table or data beyond its end."""
+def bounded(kind: str, read: ReadAt, length: int) -> ReadAt:
+    """Return a reader that raises ResourceError for what is beyond the end of an image, or too large for a table."""
 
     def within(at: int, count: int) -> bytes:
         if count > LARGEST_TABLE:
@@ -36,14 +36,28 @@ def refuse_missing_end(kind: str, read: ReadAt, length: int) -> None:
             raise ResourceError(TRUNCATED)
         return read(at, count)
 
-    ends: dict[str, Callable[[ReadAt, int], int]] = {"qcow2": qcow2_end, "vmdk": vmdk_end, "vdi": vdi_end}
-    if kind in ends and ends[kind](within, length) > length:
+    return within
+
+
+def refuse_missing_end(kind: str, read: ReadAt, length: int) -> None:
+    """Raise ResourceError if an image of `length` bytes refers to a table or data beyond its end.
+
+    Tables are read in the order of the file, because going back in a compressed one is slow.
+    """
+    ends: dict[str, Callable[[ReadAt, int], int]] = {
+        "qcow2": qcow2_end,
+        "vmdk": vmdk_end,
+        "vdi": vdi_end,
+        "vpc": vhd_end,
+    }
+    if kind in ends and ends[kind](bounded(kind, read, length), length) > length:
         raise ResourceError(TRUNCATED)
 
 
 def table_at(read: ReadAt, at: int, count: int, code: str) -> tuple[int, ...]:
     """Return `count` numbers; `code` is their byte order and type for struct."""
-    return struct.unpack(f"{code[0]}{count}{code[1]}", read(at, count * struct.calcsize(code)))
+    data = read(at, count * struct.calcsize(code))
+    return struct.unpack(f"{code[0]}{count}{code[1]}", data)
 
 
 def qcow2_end(read: ReadAt, length: int) -> int:
@@ -55,7 +69,7 @@ def qcow2_end(read: ReadAt, length: int) -> int:
     cluster, step = 1 << bits, 2 if version == 3 and features & 16 else 1
     split, end = 70 - bits, 0
     tables = {entry & OFFSET: number for number, entry in enumerate(table_at(read, first, count, ">Q"))}
-    for at, number in tables.items():
+    for at, number in sorted(tables.items()):
         table = table_at(read, at, cluster // 8, ">Q") if at else ()
         # For speed, skip a table whose data is far from the end; a compressed cluster takes at most two.
         if max(map(((1 << min(split, 56)) - 1).__and__, table[::step]), default=0) + 2 * cluster <= length:
@@ -83,7 +97,7 @@ def vmdk_end(read: ReadAt, length: int) -> int:
     if not grain or not entries:
         raise ResourceError("is a damaged VMDK image")
     tables = set(table_at(read, directory * SECTOR, -(-sectors // (grain * entries)), "<I")) - {0}
-    last = max((max(table_at(read, at * SECTOR, entries, "<I")) for at in tables), default=0)
+    last = max((max(table_at(read, at * SECTOR, entries, "<I")) for at in sorted(tables)), default=0)
     # 1 stands for zeros.
     if last <= 1:
         return 0
@@ -92,6 +106,11 @@ def vmdk_end(read: ReadAt, length: int) -> int:
         return last * SECTOR + 12 + table_at(read, last * SECTOR + 8, 1, "<I")[0]
     # The last grain of the disk may be shorter.
     return int(last + (sectors % grain or grain)) * SECTOR
+
+
+def vhd_end(read: ReadAt, length: int) -> int:
+    """Return where a dynamic VHD image ends. Its last sector is a copy of the first, and is written last."""
+    return length if b"conectix" in read(length - SECTOR, 9) else length + 1
 
 
 def vdi_end(read: ReadAt, _length: int) -> int:

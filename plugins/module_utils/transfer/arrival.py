@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     unit_state,
     wait,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.image import serve
+from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
@@ -161,12 +161,26 @@ class ArrivingImages(RbdResource):
         (self.folder / serve.SETTINGS).write_text(json.dumps(settings))
         if key := self.key_file():
             (self.folder / "keys.psk").write_text(key)
+        self.unpack()
         self.start()
+
+    def unpack(self) -> None:
+        """Write the disks that QEMU can't read where they are into the server's folder."""
+        try:
+            for item in self.wanted:
+                if item.get("pieces"):
+                    packed.unpack(item, serve.unpacked_file(self.folder, item["name"]))
+        except ResourceError:
+            self.hide()
+            raise
 
     def sources(self) -> dict[str, Object]:
         """Return where the data of each disk is, without the key."""
         aside = {"key", "copied"}
-        return {item["name"]: {key: item[key] for key in item if key not in aside} for item in self.wanted}
+        return {
+            item["name"]: {key: item[key] for key in item if key not in aside and (item[key] or key != "pieces")}
+            for item in self.wanted
+        }
 
     def key_file(self) -> str:
         """Return the file with the key of the old machine's host; empty if it needs none."""

@@ -15,16 +15,15 @@ import os
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any
-from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, nics_of, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_libvirt import from_libvirt
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_proxmox import from_proxmox
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name
 
 REMOTE = re.compile(r"(libvirt|proxmox)://(?:([\w.-]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d+))?/([\w.+ -]+)")
-# Proxmox's disks; others are CD drives, cloud-init, firmware variables and TPM state.
-PROXMOX_DISK = re.compile(r"(virtio|scsi|sata|ide)(\d+)")
 NIC_MODELS = ("virtio", "e1000e", "e1000", "rtl8139")
 # A machine from a disk image alone.
 PLAIN: Object = {"vcpus": 1, "memory": 1024 * MIB, "firmware": "bios", "nics": [{}]}
@@ -48,108 +47,23 @@ def locate(source: str, nodes: Sequence[str]) -> Object:
     return {"kind": "controller", "host": None, "path": os.path.abspath(os.path.expanduser(source))}
 
 
-def from_libvirt(text: str) -> Object:
-    """Return the machine that `virsh dumpxml` describes."""
-    root = ET.fromstring(text)
-    domain, clock = to_dict(root), root.find("clock")
-    found = [disk_to_dict(one) for one in root.findall("devices/disk") if is_disk(one) or one.get("device") == "lun"]
-    disks = [
-        {
-            "place": disk.get("file") or disk.get("device") or "",
-            "format": disk["format"],
-            "bus": disk["bus"],
-            "name": disk["target"],
-        }
-        # The VM boots from its first disk.
-        for disk in sorted(found, key=lambda disk: (not disk["boot_order"], disk["boot_order"]))
-    ]
-    return {
-        "name": domain["name"],
-        "vcpus": domain["vcpus"],
-        "memory": parse_size(domain["memory"]),
-        "firmware": domain["firmware"],
-        "clock": "utc" if clock is None else clock.get("offset", "utc"),
-        "disks": local_disks(domain["name"], disks),
-        "nics": [libvirt_nic(domain["name"], nic, element) for nic, element in nics_of(root)],
-    }
-
-
-def libvirt_nic(name: str, nic: Object, element: ET.Element) -> Object:
-    """Return an interface of libvirt. Raise ResourceError for one with several VLANs."""
-    if nic["vlan"] is None:
-        raise ResourceError(
-            f"{name}: its interface {nic['mac']} is a VLAN trunk, which can't be imported; give it a single VLAN or "
-            "none with virsh edit."
-        )
-    # With macvtap, the host's device stands for the network.
-    device = next((source.get("dev") for source in element.findall("source")), None)
-    network = nic.get("bridge") or nic.get("network") or device
-    return {"network": network} | {key: nic[key] for key in ("mac", "model", "vlan", "link")}
-
-
-def local_disks(name: str, disks: list[Object]) -> list[Object]:
-    """Return the disks. Raise ResourceError if the host has one elsewhere than in a file or a block device."""
-    for disk in disks:
-        if not disk["place"]:
-            raise ResourceError(
-                f"{name}: its disk {disk['name']} is neither a file nor a block device; export the disk to a file and "
-                "import that."
-            )
-    return disks
-
-
-def from_proxmox(text: str) -> Object:
-    """Return the machine that `qm config` describes. The `place` of a disk is the name of its volume."""
-    settings = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"\w+: ", line))
-    disks, nics = [], []
-    # Before version 6.3, Proxmox named the disk in a setting of its own.
-    boot = f"{settings.get('boot', '')} {settings.get('bootdisk', '')}"
-    for key, value in sorted(settings.items(), key=boot_place(boot)):
-        place, _comma, rest = value.partition(",")
-        match = PROXMOX_DISK.fullmatch(key)
-        if match and "media=cdrom" not in rest and place != "none":
-            plain = match[1] != "scsi" or settings.get("scsihw", "lsi").startswith("virtio")
-            disks.append({"place": place, "name": key, "bus": match[1] if plain else "sata"})
-        elif re.fullmatch(r"net\d+", key):
-            model, _equals, mac = place.partition("=")
-            options = dict(one.split("=", 1) for one in rest.split(",") if "=" in one)
-            nic: Object = {"mac": mac.lower(), "network": options.get("bridge", ""), "model": model}
-            nic["link"] = options.get("link_down", "0") in {"0", "no", "off", "false"}
-            nics.append(nic | ({"vlan": int(options["tag"])} if options.get("tag") else {}))
-    return {
-        "name": settings.get("name", ""),
-        "vcpus": int(settings.get("cores", 1)) * int(settings.get("sockets", 1)),
-        "memory": int(re.sub(r"\D.*", "", settings.get("memory", "512").removeprefix("current="))) * MIB,
-        "firmware": "uefi" if settings.get("bios") == "ovmf" else "bios",
-        "clock": "localtime"
-        if settings.get("localtime", str(int(settings.get("ostype", "")[:1] == "w"))) == "1"
-        else "utc",
-        "disks": disks,
-        "nics": nics,
-    }
-
-
-def boot_place(boot: str) -> Any:
-    """Return a key that sorts Proxmox's settings: what it boots from first, then by name and number."""
-    order = re.findall(r"[a-z]+\d+", boot)
-
-    def place(item: tuple[str, str]) -> tuple[int, str, int]:
-        name = item[0].rstrip("0123456789")
-        return order.index(item[0]) if item[0] in order else len(order), name, int(item[0][len(name) :] or 0)
-
-    return place
+def read_settings(text: str, kind: str) -> Object:
+    """Return the machine that the tools of libvirt or Proxmox describe."""
+    return from_proxmox(text) if kind == "proxmox" else from_libvirt(text)
 
 
 def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices: Mapping[str, Any]) -> Object:
     """Return the variables of the VM that a machine becomes. Raise ResourceError if a network is not clear.
 
-    `choices` are those of the operator: memory, vcpus, firmware, bus, network and networks (old name -> new name).
+    `choices` are those of the operator: memory, vcpus, firmware, bus, boot_disk, network and networks (old name -> new
+    name), and the name of the new vm.
     """
     found = PLAIN | {key: value for key, value in machine.items() if value is not None}
     found |= {key: value for key, value in choices.items() if value not in (None, "")}
     if not found["disks"]:
         raise ResourceError("The old machine has no disks, so there is nothing to import; check the source.")
     several = len({nic.get("network") for nic in found["nics"]}) > 1
+    bus = choices.get("bus") or ("ide" if needs_ide(found) else None)
     return {
         # A template may set an image for all VMs, with cloud-init.
         "vm_image": "",
@@ -158,9 +72,64 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
         # A group or vm_os may choose another one, with which the machine would not start.
         "vm_firmware": found["firmware"],
         **({"vm_clock": "localtime"} if found.get("clock") == "localtime" else {}),
-        "vm_disks": [disk_variables(disk, choices.get("bus")) for disk in found["disks"]],
+        **({"vm_secure_boot": True} if found.get("secure_boot") and found["firmware"] == "uefi" else {}),
+        **({"vm_tpm": True} if found.get("tpm") else {}),
+        **({"vm_machine": "pc"} if bus == "ide" else {}),
+        "vm_disks": with_boot_disk([disk_variables(disk, bus) for disk in found["disks"]], choices.get("boot_disk")),
+        **cd_variables(found.get("cdroms", []), choices.get("vm") or "imported"),
         "vm_nics": [nic_variables(nic, networks, choices, several=several) for nic in found["nics"]],
     }
+
+
+def needs_ide(machine: Object) -> bool:
+    """Whether a machine's system has no driver for SATA, and its disks fit on the four ports of IDE."""
+    emulated = all(disk.get("bus") not in {"virtio", "scsi"} for disk in machine["disks"])
+    return bool(machine.get("needs_ide")) and emulated and len(machine["disks"]) <= 4
+
+
+def with_boot_disk(disks: list[Object], chosen: object) -> list[Object]:
+    """Return vm_disks, in which the disk with the chosen number, from 1, is the one to boot from."""
+    if chosen in (None, ""):
+        return disks
+    numbers = [str(number + 1) for number in range(len(disks))]
+    if str(chosen) not in numbers:
+        raise ResourceError(f"boot_disk: the old machine has no disk {chosen!r}; choose from 1 to {len(disks)}.")
+    return [disk | ({"boot_order": 1} if one == str(chosen) else {}) for one, disk in zip(numbers, disks, strict=True)]
+
+
+def cd_variables(cdroms: Sequence[Object], vm: str) -> Object:
+    """Return the variables for the CDs of an appliance. Once they are in the cluster, no file is needed at `path`."""
+    images = {
+        f"{vm}-cd{number}": {"path": f"{cd['path']}#{number}", "checksum": f"sha256:{cd['sha256']}"}
+        for number, cd in enumerate(cdroms)
+    }
+    return {"vm_images": images, "vm_cdroms": list(images)} if images else {}
+
+
+def cd_images(variables: Mapping[str, Any], pool: str) -> list[Object]:
+    """Return the RBD images in which the cluster looks for the CDs of an imported VM."""
+    return [
+        {"name": base_name(name, {"sha256": image["checksum"].removeprefix("sha256:")}), "pool": pool}
+        for name, image in variables.get("vm_images", {}).items()
+    ]
+
+
+def source_files(machine: Mapping[str, Any]) -> list[str]:
+    """Return the files that a node needs. Raise ResourceError if they can't be copied into one folder."""
+    media = [*machine["disks"], *machine.get("cdroms", [])]
+    paths = {one["path"]: None for medium in media for one in medium.get("pieces", [medium]) if "path" in one}
+    if len({os.path.basename(path) for path in paths}) < len(paths):
+        raise ResourceError(
+            "The old machine has files of the same name in several folders; copy it to a node, and give "
+            "NODE:/PATH as the source."
+        )
+    return list(paths)
+
+
+def moved(place: Object, folder: str) -> Object:
+    """Return the place of a disk or a piece after its files were copied to a folder."""
+    pieces = {"pieces": [moved(piece, folder) for piece in place["pieces"]]} if "pieces" in place else {}
+    return place | {"path": f"{folder}/{os.path.basename(place['path'])}"} | pieces
 
 
 def import_tasks(
@@ -184,9 +153,9 @@ def import_tasks(
                 f"{image['name']} has {image['size']} in the inventory, but the old disk {format_size(disk['size'])}; "
                 "correct vm_disks."
             )
-        place: Object = {key: disk[key] for key in ("path", "offset", "length", "format") if key in disk}
+        place: Object = {key: disk[key] for key in ("path", "offset", "length", "format", "pieces") if key in disk}
         if folder and place:
-            place["path"] = f"{folder}/{os.path.basename(place['path'])}"
+            place = moved(place, folder)
         if shown:
             place = {"host": disk["host"], "port": int(shown[number + 1]), "export": disk["name"], "key": shown[0]}
             place["length"] = disk["size"]
@@ -199,7 +168,20 @@ def measured(disk: Object, answer: str, host: str) -> Object:
     """Return a disk of another host with what the host says: format and path, then the output of qemu-img."""
     first, _newline, report = answer.partition("\n")
     kind, _space, path = first.strip().partition(" ")
-    return disk | {"host": host, "format": kind, "place": path, "size": json.loads(report)["virtual-size"]}
+    try:
+        image = json.loads(report)
+        size = int(image["virtual-size"])
+    except (ValueError, KeyError, TypeError) as error:
+        raise ResourceError(
+            f"{host} didn't tell the size of the disk {disk['name']}, but {answer[:200]!r}; try 'qemu-img info' there."
+        ) from error
+    if image.get("encrypted"):
+        raise ResourceError(
+            f"The disk {disk['name']} on {host} is encrypted; decrypt it with qemu-img convert, and attach the result."
+        )
+    if image.get("format-specific", {}).get("data", {}).get("corrupt"):
+        raise ResourceError(f"The disk {disk['name']} on {host} is marked as corrupt; repair it with qemu-img check.")
+    return disk | {"host": host, "format": kind, "place": path, "size": size}
 
 
 def disk_variables(disk: Object, bus: str | None) -> Object:

@@ -1,0 +1,148 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The disks and CDs of a machine in an OVF description. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from xml.etree import ElementTree as ET
+
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import (
+    Fields,
+    attributes,
+    factor,
+    is_off,
+    is_on,
+    number,
+    position,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+# Resource types (DMTF DSP1033): a disk drive, a storage extent and a logical disk; drives for CD and DVD.
+DISKS, CDS = {"17", "19", "31"}, {"15", "16"}
+MOST_DRIVES = 100
+OVIRT_BUSES = {"virtio": "virtio", "virtio_scsi": "scsi"}
+
+
+class Storage:
+    """The drives of one machine, and what the description says about their media."""
+
+    def __init__(self, root: ET.Element, system: ET.Element, items: list[Fields]) -> None:
+        """Raise ResourceError if there are too many drives."""
+        self.files = {one.get("id", ""): one for one in attributes(root, "File")}
+        self.media = {one.get("diskId", ""): one for one in attributes(root, "Disk")}
+        self.listed = {name: place for place, name in enumerate(self.media)}
+        self.by_id = {item["InstanceID"]: item for item in items if item["InstanceID"]}
+        self.boot = list(attributes(system, "BootOrderSection"))
+        self.defaults = dict(properties(root)) | dict(properties(system))
+        self.alone = sum(1 for _one in root.iter("VirtualSystem")) == 1
+        self.hard = [item for item in items if item.get("ResourceType") in DISKS]
+        self.optical = [item for item in items if item.get("ResourceType") in CDS and item.get("HostResource")]
+        if (count := len(self.hard) + len(self.optical)) > MOST_DRIVES:
+            raise ResourceError(f"has {count} disks and CDs, and the limit is {MOST_DRIVES}; remove some")
+
+    def medium(self, item: Fields) -> Fields | None:
+        """The description of what is in a drive: a disk, or only a file. None if there is none."""
+        # XenCenter may name the disk only by the ID of its drive.
+        reference = (item.get("HostResource") or item["InstanceID"]).removeprefix("ovf:").strip("/")
+        kind, _slash, name = reference.partition("/")
+        if kind == "file":
+            return {"fileRef": name}
+        # oVirt writes IMAGE/VOLUME, with or without the kind.
+        known = (self.media[one] for one in (name, reference, reference.rpartition("/")[2]) if one in self.media)
+        return next(known, None) or ({"fileRef": name} if name in self.files else None)
+
+    def described(self, item: Fields) -> Fields:
+        """The same, but raise ResourceError if there is none, or its file is unknown."""
+        found = self.medium(item)
+        if found is None or (found.get("fileRef") and not self.files.get(found["fileRef"], {}).get("href")):
+            raise ResourceError(f"has a disk {item.get('HostResource')!r} that it doesn't describe; export it again")
+        return found
+
+    def boot_place(self, item: Fields) -> tuple[int, int] | None:
+        """Where a disk stands in the boot order of VMware, oVirt or XenCenter; None if the description is silent."""
+        for place, entry in enumerate(self.boot):
+            if entry.get("instanceId") == item["InstanceID"]:
+                return 0, place
+        if order := position(item.get("BootOrder")):
+            return 1, order
+        disk = self.described(item)
+        return (2, 0) if is_on(disk.get("boot")) or is_on(disk.get("isBootable")) else None
+
+    def disks(self) -> list[Object]:
+        """The disks: first what the machine boots from, then by controller and address.
+
+        The kinds of controllers have no order of their own, so the one with the disk that is listed first leads.
+        """
+
+        def controller(item: Fields) -> tuple[str, str]:
+            parent = self.by_id.get(item.get("Parent", ""), {})
+            return parent.get("ResourceType", ""), parent.get("ResourceSubType", "")
+
+        def place(item: Fields) -> tuple[object, ...]:
+            address = self.by_id.get(item.get("Parent", ""), {}).get("Address")
+            stated = self.boot_place(item) or (3, 0)
+            return stated, kinds.index(controller(item)), position(address), position(item.get("AddressOnParent"))
+
+        listed = sorted(self.hard, key=lambda item: self.listed.get(self.described(item).get("diskId", ""), 0))
+        kinds = [controller(item) for item in listed]
+        return [self.disk(item, controller(item)[1]) for item in sorted(listed, key=place)]
+
+    def disk(self, item: Fields, controller: str) -> Object:
+        """One disk; without a `file` it is empty."""
+        disk = self.described(item)
+        name, file = disk.get("diskId") or item.get("ElementName", ""), self.files.get(disk.get("fileRef", ""), {})
+        if disk.get("parentRef"):
+            raise ResourceError(
+                f"has a disk {name!r} with only the changes to another one; remove the machine's snapshots, and export "
+                "it again"
+            )
+        size = disk.get("capacity")
+        if size and (variable := re.fullmatch(r"\$\{(.*)\}", size)):
+            size = self.defaults.get(variable[1])
+        if not size and not file.get("href"):
+            raise ResourceError(f"has an empty disk {name!r} without a fixed size; set its ovf:capacity to a number")
+        unit = factor(disk.get("capacityAllocationUnits") or "byte")
+        found = {"file": file.get("href"), "size": number(size, "size of a disk") * unit if size else None}
+        bus = "scsi" if "virtio" in controller.lower() else OVIRT_BUSES.get(disk.get("disk-interface", "").lower())
+        return found | ({"bus": bus} if bus else {})
+
+    def cd_file(self, item: Fields) -> str:
+        """The file in a connected CD drive; empty if the appliance has none."""
+        file = self.files.get((self.medium(item) or {}).get("fileRef", ""), {})
+        return "" if is_off(item.get("AutomaticAllocation")) else file.get("href", "")
+
+    def cdroms(self) -> list[Object]:
+        """The CDs that come with the appliance."""
+        return [{"file": file} for file in map(self.cd_file, self.optical) if file]
+
+    def notes(self) -> Iterator[str]:
+        """Name what is guessed, and what is left behind."""
+        if len(self.hard) > 1 and not any(map(self.boot_place, self.hard)):
+            yield "It names no boot disk, so it boots from the first; choose another one with boot_disk."
+        if self.boot and (first := self.boot[0].get("type", "disk")) != "disk":
+            yield f"It boots from {first!r} first; here it boots from its disk, or from a CD if the disk has no system."
+        for item in self.optical:
+            if not self.cd_file(item):
+                yield f"Its CD {item['HostResource']!r} is disconnected or not included, and is not carried over."
+        used = [self.medium(item) or {} for item in self.hard + self.optical]
+        for disk in used:
+            if is_on(disk.get("shareable")):
+                yield f"Its disk {disk.get('diskId')!r} is shared with other machines; it gets a copy of its own."
+        files = {disk.get("fileRef") for disk in used}
+        for name, file in self.files.items():
+            if self.alone and name not in files:
+                yield f"Its file {file.get('href')!r} is in no drive, and is not carried over."
+
+
+def properties(element: ET.Element) -> Iterator[tuple[str, str]]:
+    """Yield the name and the default of each property, which is asked for at deployment."""
+    for section in element.iter("ProductSection"):
+        for one in section.iterfind("Property"):
+            parts = (section.get("class"), one.get("key"), section.get("instance"))
+            yield ".".join(filter(None, parts)), one.get("value", "")

@@ -1,0 +1,73 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How a VM differs from the machine of another system that it comes from. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import SYSTEMS
+
+Values = Mapping[str, Any]
+# What the inventory gives a VM unless it says otherwise.
+DEFAULTS = {"vm_firmware": "bios", "vm_clock": "utc", "vm_secure_boot": False, "vm_tpm": False}
+
+
+def differences(machine: Values, variables: Values, declared: Values) -> list[str]:
+    """Return a sentence for each. `variables` are chosen by the import, unless the VM is `declared` in the inventory.
+
+    Raise ResourceError if the declared VM wouldn't boot.
+    """
+    found = list(machine.get("notes", []))
+    if "firmware" not in machine:
+        found.append(
+            "A disk image has no settings: unless you choose them, it gets 1 vCPU, 1GiB and BIOS. A system that was "
+            "installed with UEFI needs firmware=uefi."
+        )
+    elif declared:
+        found += of_inventory(variables, declared)
+    if machine.get("tpm"):
+        found.append("Its TPM starts empty: suspend BitLocker before the import, or have the recovery key at hand.")
+    if machine.get("firmware") == "uefi":
+        found.append(
+            "Its UEFI boot entries and its own keys are not carried over: it boots EFI/BOOT/BOOTX64.EFI or Windows. In "
+            "Debian, run 'grub-install --force-extra-removable' before the import."
+        )
+    return list(dict.fromkeys([*found, *of_devices(machine, declared if declared else variables)]))
+
+
+def of_inventory(variables: Values, declared: Values) -> Iterator[str]:
+    """Name the settings that the inventory overrides."""
+    implied = DEFAULTS | SYSTEMS.get(declared.get("vm_os", ""), {})
+    for name, default in DEFAULTS.items():
+        old, new = variables.get(name, default), declared.get(name, implied[name])
+        if str(old).lower() == str(new).lower():
+            continue
+        if name == "vm_firmware":
+            raise ResourceError(
+                f"The old machine boots with {old}, but the VM has {new} in the inventory; set vm_firmware: {old}. If "
+                f"it boots with both, add -e firmware={new}."
+            )
+        yield f"The inventory gives it {name}: {str(new).lower()}, but the old machine has {str(old).lower()}."
+    if variables.get("vm_cdroms") and not declared.get("vm_cdroms"):
+        yield "Its CDs are not imported, because the VM is in the inventory already; see vm_cdroms."
+
+
+def of_devices(machine: Values, variables: Values) -> Iterator[str]:
+    """Name the disks and interfaces that the guest sees as other hardware."""
+    for old, new in zip(machine["disks"], variables.get("vm_disks") or [], strict=False):
+        if (bus := new.get("bus", "virtio")) != (old.get("controller") or old.get("bus")):
+            yield f"Disks move to a {bus} controller; the guest needs its driver at boot. Choose another one with bus."
+    for old, new in zip(machine.get("nics", []), variables.get("vm_nics") or [], strict=False):
+        if not old.get("mac") or old["mac"] != str(new.get("mac", "")).lower():
+            yield "Interfaces get new MAC addresses, so DHCP reservations and rules for the old ones don't apply."
+        if old.get("link") is False and new.get("link") is False:
+            yield f"Its interface in {new.get('network')} stays disconnected; set link: true to connect it."
+    if machine.get("nics"):
+        yield "Its interfaces may get other names in the guest; a fixed address then needs correcting on the console."

@@ -1,0 +1,174 @@
+"""Each setting of an old machine is carried over, named or refused."""
+
+from __future__ import annotations
+
+import random
+import re
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign import (
+    host_variables,
+    measured,
+    read_settings,
+    source_files,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_notes import differences
+
+GIB = 1024**3
+MAC = "02:00:00:00:00:01"
+
+
+def domain(top="", system="", disk="", devices="", bus="virtio"):
+    return (
+        f"<domain><name>old</name><memory>4194304</memory>{top}<os><type arch='x86_64'>hvm</type>{system}</os><devices>"
+        f"<disk type='file'><source file='/a'/><target dev='vda' bus='{bus}'/>{disk}</disk>{devices}</devices></domain>"
+    )
+
+
+def conf(*lines):
+    return "\r\n".join(["name: old", "scsi0: store:vm-1-disk-0,size=1G", *lines])
+
+
+def machine(text):
+    found = read_settings(text, "libvirt" if text.startswith("<") else "proxmox")
+    return found | {"disks": [disk | {"size": GIB} for disk in found["disks"]]}
+
+
+def variables(text, **choices):
+    return host_variables(machine(text), ["lan"], {"network": "lan"} | choices)
+
+
+SECURE = "<loader secure='yes' type='pflash'>/c</loader><nvram template='/OVMF_VARS{}.fd'/>"
+
+
+@pytest.mark.parametrize(
+    ("text", "name", "value"),
+    [
+        (domain(top="<currentMemory>1048576</currentMemory>"), "vm_memory", "4GiB"),
+        (domain(top="<clock offset='variable' basis='localtime'/>"), "vm_clock", "localtime"),
+        (domain(system="<loader type='rom'>/usr/share/ovmf/OVMF.fd</loader>"), "vm_firmware", "uefi"),
+        (domain(system="<loader type='rom'>/usr/share/seabios/bios.bin</loader>"), "vm_firmware", "bios"),
+        (domain(system=SECURE.format(".ms")), "vm_secure_boot", True),
+        (domain(system=SECURE.format("")), "vm_secure_boot", None),
+        (domain(devices="<tpm/>"), "vm_tpm", True),
+        (domain(bus="scsi", devices="<controller type='scsi'/>"), "vm_disks", [{"size": "1GiB", "bus": "sata"}]),
+        (
+            domain(bus="scsi", devices="<controller type='scsi' model='virtio-scsi'/>"),
+            "vm_disks",
+            [{"size": "1GiB", "bus": "scsi"}],
+        ),
+        (conf("bios: ovmf", "efidisk0: a:b,pre-enrolled-keys=1"), "vm_secure_boot", True),
+        (conf("bios: ovmf", "efidisk0: a:b,pre-enrolled-keys=0"), "vm_secure_boot", None),
+        (conf("tpmstate0: a:b,version=v2.0"), "vm_tpm", True),
+        (conf("cores: 8", "vcpus: 2"), "vm_vcpus", 2),
+        (conf("memory: current=2048", "[before]", "memory: 512"), "vm_memory", "2GiB"),
+        (conf("ostype: wxp"), "vm_machine", "pc"),
+        (conf("ostype: wxp"), "vm_disks", [{"size": "1GiB", "bus": "ide"}]),
+        (conf(f"net0: bridge=lan,model=virtio,macaddr={MAC}"), "vm_nics", [{"network": "lan", "mac": MAC}]),
+    ],
+)
+def test_what_is_carried_over(text, name, value):
+    assert variables(text).get(name) == value
+
+
+@pytest.mark.parametrize(
+    ("text", "named"),
+    [
+        (domain(top="<future/>"), "<future> in <domain>"),
+        (domain(top="<q:commandline xmlns:q='urn:q'/>"), "<commandline>"),
+        (domain(disk="<serial>1</serial>"), "<serial> in <disk>"),
+        (domain(devices="<hostdev type='pci'/>"), "see vm_pci_devices"),
+        (domain(devices="<filesystem type='mount'/>"), "<filesystem type='mount'>"),
+        (domain(devices="<disk type='file' device='cdrom'><source file='/a.iso'/></disk>"), "/a.iso in its cdrom"),
+        (domain(system="<boot dev='network'/>"), "boots from network first"),
+        (conf("future-key: 1"), "setting future-key is not"),
+        (conf("hostpci0: 01:00"), "see vm_pci_devices"),
+        (conf("unused0: store:vm-1-disk-5"), "store:vm-1-disk-5 is not copied"),
+        (conf("ide2: local:iso/a.iso,media=cdrom", "boot: order=ide2;scsi0"), "boots from ide2 first"),
+        (conf("ide2: store:vm-1-cloudinit,media=cdrom"), "cloud-init"),
+        (conf(f"net0: virtio={MAC},firewall=1,mtu=9000"), "not carried over: firewall, mtu"),
+        (conf("tpmstate0: a:b"), "BitLocker"),
+        (conf(), "Disks move to a sata controller"),
+    ],
+)
+def test_what_is_named(text, named):
+    assert named in " ".join(differences(machine(text), variables(text), {}))
+
+
+@pytest.mark.parametrize("text", [domain(devices="<serial type='pty'/><video/>"), conf("scsihw: virtio-scsi-pci")])
+def test_an_ordinary_machine_has_no_notes(text):
+    assert differences(machine(text), variables(text), {}) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (domain(disk="<encryption format='luks'/>"), "vda is encrypted"),
+        (domain(disk="<shareable/>"), "vda is shared"),
+        (domain(disk="<blockio logical_block_size='4096'/>"), "sectors of 4096 bytes"),
+        (domain(system="<kernel>/vmlinuz</kernel>"), "a kernel of its host"),
+        (domain(devices="<hostdev type='scsi'/>"), "SCSI device"),
+        (domain().replace("x86_64", "aarch64"), "for aarch64"),
+        ("<domain", "didn't answer with the XML"),
+        (conf(f"net0: virtio={MAC},tag=3,trunks=4;5"), "net0 is a VLAN trunk"),
+        (conf("lock: suspended"), "hibernated"),
+        (conf("arch: aarch64"), "for aarch64"),
+        (conf("args: -drive file=/a"), "a kernel or a disk"),
+        (conf("cores: many"), "'many' as cores"),
+    ],
+)
+def test_what_is_refused(text, message):
+    with pytest.raises(ResourceError, match=message):
+        machine(text)
+
+
+@pytest.mark.parametrize(
+    ("report", "message"), [('{"virtual-size": 1, "encrypted": true}', "is encrypted"), ("no", "didn't tell the size")]
+)
+def test_a_disk_that_its_host_can_not_show(report, message):
+    with pytest.raises(ResourceError, match=message):
+        measured({"name": "vda"}, f"qcow2 /a\n{report}", "old1")
+
+
+def test_the_choice_of_the_boot_disk():
+    assert [disk.get("boot_order") for disk in variables(conf("scsi1: a:b"), boot_disk="2")["vm_disks"]] == [None, 1]
+    with pytest.raises(ResourceError, match="choose from 1 to 1"):
+        variables(conf(), boot_disk="2")
+
+
+def test_a_vm_in_the_inventory_must_be_able_to_boot():
+    text = conf("bios: ovmf", "tpmstate0: a:b")
+    with pytest.raises(ResourceError, match="set vm_firmware: uefi"):
+        differences(machine(text), variables(text), {"vm_image": ""})
+    assert "gives it vm_tpm: false" in " ".join(differences(machine(text), variables(text), {"vm_firmware": "uefi"}))
+
+
+def test_the_files_that_a_node_needs():
+    pieces = [{"path": "/a/disk.0"}, {"path": "/a/disk.1"}]
+    assert source_files({"disks": [{"path": "/a/disk.0", "pieces": pieces}, {}]}) == ["/a/disk.0", "/a/disk.1"]
+    with pytest.raises(ResourceError, match="files of the same name"):
+        source_files({"disks": [{"path": "/a/disk"}, {"path": "/b/disk"}]})
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_each_configuration_of_proxmox_gives_a_machine_or_a_sentence(seed):
+    text = conf(
+        *("boot: order=ide2;scsi0;net0", "cores: 2", "sockets: 1", "vcpus: 2", "memory: current=512", "ostype: win11"),
+        *("bios: ovmf", "efidisk0: a:b,pre-enrolled-keys=1", "ide2: none,media=cdrom", f"net0: virtio={MAC},tag=3"),
+    )
+    words = re.split(r"([:,;= \n])", text)
+    odd = ["", "0", "-1", "²", "٣", "9" * 5000, "1.5", "\n[", "\n", ",", "=", "scsi" + "9" * 5000, "\0"]
+    chance, read, sentences = random.Random(seed), 0, []
+    for _round in range(400):
+        changed = list(words)
+        for at in chance.sample(range(len(words)), chance.randint(1, 5)):
+            changed[at] = chance.choice(odd + words)
+        try:
+            found = variables("".join(changed))
+            differences(machine("".join(changed)), found, {})
+            read += found["vm_vcpus"] > 0
+        except ResourceError as error:
+            sentences.append(str(error))
+    assert all(sentence.endswith(".") and ";" in sentence for sentence in sentences)
+    assert 40 < read < 400
