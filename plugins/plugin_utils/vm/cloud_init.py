@@ -37,6 +37,13 @@ Type=oneshot
 ExecStart=-/bin/sh -c 'root=$$(findmnt -nro SOURCE /); growpart /dev/$$(lsblk -ndo PKNAME $$root) $${root##*[!0-9]}'
 ExecStart=-/bin/sh -c 'findmnt -nro TARGET -t ext4,xfs,btrfs | xargs -n 1 /usr/lib/systemd/systemd-growfs'
 """
+# Run once, with the user's name. Not every image has bash, and sshd refuses a user whose shell is missing. Alpine has
+# doas instead of sudo, and its sshd refuses keys if the password is locked (!) instead of impossible (*).
+FIRST_LOGIN = """
+if [ -x /bin/bash ] && grep -Eq "^$1:.*:(/bin/sh)?\\$" /etc/passwd; then usermod -s /bin/bash "$1"; fi
+if [ -d /etc/doas.d ]; then echo "permit nopass $1" > /etc/doas.d/cairn.conf; fi
+if [ -e /etc/alpine-release ]; then sed -i "s/^$1:![!*]*:/$1:*:/" /etc/shadow; fi
+"""
 # Variables that may have passwords. They are neither in the plan, which is displayed and cached, nor in any output.
 PRIVATE = ("vm_answer_files", "vm_user_data")
 # Keys of a cloud-config that allow somebody to log in.
@@ -59,7 +66,7 @@ def user_data(vm: Machine, keys: list[str]) -> Object:
     user = vm.get("vm_user") or vm.user or "debian"
     login: Object = {"name": user, "ssh_authorized_keys": keys}
     if user != "root":
-        login |= {"sudo": "ALL=(ALL) NOPASSWD:ALL", "shell": "/bin/bash", "lock_passwd": True}
+        login |= {"sudo": "ALL=(ALL) NOPASSWD:ALL", "lock_passwd": True}
     return {
         "hostname": host_name(vm.name),
         "fqdn": vm.name.replace("_", "-"),
@@ -67,6 +74,7 @@ def user_data(vm: Machine, keys: list[str]) -> Object:
         "ssh_pwauth": False,
         "disable_root": user != "root",
         "users": [login],
+        **({} if user == "root" else {"runcmd": [["sh", "-c", FIRST_LOGIN, "sh", user]]}),
         # Otherwise new interfaces get no addresses, and some guests lose all addresses when the PCI slots change.
         "updates": {"network": {"when": ["boot-new-instance", "boot"]}},
         "write_files": [
@@ -102,7 +110,7 @@ def network_config(nics: list[Object]) -> Object:
 
 
 def _ethernet(nic: Object) -> Object:
-    """One interface. Default routes are written as numbers, because cloud-init on Debian 12 does not know `default`."""
+    """One interface. cloud-init on Debian 12 does not know the route `default`, and makes ::/64 of ::/0."""
     found: Object = {"match": {"macaddress": nic["mac"]}}
     if nic["address"] is None:
         found["dhcp4"] = True
@@ -111,8 +119,11 @@ def _ethernet(nic: Object) -> Object:
             found["dhcp4-overrides"] = {"use-domains": True}
     else:
         found["addresses"] = [nic["address"]]
-        if nic["gateways"]:
-            found["routes"] = [{"to": "::/0" if ":" in one else "0.0.0.0/0", "via": one} for one in nic["gateways"]]
+        for gateway in nic["gateways"]:
+            if ":" in gateway:
+                found["gateway6"] = gateway
+            else:
+                found.setdefault("routes", []).append({"to": "0.0.0.0/0", "via": gateway})
         if nic["dns"]:
             found["nameservers"] = {"addresses": nic["dns"]}
     if nic["mtu"]:
