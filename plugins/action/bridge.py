@@ -79,7 +79,8 @@ class ActionModule(ActionBase):
         """Return the result of a confirmed change."""
         changed = {entry["name"]: entry["changed"] for entry in applied.get("bridges", [])}
         bridges = [entry | {"changed": changed.get(entry["name"], True)} for entry in confirmed["bridges"]]
-        return confirmed | {"changed": True, "bridges": bridges, "diff": applied.get("diff", {})}
+        told = {key: applied[key] for key in ("diff", "warnings") if key in applied}
+        return confirmed | {"changed": True, "bridges": bridges, "diff": {}} | told
 
     def refused(self, applied: Object, outcome: Object) -> Object:
         """Return the error for a change that was not kept."""

@@ -9,141 +9,28 @@ Private to the collection.
 from __future__ import annotations
 
 import ipaddress
-from dataclasses import dataclass, field
 
+from ansible_collections.cairn.hci.plugins.module_utils.network import carry, details, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown as network_ifupdown
-from ansible_collections.cairn.hci.plugins.module_utils.network import networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
+    GUEST_KINDS,
+    NodeNetwork,
+    Task,
+    as_options,
+    enslaved,
+    former_sections,
+    info,
+    is_foreign,
+    link_addresses,
+    link_kind,
+    static_routes,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, remove
 
 FIELDS = ("type", "ports", "bond", "vlan_aware", "mtu", "addresses", "gateway", "dns", "routes", "vxlan", "vlan")
 BOND = ("mode", "miimon", "lacp_rate", "hash_policy", "primary")
-# Kinds of links that guests and containers attach to a bridge; all other ports are uplinks.
-GUEST_KINDS = frozenset({"tun", "veth", "macvtap"})
-FOREIGN_PROTOCOLS = frozenset({"kernel", "dhcp", "ra", "redirect", "bgp", "ospf", "isis", "zebra", "bird"})
-
-
-@dataclass(frozen=True)
-class NodeNetwork:
-    """The network of a node: `links` by name as in `ip -json -details address`, `routes` as in `ip -json route`.
-
-    `policy` are the other routing tables that have routes through a link.
-    `files` are our own files of networkd, `ifupdown` those of ifupdown, by path. `dns` are the static name servers that
-    networkd has for a link, `client_ids` the identifiers that DHCP clients send. `flood` are the flood lists of the
-    VXLAN devices as in `bridge -json fdb`. `cards` are the permanent MAC addresses of the network cards.
-    """
-
-    host: str
-    links: dict[str, Object]
-    routes: list[Object] = field(default_factory=list)
-    policy: dict[str, list[str]] = field(default_factory=dict)
-    files: dict[str, str] = field(default_factory=dict)
-    ifupdown: dict[str, str] = field(default_factory=dict)
-    dns: dict[str, list[str]] = field(default_factory=dict)
-    client_ids: dict[str, str] = field(default_factory=dict)
-    flood: list[Object] = field(default_factory=list)
-    cards: dict[str, str] = field(default_factory=dict)
-    vlan_filtering: bool = True
-    vlans: bool = True
-    network_manager: bool = False
-    pending: bool = False
-
-
-@dataclass(frozen=True)
-class Task:
-    """How the objects of one task relate to each other.
-
-    `leaving` are removed, `bonds` has the ports of the bonds, `masters` the bridge of each port. `decided` are the
-    bridges and bonds whose ports the task lists. `items` are the options of all objects that should exist, by name.
-    """
-
-    leaving: frozenset[str] = frozenset()
-    bonds: dict[str, list[str]] = field(default_factory=dict)
-    masters: dict[str, str] = field(default_factory=dict)
-    decided: frozenset[str] = frozenset()
-    items: dict[str, Object] = field(default_factory=dict)
-
-    @classmethod
-    def of(cls, items: list[Object]) -> Task:
-        """The task with these objects."""
-        present = [item for item in items if item["state"] == "present"]
-        named = [item for item in present if item["ports"] is not None]
-        return cls(
-            frozenset(item["name"] for item in items if item["state"] == "absent"),
-            {item["name"]: item["ports"] or [] for item in present if item["type"] == "bond"},
-            {port: item["name"] for item in named if item["type"] == "bridge" for port in item["ports"]},
-            frozenset(item["name"] for item in named),
-            {item["name"]: item for item in present},
-        )
-
-    def bridge_of(self, node: NodeNetwork, name: str) -> str | None:
-        """The bridge that a bond or VLAN will belong to: as set by the task, or else as now."""
-        saved = networkd.port_of(node.files.get(networkd.path(name, "network")))
-        return self.masters.get(name) or (None if saved in self.leaving | self.decided else saved)
-
-    def elsewhere(self, name: str) -> set[str]:
-        """The addresses that the task gives to other links."""
-        others = (item["addresses"] or [] for other, item in self.items.items() if other != name)
-        return {str(ipaddress.ip_interface(entry)) for given in others for entry in given if "/" in entry}
-
-    def makes(self, name: str) -> bool:
-        """Whether a link is a bond or VLAN of this task, so it can be used although it doesn't exist yet."""
-        return self.items.get(name, {}).get("type") in ("bond", "vlan")
-
-    def below(self, ports: list[str]) -> list[str]:
-        """Ports, with each bond followed by its own ports."""
-        return [link for port in ports for link in (port, *self.bonds.get(port, []))]
-
-
-def link_kind(link: Object | None) -> str | None:
-    """The kind of a link (`bridge`, `tun`, `vxlan` ...); None for hardware."""
-    value = ((link or {}).get("linkinfo") or {}).get("info_kind")
-    return str(value) if value else None
-
-
-def info(link: Object | None) -> Object:
-    """The details of a link that depend on its kind."""
-    found = ((link or {}).get("linkinfo") or {}).get("info_data")
-    return found if isinstance(found, dict) else {}
-
-
-def enslaved(node: NodeNetwork, name: str) -> list[str]:
-    """The current ports of the bridge or bond `name`."""
-    return sorted(entry for entry, link in node.links.items() if link.get("master") == name)
-
-
-def link_addresses(node: NodeNetwork, name: str) -> list[str]:
-    """Addresses of a link, with `dhcp` and `auto` in place of dynamic ones."""
-    words: set[str] = set()
-    static = []
-    for entry in node.links.get(name, {}).get("addr_info", []):
-        if entry.get("scope") in {"link", "host"} or "local" not in entry:
-            continue
-        if entry.get("dynamic"):
-            words.add("dhcp" if entry["family"] == "inet" else "auto")
-        elif not (entry["family"] == "inet" and network_ifupdown.uses_dhcp(node.ifupdown, name)):
-            static.append(f"{entry['local']}/{entry['prefixlen']}")
-    if network_ifupdown.uses_dhcp(node.ifupdown, name):
-        words.add("dhcp")
-    return [word for word in WORDS if word in words] + static
-
-
-def link_routes(node: NodeNetwork, name: str) -> tuple[list[str], list[Object]]:
-    """The default gateways (per family, the one with the lowest metric) and other static routes of a link."""
-    gateways: dict[int, str] = {}
-    others = []
-    mine = [entry for entry in node.routes if entry.get("dev") == name]
-    static = [entry for entry in mine if entry.get("protocol") not in FOREIGN_PROTOCOLS]
-    for entry in sorted(static, key=lambda entry: int(entry.get("metric", 0))):
-        via = entry.get("gateway")
-        if entry["dst"] == "default":
-            if via:
-                gateways.setdefault(ipaddress.ip_address(via).version, via)
-        elif entry.get("type", "unicast") == "unicast":
-            others.append({"to": str(ipaddress.ip_network(entry["dst"], strict=False)), "via": via})
-    if "dhcp" in link_addresses(node, name):
-        gateways.pop(4, None)
-    return list(gateways.values()), others
+USUAL_MTU = 1500
 
 
 def live_vxlan(node: NodeNetwork, name: str) -> Object | None:
@@ -188,7 +75,9 @@ def is_a(node: NodeNetwork, name: str) -> str:
 
 def dns(node: NodeNetwork, name: str) -> list[str]:
     """Name servers that files set for a link."""
-    return list(dict.fromkeys([*node.dns.get(name, []), *network_ifupdown.resolvconf_servers(node.ifupdown, name)]))
+    lines = [line for title, lines in former_sections(node, name) if title == "Network" for line in lines]
+    written = [word for key, value in lines if key == "DNS" for word in value.split()] or node.dns.get(name, [])
+    return list(dict.fromkeys([*written, *network_ifupdown.resolvconf_servers(node.ifupdown, name)]))
 
 
 def to_dict(node: NodeNetwork, name: str) -> Object | None:
@@ -200,7 +89,7 @@ def to_dict(node: NodeNetwork, name: str) -> Object | None:
     ports = enslaved(node, name)
     others = [port for port in ports if port not in uplinks and link_kind(node.links[port]) != "vxlan"]
     guests = [port for port in others if link_kind(node.links[port]) in GUEST_KINDS and is_a(node, name) == "bridge"]
-    gateways, further = link_routes(node, name)
+    gateways, further = as_options(static_routes(node, name))
     found = {
         "name": name,
         "type": is_a(node, name),
@@ -244,6 +133,34 @@ def inside(ip: str | None, nets: list[ipaddress.IPv4Network | ipaddress.IPv6Netw
     return ip is not None and any(ipaddress.ip_address(ip) in net for net in nets)
 
 
+def uplinks(node: NodeNetwork, name: str) -> list[str]:
+    """The ports of a bridge or bond that others made, without guests."""
+    listed = network_ifupdown.words_of(node.ifupdown, name, "bridge-ports")
+    return [
+        port
+        for port in enslaved(node, name)
+        if link_kind(node.links[port]) not in GUEST_KINDS
+        or port in listed
+        or {"Bridge", "Bond"} & {key for _title, lines in former_sections(node, port) for key, _value in lines}
+    ]
+
+
+def running(node: NodeNetwork, wanted: Object, task: Task) -> Object:
+    """The options that a link without our files has now, or gets from its ports."""
+    name = wanted["name"]
+    below = [node.links[port] for port in task.below(wanted["ports"] or []) if port in node.links]
+    link = node.links.get(name) or max(below, key=lambda one: (bool(one.get("addr_info")), one["mtu"]), default={})
+    # Without an MTU of its own, a VLAN gets that of the link below.
+    usual = None if link_kind(link) == "vlan" else USUAL_MTU
+    bond = live_bond(node, name)
+    return {
+        "mtu": None if link.get("mtu") == usual else link.get("mtu"),
+        "ports": uplinks(node, name) if is_foreign(node, name) else None,
+        "vlan_aware": info(node.links.get(name)).get("vlan_filtering"),
+        "bond": bond and bond | ({} if bond["mode"] == "802.3ad" else {"lacp_rate": None}),
+    }
+
+
 def inherited(node: NodeNetwork, wanted: Object, task: Task) -> Object:
     """The values of options that aren't set: those of the link, and of ports that are about to join it.
 
@@ -256,23 +173,16 @@ def inherited(node: NodeNetwork, wanted: Object, task: Task) -> Object:
     masters = {port: node.links.get(port, {}).get("master") for port in task.below(wanted["ports"] or [])}
     for port, master in masters.items():
         sources += [port, *([master] if master in task.leaving else [])] if master != name else []
-    parts = [saved] if saved else []
-    for source in sources:
-        gateways, further = link_routes(node, source)
-        parts.append(
-            {
-                "addresses": link_addresses(node, source),
-                "gateway": gateways,
-                "routes": further,
-                "dns": dns(node, source),
-            }
-        )
-    result: Object = {"gateway": [], "routes": [], "addresses": [], "dns": []}
+    parts = [{"details": []} | saved] if saved else []
+    parts.append(carry.layer3(node, list(dict.fromkeys(sources)), name, task))
+    parts[-1]["dns"] = [server for source in sources for server in dns(node, source)]
+    result: Object = {"gateway": [], "routes": [], "addresses": [], "dns": [], "details": []}
     for part in parts:
-        for key in result:
-            result[key] += [entry for entry in part[key] if entry not in result[key]]
+        for key, found in result.items():
+            found += [entry for number, entry in enumerate(part[key]) if entry not in found + part[key][:number]]
     result["gateway"] = one_per_family(result["gateway"])
-    single = {key: (saved or {}).get(key) for key in ("mtu", "mac", "vxlan", "vlan", "ports", "vlan_aware", "bond")}
+    own = saved or running(node, wanted, task)
+    single = {key: own.get(key) for key in ("mtu", "mac", "vxlan", "vlan", "ports", "vlan_aware", "bond")}
     ids = (
         [saved["client_id"]]
         if saved and "dhcp" in saved["addresses"]
@@ -340,10 +250,8 @@ def complete_addresses(wanted: Object, given: list[str] | None, kept: Object, el
     An address with the default route stays: the other link would not get the route.
     """
     moved = {one for one in elsewhere if not any(inside(ip, networks([one])) for ip in kept["gateway"])}
-    entries, keeps = (
-        merged(given, [one for one in kept["addresses"] if one not in moved]),
-        given is None or "keep" in given,
-    )
+    entries = merged(given, [one for one in kept["addresses"] if one not in moved])
+    keeps = given is None or "keep" in given or (bool(entries) and set(kept["addresses"]) <= set(entries))
 
     def reached(via: str | None) -> bool:
         return inside(via, networks(entries)) or (keeps and not inside(via, networks(sorted(moved))))
@@ -354,7 +262,8 @@ def complete_addresses(wanted: Object, given: list[str] | None, kept: Object, el
         "routes": [entry for entry in kept["routes"] if reached(entry["via"])],
     }
     chosen = {key: value if wanted[key] is None else wanted[key] for key, value in present.items()}
-    return {"addresses": entries, **chosen}
+    chosen["addresses"] = entries
+    return chosen | {"details": details.still_valid(kept["details"], chosen, reached)}
 
 
 def complete(node: NodeNetwork, wanted: Object, task: Task) -> Object:
@@ -381,6 +290,7 @@ def complete(node: NodeNetwork, wanted: Object, task: Task) -> Object:
         **vlan(node, wanted, kept, task),
         "cards": cards(node, [name, *ports]),
         "client_id": kept["client_id"] if "dhcp" in layer3["addresses"] else None,
+        "given": [key for key in ("addresses", "gateway", "routes") if wanted[key] is not None],
         "state": wanted["state"],
     }
 
@@ -431,6 +341,13 @@ def unsaved(node: NodeNetwork, wanted: Object) -> list[str]:
     return changed + stale_files(node, wanted)
 
 
+def differs(key: str, saved: Object, wanted: Object) -> bool:
+    """Whether the files have another value. Routes with details are at their end, so the order doesn't count."""
+    if key in {"gateway", "routes"}:
+        return any(one not in saved[key] or one not in wanted[key] for one in (*saved[key], *wanted[key]))
+    return bool(saved[key] != wanted[key])
+
+
 def plan(node: NodeNetwork, current: Object | None, wanted: Object) -> list[Change]:
     """The changes that lead from `current` to `wanted` (complete options)."""
     name = wanted["name"]
@@ -444,7 +361,7 @@ def plan(node: NodeNetwork, current: Object | None, wanted: Object) -> list[Chan
     for key in FIELDS:
         if not satisfied(key, current, wanted):
             changes.append(Change(key, current[key], wanted[key]))
-        elif saved is not None and saved[key] != wanted[key]:
+        elif saved is not None and differs(key, saved, wanted):
             changes.append(Change(key, saved[key], wanted[key]))
     if not changes and (saved is None or unsaved(node, wanted)):
         changes.append(Change("persisted", False, True))

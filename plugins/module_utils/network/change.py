@@ -13,18 +13,20 @@ from __future__ import annotations
 import shlex
 from dataclasses import dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown
+from ansible_collections.cairn.hci.plugins.module_utils.network import (
+    carry,
+    details,
+    handover,
+    ifupdown,
+    kernel,
+    takeover,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.network import networkd as network_networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import (
     BOND,
-    NodeNetwork,
-    Task,
-    enslaved,
     expected_files,
     harmless,
-    info,
     is_a,
-    link_kind,
     live_bond,
     live_vlan,
     live_vxlan,
@@ -34,17 +36,25 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import (
     touched,
     vlans_on,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
+    NodeNetwork,
+    Task,
+    enslaved,
+    info,
+    link_kind,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
-# Routes that aren't restored, because the kernel adds them itself.
-OWN_ROUTES = frozenset({"kernel"})
-# Keys of `ip -json route` and the matching arguments of `ip route`.
-ROUTE_WORDS = {"gateway": "via", "dev": "dev", "protocol": "proto", "prefsrc": "src", "metric": "metric"}
+# Without it, networkd removes the rules, and the routes without a link, that others have added.
+FOREIGN = "/etc/systemd/networkd.conf.d/05-cairn-{}.conf"
 
 
 @dataclass
 class NetworkChange:
-    """What a change does: the files to write (None: to remove), the links it affects, the commands of `apply`."""
+    """What a change does: the files to write (None: to remove), the links it affects, the commands of `apply`.
+
+    `expected` is what the node has, and must still have after a takeover.
+    """
 
     files: dict[str, str | None] = field(default_factory=dict)
     links: set[str] = field(default_factory=set)
@@ -55,6 +65,7 @@ class NetworkChange:
     rebuilt: set[str] = field(default_factory=set)
     before: list[str] = field(default_factory=list)
     after: list[str] = field(default_factory=list)
+    expected: list[str] = field(default_factory=list)
 
     def forget(self, paths: list[str]) -> None:
         """Remove files, except those that another object of the same change writes."""
@@ -188,11 +199,56 @@ def make_change(node: NodeNetwork, items: list[Object], task: Task) -> NetworkCh
     # A port that moves to another bridge has a file.
     loose = sorted(port for port in change.dropped if not change.files.get(network_networkd.path(port, "network")))
     change.after += [quote("ip", "link", "set", "dev", port, "nomaster") for port in loose]
-    for path, text in node.ifupdown.items():
-        disabled = ifupdown.disable(text, change.links)
-        if disabled != text:
-            change.files[path] = disabled
+    staying = [item for item in items if item["state"] == "present"]
+    change.files |= handover.files(node, change.links, staying)
+    taken_over(node, change, staying)
+    change.expected = takeover.expected(node, items, task, change.links)
     return change
+
+
+def taken_over(node: NodeNetwork, change: NetworkChange, items: list[Object]) -> None:
+    """Add what only the takeover of links needs."""
+    links = [name for wanted in items for name in takeover.taken(node, wanted)]
+    for name in links:
+        change.files |= carry.link_files(node, name)
+        # networkd would leave the former routes in place, in front of its own.
+        own = [route for route in carry.routes(node, name) if route.get("protocol") != "static"]
+        change.before[:0] = [f"ip {quote(*kernel.route_line('delete', route).split())}" for route in own]
+        rules = [rule for rule in carry.rules(node, name) if rule.get("protocol") != "static"]
+        change.before += [quote(*kernel.rule_command("delete", rule)) for rule in rules]
+    # The kernel can't change the peer or the flags of an address.
+    detailed = [item["name"] for item in items if item["name"] in links and "Address" in dict(item["details"])]
+    change.before += [quote("ip", "address", "flush", "dev", name, "scope", "global") for name in detailed]
+    if links:
+        protect_others(node, change, links)
+
+
+def protect_others(node: NodeNetwork, change: NetworkChange, links: list[str]) -> None:
+    """Keep the rules, and the routes without a link, that don't go with `links`."""
+
+    def others(entries: list[Object]) -> list[Object]:
+        loose = [one for one in entries if one.get("protocol") != "static"]
+        return [
+            one
+            for one in loose
+            if not kernel.is_static(one) or not any(carry.goes_with(node, name, one) for name in links)
+        ]
+
+    rules, routes = others(node.rules), others([route for route in node.routes if not kernel.devices(route)])
+    for name, key, found in (("rules", "RoutingPolicyRules", rules), ("routes", "Routes", routes)):
+        if found:
+            change.files[FOREIGN.format(name)] = network_networkd.render([("Network", [(f"ManageForeign{key}", "no")])])
+    # A running networkd doesn't read that before its next start.
+    again = [quote(*kernel.rule_command("add", rule)) for rule in rules]
+    again += [f"ip {quote(*kernel.route_line('add', route).split())}" for route in routes]
+    change.after += [settled(links), *again] if again else []
+
+
+def settled(links: list[str]) -> str:
+    """The command that waits until networkd has configured some links."""
+    return quote(
+        "/lib/systemd/systemd-networkd-wait-online", "--timeout=5", *(f"--interface={name}:off" for name in links)
+    )
 
 
 def apply_script(change: NetworkChange, clients: list[int], module: int) -> str:
@@ -221,37 +277,6 @@ def apply_script(change: NetworkChange, clients: list[int], module: int) -> str:
         *(["networkctl reload"] if change.deleted else []),
     ]
     return "\n".join(["#!/bin/sh", "exec 2>&1", *lines, ""])
-
-
-def address_line(name: str, entry: Object) -> str:
-    """The line of `ip -batch` that restores an address, with its lifetime."""
-    words = ["address", "replace", f"{entry['local']}/{entry['prefixlen']}", "dev", name]
-    if entry.get("broadcast"):
-        words += ["broadcast", entry["broadcast"]]
-    if entry.get("label") not in {None, name}:
-        words += ["label", entry["label"]]
-    if entry.get("dynamic"):
-        words += ["valid_lft", entry["valid_life_time"], "preferred_lft", entry["preferred_life_time"]]
-    if entry.get("noprefixroute"):
-        words.append("noprefixroute")
-    return " ".join(str(word) for word in words)
-
-
-def route_line(entry: Object) -> str | None:
-    """The line of `ip -batch` that restores a route; None for those that the kernel adds."""
-    if entry.get("protocol") in OWN_ROUTES or entry.get("type", "unicast") != "unicast":
-        return None
-    words = ["route", "replace", entry["dst"]]
-    for key, word in ROUTE_WORDS.items():
-        if entry.get(key) is not None:
-            words += [word, entry[key]]
-    if "gateway" not in entry and entry.get("scope"):
-        words += ["scope", entry["scope"]]
-    if "onlink" in entry.get("flags", []):
-        words.append("onlink")
-    if entry["dst"] == "default" and "gateway" not in entry:
-        return None
-    return " ".join(str(word) for word in words)
 
 
 def bond_words(node: NodeNetwork, name: str) -> str:
@@ -298,12 +323,31 @@ def live_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
         (name, (live_bond(node, name) or {}).get("primary")) for name in sorted(change.rebuilt | change.deleted)
     ]
     lines += [f"link set dev {name} type bond primary {primary}" for name, primary in primaries if primary]
-    for name in known:
-        entries = node.links[name].get("addr_info", [])
-        lines += [address_line(name, e) for e in entries if e.get("scope") not in {"link", "host"} and "local" in e]
-    mine = [route_line(entry) for entry in node.routes if entry.get("dev") in known]
-    # A gateway is reachable only once the routes to its network exist.
-    return lines + sorted((line for line in mine if line), key=lambda line: " via " in line)
+    rejecting = [route for route in kernel.static_routes(node.routes, None) if route.get("protocol") != "static"]
+    lines += [kernel.route_line("delete", route | {"protocol": "static"}) for route in rejecting]
+    # With the addresses, the kernel removes the routes of IPv4, but not those of IPv6.
+    lines += [f"route flush table all dev {name} proto static" for name in known]
+    return lines + layer3_batch(node, change)
+
+
+def layer3_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
+    """The lines of `ip -batch` that restore the addresses and routes of a change. They can be repeated."""
+    known = [node.links[name] for name in sorted(change.links) if name in node.links]
+    entries = [(link, entry) for link in known for entry in kernel.in_order(link.get("addr_info", []))]
+    lines = [kernel.address_line(link["ifname"], entry) for link, entry in entries if not entry.get("temporary")]
+    lines += kernel.route_lines(node.routes, change.links)
+    gone = [(link, entry) for link, entry in entries if kernel.lacks_prefix_route(node.routes, link, entry)]
+    return lines + [f"route delete {kernel.prefix(entry)} dev {link['ifname']} proto kernel" for link, entry in gone]
+
+
+def restore_rules(node: NodeNetwork, change: NetworkChange) -> list[str]:
+    """The commands that remove the rules in the new files, and restore the former ones."""
+    sections = [one for text in change.files.values() for one in network_networkd.parse(text or "")]
+    added = [dict(lines) for title, lines in sections if title == "RoutingPolicyRule"]
+    ours = [{"family": one["Family"][-1], "priority": one["Priority"], "protocol": "static"} for one in added]
+    return [quote(*kernel.rule_command("delete", rule)) for rule in ours] + [
+        quote(*kernel.rule_command("add", rule)) for rule in node.rules if not details.unknown_in_rule(rule)
+    ]
 
 
 @dataclass(frozen=True)
@@ -327,7 +371,8 @@ def restore_live(node: NodeNetwork, change: NetworkChange, saved: Saved) -> list
         "systemctl stop systemd-networkd.socket systemd-networkd.service",
         "systemctl --quiet disable systemd-networkd.service",
     ]
-    again = [f"networkctl reconfigure {quote(name)}" for name in sorted(change.links - change.created)]
+    known = sorted(change.links - change.created)
+    again = [f"networkctl reconfigure {quote(name)}" for name in known]
     return [
         "systemctl stop cairn-network-apply.service",
         "systemctl daemon-reload",
@@ -335,7 +380,9 @@ def restore_live(node: NodeNetwork, change: NetworkChange, saved: Saved) -> list
         *(quote("ip", "link", "delete", name) for name in sorted(change.created)),
         *(f"echo {quote(value)} >{quote(path)}" for path, value in saved.sysctls.items()),
         f"ip -force -batch {saved.directory}/pending/live",
-        *(again if saved.networkd else []),
+        # networkd removes what isn't in its files, such as routes that were added by hand.
+        *([*again, settled(known), f"ip -force -batch {saved.directory}/pending/layer3"] if saved.networkd else []),
+        *restore_rules(node, change),
         # In its own scope and without the lock, because the client must outlive this unit.
         *(f"systemd-run --quiet --scope ifup --force {quote(name)} 9>&-" for name in dhcp),
     ]

@@ -10,18 +10,17 @@ from __future__ import annotations
 
 import ipaddress
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown, networkd
-from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import (
+from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown, kernel, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import is_a, live_vlan, networks, vlans_on
+from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     NodeNetwork,
     Task,
     enslaved,
-    is_a,
+    is_foreign,
+    link_addresses,
     link_kind,
-    live_vlan,
-    networks,
-    vlans_on,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 MAX_NAME = 15  # IFNAMSIZ without its final zero
@@ -161,13 +160,22 @@ def vlan_errors(node: NodeNetwork, wanted: Object, task: Task, leaving: set[tupl
     return errors
 
 
-def gateways(where: str, wanted: Object) -> list[str]:
-    """A gateway outside the link's networks is a typo, unless the link has a /32."""
+def is_used(node: NodeNetwork, gateway: str, wanted: Object) -> bool:
+    """Whether the node uses a gateway from one of the wanted addresses, or did so when they were saved."""
+    saved = networkd.options_in_files(node.files, wanted["name"]) or {"gateway": []}
+    links = [route["dev"] for route in node.routes if route.get("gateway") == gateway]
+    there = [one for link in links for one in link_addresses(node, link)]
+    there += saved["addresses"] if gateway in saved["gateway"] else []
+    return any(one in wanted["addresses"] and (":" in one) == (":" in gateway) for one in there)
+
+
+def gateways(node: NodeNetwork, where: str, wanted: Object) -> list[str]:
+    """A gateway outside the link's networks is a typo, unless the link has a /32, or the node uses it already."""
     nets = networks(wanted["addresses"])
     errors = []
     for entry in wanted["gateway"]:
         ip = ipaddress.ip_address(entry)
-        mine = [net for net in nets if net.version == ip.version]
+        mine = [net for net in nets if net.version == ip.version and not is_used(node, entry, wanted)]
         if mine and not ip.is_link_local and all(ip not in net and net.num_addresses > 1 for net in mine):
             reach = ", ".join(str(net) for net in mine)
             errors.append(f"{where}: gateway {entry} is outside the link's own networks ({reach})")
@@ -203,7 +211,8 @@ def ports(node: NodeNetwork, where: str, wanted: Object, task: Task, leaving: se
         errors += [] if task.makes(port) else made_by_ifupdown(node, where, port)
         master = link.get("master")
         if master not in {None, wanted["name"]} and (master, port) not in leaving:
-            errors.append(f"{where}: port {port} already belongs to {master}; remove it there first")
+            cure = f"to take {master} over, use that name" if is_foreign(node, master) else "remove it there first"
+            errors.append(f"{where}: port {port} already belongs to {master}; {cure}")
         if link_kind(link) == "bridge":
             errors.append(f"{where}: port {port} is itself a bridge; list its ports instead")
     owner = node.links.get(networkd.vxlan_name(wanted["vxlan"]), {}).get("master") if wanted["vxlan"] else None
@@ -284,7 +293,8 @@ def node_wide(node: NodeNetwork, where: str, wanted: Object) -> list[str]:
     if node.network_manager:
         errors.append(
             f"{where}: NetworkManager is running and would undo the change; move its connections to ifupdown or "
-            "systemd-networkd, then run 'systemctl disable --now NetworkManager'"
+            "systemd-networkd, and its scripts in /etc/NetworkManager/dispatcher.d to post-up lines or "
+            "networkd-dispatcher, then run 'systemctl disable --now NetworkManager'"
         )
     return errors
 
@@ -312,19 +322,21 @@ def check(node: NodeNetwork, wanted: Object, task: Task, leaving: set[tuple[str,
 
 
 def policy(node: NodeNetwork, wanted: Object) -> None:
-    """Raise ResourceError if a change would lose routes in other tables."""
+    """Raise ResourceError if a change would lose routes that were added to other tables after the takeover."""
     for name in (wanted["name"], *(wanted["ports"] or [])):
-        if tables := node.policy.get(name):
+        added = [one for one in kernel.static_routes(node.routes, name) if one.get("protocol", "boot") == "boot"]
+        tables = sorted({one["table"] for one in added if "table" in one})
+        if tables and not is_foreign(node, name):
             raise ResourceError(
                 f"{node.host}: {wanted['type']} {wanted['name']}: {name} has routes in table {', '.join(tables)}, "
-                "which both the change and its rollback would lose; remove them and their rules, and add them to "
+                "which the change would lose; remove them and their rules, and add them to "
                 f"{networkd.path(wanted['name'], 'network')}.d/policy.conf afterwards (systemd.network(5))."
             )
 
 
 def check_complete(node: NodeNetwork, wanted: Object) -> None:
     """Raise ResourceError for errors that only the complete options reveal."""
-    errors = gateways(f"{node.host}: {wanted['type']} {wanted['name']}", wanted)
+    errors = gateways(node, f"{node.host}: {wanted['type']} {wanted['name']}", wanted)
     if errors:
         raise ResourceError("\n".join(f"{entry}." for entry in errors))
 

@@ -15,6 +15,7 @@ import fcntl
 import glob
 import json
 import os
+import re
 import shutil
 import time
 from collections.abc import Container, Iterator
@@ -24,21 +25,21 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, run, succeeds
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
-from ansible_collections.cairn.hci.plugins.module_utils.network import dhcp, networkd
-from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import NodeNetwork
+from ansible_collections.cairn.hci.plugins.module_utils.network import dhcp, former, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network.former import text_files
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 STATE = Path("/var/lib/cairn/network")
 PENDING = STATE / "pending"
 CONFIRMED = STATE / "confirmed"
 LOCK = "/run/cairn-network.lock"
-KERNEL_TABLES = frozenset({"main", "local", "default"})
+TABLES = [f"/{top}/iproute2/rt_tables{end}" for top in ("usr/share", "usr/lib", "etc") for end in ("", ".d/*.conf")]
 TIMER = "cairn-network-rollback"
 APPLY = "cairn-network-apply"
 UNITS = Path("/etc/systemd/system")
 BOOT_UNIT = UNITS / "cairn-network-rollback-boot.service"
 BOOT_LINK = UNITS / "sysinit.target.wants" / BOOT_UNIT.name
-INTERFACES = "/etc/network/interfaces"
 SYSCTLS = ("disable_ipv6", "accept_ra", "addr_gen_mode")
 TOO_LATE = "no new connection reached the node in time"
 CLIENTS = ("dhclient", "dhcpcd", "udhcpc")
@@ -72,41 +73,27 @@ def documents(*command: str, expected: Container[int] = (0,)) -> list[Object]:
     return [entry for entry in found if entry]
 
 
-def policy_routes() -> dict[str, list[str]]:
-    """The routing tables, other than the kernel's own, that have routes through a link, by link.
+def routing(*words: str) -> list[Object]:
+    """The routes or rules of both families, without those that the kernel keeps for itself.
 
-    Only routes added by hand or by ifupdown count: networkd restores those in its files.
+    Tables have their numbers, because networkd doesn't know the names of iproute2.
     """
-    found: dict[str, set[str]] = {}
-    for family in ("-4", "-6"):
-        for entry in documents("ip", "-json", family, "route", "show", "table", "all", expected=ANY):
-            table = str(entry.get("table", "main"))
-            if "dev" in entry and table not in KERNEL_TABLES and entry.get("protocol", "boot") == "boot":
-                found.setdefault(entry["dev"], set()).add(table)
-    return {link: sorted(tables) for link, tables in found.items()}
+    lines = re.findall(r"(?m)^\s*(\d+|0x[\da-fA-F]+)\s+(\S+)", "\n".join(text_files(TABLES).values()))
+    numbers = {name: str(int(number, 16 if "x" in number else 10)) for number, name in lines}
+    found = []
+    for family in (4, 6):
+        for entry in documents(
+            "ip", "-json", f"-{family}", *words, expected=ANY if family == 6 or "rule" in words else (0,)
+        ):
+            table = {"table": numbers.get(entry["table"], entry["table"])} if "table" in entry else {}
+            own = entry.get("protocol") == "kernel" and ("priority" in entry or entry.get("table") == "local")
+            found += [] if own else [entry | table | {"family": family}]
+    return found
 
 
 def is_active(unit: str) -> bool:
     """Whether a unit is running or starting."""
     return run("systemctl", "is-active", unit, expected=ANY).strip() in {"active", "activating", "reloading"}
-
-
-def text_files(patterns: list[str]) -> dict[str, str]:
-    """The text of the files that match, by path."""
-    paths = sorted({path for pattern in patterns for path in glob.glob(pattern)})
-    return {path: Path(path).read_text(encoding="utf-8") for path in paths if Path(path).is_file()}
-
-
-def ifupdown_files() -> dict[str, str]:
-    """ifupdown's files: the main one and those it includes."""
-    found = text_files([INTERFACES])
-    patterns = []
-    for line in found.get(INTERFACES, "").splitlines():
-        word, _space, rest = line.strip().partition(" ")
-        for pattern in rest.split() if word in {"source", "source-directory"} else []:
-            full = os.path.join(os.path.dirname(INTERFACES), pattern)
-            patterns.append(f"{full}/[a-zA-Z0-9_-]*" if word == "source-directory" else full)
-    return found | text_files(patterns)
 
 
 def static_dns() -> dict[str, list[str]]:
@@ -173,21 +160,28 @@ def is_floating(address: Object) -> bool:
     return str(address.get("label")).endswith(FLOATING)
 
 
-def read_node(vlan: bool) -> NodeNetwork:
-    """Everything about the node's network. `vlan`: whether the kernel's support for VLANs matters."""
+def read_node(vlan: bool, wanted: Container[str] = ()) -> NodeNetwork:
+    """Everything about the node's network.
+
+    `vlan`: whether the kernel's support for VLANs matters. `wanted` are the links that may be taken over.
+    """
     links = {link["ifname"]: link for link in documents("ip", "-json", "-details", "address")}
     for link in links.values():
         link["addr_info"] = [one for one in link.get("addr_info", []) if not is_floating(one)]
     macs = {name: permanent_mac(link) for name, link in links.items()}
     vxlans = [name for name, link in links.items() if (link.get("linkinfo") or {}).get("info_kind") == "vxlan"]
     flood = documents("bridge", "-json", "fdb", "show", expected=ANY) if vxlans else []
+    files, interfaces = text_files(list(networkd.PATTERNS)), former.ifupdown_files()
+    taking = any(name in wanted and networkd.path(name, "network") not in files for name in links)
     return NodeNetwork(
         host=os.uname().nodename.partition(".")[0],
         links=links,
-        routes=documents("ip", "-json", "route") + documents("ip", "-json", "-6", "route", expected=ANY),
-        policy=policy_routes(),
-        files=text_files(list(networkd.PATTERNS)),
-        ifupdown=ifupdown_files(),
+        routes=routing("route", "show", "table", "all"),
+        rules=routing("-details", "rule"),
+        former=former.read(links, interfaces) if taking else {},
+        files=files,
+        ifupdown=interfaces,
+        ifupdown2=former.has_ifupdown2(),
         dns=static_dns(),
         client_ids=client_ids(links),
         flood=[entry for entry in flood if entry.get("mac") == networkd.FLOOD and entry.get("ifname") in vxlans],
@@ -217,7 +211,9 @@ def replace_file(path: str, text: str | None) -> None:
         folder.mkdir(parents=True)
         # networkd isn't root, and can't load any file if it can't read a folder of drop-ins (umask 027).
         folder.chmod(0o755)
-    write_atomically(path, text.encode(), 0o644)
+    # ifupdown's files may have passwords, and be for root only.
+    mode = 0o644 if text.startswith(networkd.HEADER) or not os.path.exists(path) else os.stat(path).st_mode & 0o777
+    write_atomically(path, text.encode(errors="surrogateescape"), mode)
 
 
 def save(node: NodeNetwork, change: network_change.NetworkChange, token: str) -> None:
@@ -236,8 +232,9 @@ def save(node: NodeNetwork, change: network_change.NetworkChange, token: str) ->
     sysctls = {key: Path(key).read_text(encoding="ascii").strip() for key in keys if Path(key).exists()}
     state = network_change.Saved(str(STATE), saved, sysctls, is_active("systemd-networkd.service"))
     script = network_change.restore_script(node, change, state)
-    live = "".join(f"{line}\n" for line in network_change.live_batch(node, change))
-    (draft / "live").write_text(live, encoding="utf-8")
+    batches = {"live": network_change.live_batch(node, change), "layer3": network_change.layer3_batch(node, change)}
+    for name, lines in (batches | {"expected": change.expected}).items():
+        (draft / name).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
     (draft / "restore").write_text(script, encoding="utf-8")
     (draft / "token").write_text(token, encoding="ascii")
     os.sync()
@@ -302,6 +299,11 @@ def token_of(directory: Path) -> str | None:
     """The token of the change that a directory belongs to."""
     path = directory / "token"
     return path.read_text(encoding="ascii") if path.exists() else None
+
+
+def expected() -> list[str]:
+    """What the node must still have after the pending change."""
+    return former.text_of(f"{PENDING}/expected").splitlines()
 
 
 def applying() -> bool:

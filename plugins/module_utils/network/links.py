@@ -13,9 +13,10 @@ import time
 from dataclasses import asdict, replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import wanted_objects
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, guard
+from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, guard, takeover
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
 from ansible_collections.cairn.hci.plugins.module_utils.network import checks as network_checks
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork, Task
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
 
 OPTIONS: Object = {
@@ -73,22 +74,23 @@ def report() -> Object | None:
         node = guard.read_node(vlan=False)
     except ResourceError:
         return None
-    return asdict(replace(node, ifupdown={path: PRIVATE.sub("", text) for path, text in node.ifupdown.items()}))
+    texts = {path: takeover.printable(PRIVATE.sub("", text)) for path, text in node.ifupdown.items()}
+    return asdict(replace(node, ifupdown=texts))
 
 
 class Bridge(Resource):
     """Bridges, bonds, VLANs and other interfaces in systemd-networkd."""
 
     plural = "bridges"
-    node: bridge.NodeNetwork
+    node: NodeNetwork
 
     def items(self) -> list[Object]:
         """Return the links of the task."""
         return wanted_objects(self.params, self.plural, set(OPTIONS))
 
-    def task(self) -> bridge.Task:
+    def task(self) -> Task:
         """Return how the links of the task depend on each other."""
-        return bridge.Task.of(self.items())
+        return Task.of(self.items())
 
     def open(self) -> None:
         """Check the task as a whole, and run the phases `settle` and `confirm`.
@@ -109,7 +111,8 @@ class Bridge(Resource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the links by name, from a single read of the node."""
         vlan = any(item.get("vlan_aware") or item.get("type") == "vlan" for item in wanted or [])
-        self.node = guard.read_node(vlan=vlan)
+        names = {name for item in wanted or [] for name in (item["name"], *(item.get("ports") or []))}
+        self.node = guard.read_node(vlan=vlan, wanted=names)
         return bridge.read(self.node, [item["name"] for item in wanted or []])
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
@@ -120,6 +123,8 @@ class Bridge(Resource):
             return wanted
         full = bridge.complete(self.node, wanted, task)
         network_checks.check_complete(self.node, full)
+        takeover.check(self.node, full, task)
+        self.warnings += takeover.warnings(self.node, full, task)
         return full
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
@@ -179,4 +184,5 @@ class Bridge(Resource):
                 change for change in bridge.plan(self.node, current.get(name), full) if change.field != "unconfirmed"
             ]
             found += [f"{name}: {change.field} is {change.before} instead of {change.after}" for change in changes]
-        return "; ".join(found)
+        now = takeover.facts(self.node)
+        return "; ".join(found + [f"{fact} is gone" for fact in guard.expected() if fact not in now])

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 DIRECTORY = "/etc/systemd/network"
 PREFIX = f"{DIRECTORY}/05-cairn-"
 HEADER = "# Written by cairn.hci (module bridge). The next run undoes other changes.\n"
+DETAILS = "# Kept from the configuration that cairn.hci took over.\n"
 FLOOD = "00:00:00:00:00:00"
 WORDS = ("dhcp", "auto")
 # Links that are made of others, their ports.
@@ -70,6 +71,11 @@ def vlan_path(below: str, name: str) -> str:
     return f"{path(below, 'network')}.d/05-cairn-{name}.conf"
 
 
+def kept_path(name: str, kind: str) -> str:
+    """The drop-in with the settings that a link itself had before its takeover. It is written once."""
+    return f"{path(name, kind)}.d/50-kept.conf"
+
+
 def card_path(name: str) -> str:
     """The file that keeps the name of a network card."""
     return f"{CARDS}{name}.link"
@@ -91,7 +97,7 @@ def render(sections: list[Section]) -> str:
 def parse(text: str) -> list[Section]:
     """The sections of a file, in order; sections and keys may repeat."""
     sections: list[Section] = []
-    for line in text.splitlines():
+    for line in text.replace("\\\n", " ").splitlines():
         stripped = line.strip()
         if stripped.startswith("[") and stripped.endswith("]"):
             sections.append((stripped[1:-1], []))
@@ -133,20 +139,48 @@ def mtu_lines(wanted: Object) -> list[tuple[str, str]]:
     return [("MTUBytes", str(wanted["mtu"]))] if wanted["mtu"] else []
 
 
+def wishes(wanted: Object) -> list[tuple[str | None, str | None]]:
+    """Destination and gateway of the default gateways, which have no destination, and then of the other routes."""
+    return [(None, via) for via in wanted["gateway"]] + [(route["to"], route["via"]) for route in wanted["routes"]]
+
+
+def wish(section: Section) -> tuple[str | None, str | None] | None:
+    """Destination and gateway of a route; None for other sections, and for routes that the options can't describe."""
+    title, values = section[0], dict(section[1])
+    to, via = values.get("Destination"), values.get("Gateway")
+    if title != "Route" or {"Table", "Type", "MultiPathRoute", "Source"} & values.keys() or not (to or via):
+        return None
+    return None if to and via and (":" in to) != (":" in via) else (to, via)
+
+
+def with_on_link(section: Section, addresses: list[str]) -> Section:
+    """A section with the line that networkd needs for a gateway outside the link's networks."""
+    title, lines = section
+    via = dict(lines).get("Gateway")
+    needed = title == "Route" and via and "GatewayOnLink" not in dict(lines) and on_link(via, addresses)
+    return (title, [*lines, ("GatewayOnLink", "yes")]) if needed else section
+
+
+def route_section(to: str | None, via: str | None, addresses: list[str]) -> Section:
+    """The section of a route without details."""
+    lines = [*([("Destination", to)] if to else []), ("Gateway", via) if via else ("Scope", "link")]
+    return with_on_link(("Route", lines), addresses)
+
+
 def routes_in_file(wanted: Object) -> list[Section]:
-    """Default gateways, then the other routes."""
-    sections: list[Section] = []
-    wishes = [(None, via) for via in wanted["gateway"]] + [(route["to"], route["via"]) for route in wanted["routes"]]
-    for to, via in wishes:
-        lines = [("Destination", to)] if to else []
-        if via:
-            lines.append(("Gateway", via))
-            if on_link(via, wanted["addresses"]):
-                lines.append(("GatewayOnLink", "yes"))
-        else:
-            lines.append(("Scope", "link"))
-        sections.append(("Route", lines))
-    return sections
+    """Default gateways, then the other routes, except those that are among the details."""
+    detailed = {wish(section) for section in wanted.get("details", [])}
+    return [route_section(*one, wanted["addresses"]) for one in wishes(wanted) if one not in detailed]
+
+
+def details_in_file(wanted: Object) -> str:
+    """The end of a file with details. If an address has any, all addresses are here, so they keep their order."""
+    details: list[Section] = wanted.get("details", [])
+    own = {dict(lines)["Address"]: lines for title, lines in details if title == "Address"}
+    static = [entry for entry in wanted["addresses"] if entry not in WORDS and own]
+    sections = [("Address", own.get(entry, [("Address", entry)])) for entry in static]
+    sections += [section for section in details if section[0] != "Address"]
+    return f"\n{DETAILS}{render(sections).removeprefix(HEADER)}" if sections else ""
 
 
 def layer3(wanted: Object) -> str:
@@ -161,7 +195,8 @@ def layer3(wanted: Object) -> str:
     ]
     if "dhcp" in addresses:
         network += [("DHCP", "ipv4"), ("KeepConfiguration", "dhcp-on-stop")]
-    network += [("Address", entry) for entry in addresses if entry not in WORDS]
+    if "Address" not in dict(wanted.get("details", [])):
+        network += [("Address", entry) for entry in addresses if entry not in WORDS]
     network += [("DNS", entry) for entry in wanted["dns"]]
     # The port's lease remains valid, because MAC and identifier stay the same.
     dhcp = [*network_dhcp.client_id_lines(wanted["client_id"]), ("SendRelease", "no")] if "dhcp" in addresses else []
@@ -172,7 +207,7 @@ def layer3(wanted: Object) -> str:
         ("DHCPv4", dhcp),
         *routes_in_file(wanted),
     ]
-    return render(sections)
+    return render(sections) + details_in_file(wanted)
 
 
 def port(wanted: Object, name: str, further: list[Section] | None = None) -> str:
@@ -334,10 +369,14 @@ def read_vxlan(found: dict[str, str], names: list[str]) -> Object | None:
 
 def read_routes(text: str) -> tuple[list[str], list[Object]]:
     """Default gateways and other routes of a file."""
-    lines = [dict(entries) for title, entries in parse(text) if title == "Route"]
-    gateways = [entry["Gateway"] for entry in lines if "Destination" not in entry and "Gateway" in entry]
-    others = [{"to": entry["Destination"], "via": entry.get("Gateway")} for entry in lines if "Destination" in entry]
-    return gateways, others
+    found = [one for one in dict.fromkeys(map(wish, parse(text))) if one]
+    return [via for to, via in found if via and not to], [{"to": to, "via": via} for to, via in found if to]
+
+
+def read_details(text: str) -> Object:
+    """The option `details` of a file, if it has any."""
+    sections = [one for one in parse(text.partition(DETAILS)[2]) if one[0] != "Address" or len(one[1]) > 1]
+    return {"details": sections} if sections else {}
 
 
 def options_in_files(found: dict[str, str], name: str) -> Object | None:
@@ -362,7 +401,7 @@ def options_in_files(found: dict[str, str], name: str) -> Object | None:
         "mac": first(netdev, "NetDev", "MACAddress"),
         "bond": read_bond(found, name) if is_a == "bond" else None,
         "master": master,
-        "addresses": words + section_values(text, "Network", "Address"),
+        "addresses": words + section_values(text, "Network", "Address") + section_values(text, "Address", "Address"),
         "gateway": gateways,
         "dns": section_values(text, "Network", "DNS"),
         "routes": others,
@@ -372,4 +411,5 @@ def options_in_files(found: dict[str, str], name: str) -> Object | None:
         "client_id": network_dhcp.from_lines(
             dict(next((lines for title, lines in parse(text) if title == "DHCPv4"), []))
         ),
+        **read_details(text),
     }

@@ -19,7 +19,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils import config_file, resource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import config, connection, mgr, pool
 from ansible_collections.cairn.hci.plugins.module_utils.module import argument_spec, wanted_objects
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, links
+from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, links, state
 from ansible_collections.cairn.hci.plugins.module_utils.node import managed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -50,7 +50,7 @@ class ReportedLinks(links.Bridge):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the links by name."""
-        self.node = bridge.NodeNetwork(**self.params["node"]["links"])
+        self.node = state.NodeNetwork(**self.params["node"]["links"])
         return bridge.read(self.node, [item["name"] for item in wanted or []])
 
 

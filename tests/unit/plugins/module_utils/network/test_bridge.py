@@ -491,11 +491,11 @@ def test_which_names_are_not_kept(cards: dict[str, str]) -> None:
     assert bridge.cards(node, list(cards)) == {}
 
 
-def test_routes_that_a_rollback_would_not_bring_back_are_refused() -> None:
-    node = replace(FRESH, policy={"eno1": ["100"]})
-    with pytest.raises(ResourceError, match=r"eno1 has routes in table 100, .*05-cairn-lan.network.d/policy.conf"):
+def test_routes_that_were_added_to_another_table_after_the_takeover_are_refused() -> None:
+    node = replace(READY, routes=[DEFAULT | {"dev": "lan", "table": "100"}])
+    with pytest.raises(ResourceError, match=r"lan has routes in table 100, .*05-cairn-lan.network.d/policy.conf"):
         network_checks.policy(node, wanted(ports=["eno1"]))
-    network_checks.policy(node, wanted(ports=["eno2"]))
+    network_checks.policy(replace(FRESH, routes=[DEFAULT | {"dev": "eno1", "table": "100"}]), wanted(ports=["eno1"]))
 
 
 def test_networkmanager_is_refused() -> None:
