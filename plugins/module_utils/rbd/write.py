@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import copy_dec
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import split_snapshot
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import CHECKSUM, UNFINISHED, feature_mask, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 
@@ -114,7 +115,7 @@ class Maker:
         elif current.get("fetching"):
             self.api.migration_abort(pool, name)
         elif wanted["trash"]:
-            self.api.trash_move(pool, name, wanted["trash_delay"])
+            move_to_trash(self.pools, wanted["pool"], name, wanted["trash_delay"])
         else:
             delete_image(self.rbd, pool, name)
 

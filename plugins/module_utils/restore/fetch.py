@@ -34,6 +34,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     CONNECTION,
@@ -137,7 +138,7 @@ def discard(pools: Pools, path: str) -> None:
     """Move an image to the trash, where it stays until somebody purges it."""
     pool, name = split(path)
     with pools.explained(path):
-        pools.rbd.RBD().trash_move(pools[pool], name, 0)
+        move_to_trash(pools, pool, name)
 
 
 def discard_half(pools: Pools, path: str) -> None:

@@ -19,14 +19,14 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
+from ansible_collections.cairn.hci.plugins.module_utils.rbd import trash
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time.
-# Records of every format have `vm` and `disks`.
-RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."
+RECORD, DEFINITION = trash.RECORD, trash.DEFINITION
 
 
 def split(path: str) -> tuple[str, str]:

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_o
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -125,11 +126,10 @@ class DiskMove:
     def finish(self) -> None:
         """Move the old image to the trash, and remove the mark of the new one. Files of a node are left alone."""
         if not self.old.startswith("/"):
-            name, api = split(self.old)[1], self.rbd.RBD()
 
             def trashed() -> bool:
                 try:
-                    api.trash_move(self.pool(self.old), name, 0)
+                    move_to_trash(self.finder.pools, *split(self.old))
                 except self.rbd.ImageNotFound:
                     return True
                 except (self.rbd.ImageBusy, self.rbd.ImageHasSnapshots):

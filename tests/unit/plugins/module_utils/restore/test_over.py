@@ -17,6 +17,8 @@ from ....ceph import Ioctx
 # In the order in which they are made.
 DISKS = ("disk1", "disk0")
 WANTED = {"name": "web1", "vm": "web1", "backup": "new", "over": True}
+# An image without snapshots.
+PLAIN = SimpleNamespace(metadata_list=list, list_snaps=list)
 
 
 class Pools(dict[str, Ioctx]):
@@ -27,7 +29,7 @@ class Pools(dict[str, Ioctx]):
         self.there = {"web1.disk0": "old", "web1.disk1": "old"}
         self.trash: list[str] = []
         self.names = {"vms"}
-        self.rbd = SimpleNamespace(RBD=lambda: self)
+        self.rbd = SimpleNamespace(RBD=lambda: self, Image=lambda _ioctx, _name: nullcontext(PLAIN))
 
     def images(self, _pool: str) -> dict[str, str]:
         return dict(self.there)
