@@ -13,6 +13,7 @@ version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Backs up VMs now, whatever their schedule, and waits until it is done.
+  - Such a backup is kept for at least 14 days, whatever C(vm_backup_keep) says.
   - All nodes share the work. Each looks for it every ten minutes, and when C(cairn-backup.service) is started there.
   - The action plugin of the same name calls the module every two seconds, and displays the progress.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]
@@ -46,9 +47,10 @@ backups:
   description:
     - The state of each VM's backup, by name. C(state) is V(waiting), V(running), V(done) or V(failed), and C(problem)
       the reason of a failure. C(new) is the number of bytes that were added to the repository.
+    - C(damaged) is true while the repository's check finds damage, which a new backup may share.
   returned: success
   type: dict
-  sample: {web1: {state: done, node: null, percent: 100, problem: "", new: 1048576}}
+  sample: {web1: {state: done, node: null, percent: 100, problem: "", new: 1048576, damaged: false}}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records, request

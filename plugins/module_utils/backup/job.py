@@ -21,12 +21,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import rest
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 
-KIND, PREFIX = "backup", "backup-"
 # Days after which a VM is read as a whole, so that an error in a difference is not inherited for ever. VMs take turns.
 FULL_DAYS, TURNS = 21, 14
 
@@ -40,24 +40,24 @@ class VmBackup:
         # The number of the last backup, which is known even if its manifest is unreadable.
         self.number = 0
 
-    def run(self, name: str) -> list[Object]:
+    def run(self, name: str, *, requested: bool = False) -> list[Object]:
         """Back up a VM, and return its backups. Raise ResourceError if there is no good new one."""
         vm = self.finder.get(name)
         refuse_unfinished(self.finder.pools, vm.images)
         last = self.last(name)
         pool = vm.images[0].partition("/")[0] if vm.images else self.settings.pool
         self.tidy(pool, name, keep=last["snapshot"] if last else None)
-        snapshot = f"{PREFIX}{datetime.now(UTC):%Y%m%dT%H%M%S}"
-        record = take(self.finder, vm, snapshot, kind=KIND, by="cairn-backup")
+        snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
+        record = take(self.finder, vm, snapshot, kind=BACKUP, by="cairn-backup")
         try:
-            manifest = self.examine(vm, record, last)
+            manifest = self.examine(vm, record, last) | {"requested": requested}
             self.save(vm, manifest, last)
         except BaseException:
             # No other: if this node stood still, another one has taken over, and reads its own.
             remove_snapshots(self.finder.pools, pool, name, [snapshot])
             raise
-        # The next backup needs this snapshot, and no other.
-        self.tidy(pool, name, keep=snapshot)
+        # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
+        self.tidy(pool, name, keep=snapshot if name in self.settings.scheduled() else None)
         return self.restic.points(name)
 
     def last(self, name: str) -> Object | None:
@@ -76,7 +76,7 @@ class VmBackup:
         """Remove the RBD snapshots of interrupted and older backups."""
         found = list_snapshots(self.finder.pools, [name]).get(name, [])
         for one in found:
-            if one["kind"] == KIND and one["name"] != keep:
+            if one["kind"] == BACKUP and one["name"] != keep:
                 # One that has clones stays, and must not end the backups of its VM.
                 with suppress(ResourceError):
                     remove_snapshots(self.finder.pools, pool, name, [one["name"]])

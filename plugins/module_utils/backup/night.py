@@ -19,7 +19,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, records, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, leftovers, records, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, LOCKED, RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import DAILY, NEVER, due, is_due, proof_due
@@ -79,6 +79,8 @@ class Night:
         # At once, so that no other node has written a record since.
         if changed:
             records.change_omap(self.ioctx, records.OBJECT, changed)
+        if changed.keys() - self.settings.scheduled():
+            leftovers.release_snapshots(self.finder.pools, self.settings)
 
     def next(self, only: str | None = None) -> tuple[str, str] | None:
         """Return what to do next, and the request for it: first what is wanted now, then what has waited longest."""
@@ -158,7 +160,8 @@ class Night:
         return self.back_up
 
     def look_after(self, _name: str, record: Object) -> Object:
-        """Remove old backups, and check the repository."""
+        """Check the repository, and remove what is no longer needed."""
+        leftovers.release_snapshots(self.finder.pools, self.settings)
         self.restic.refuse_foreign(self.finder.cluster.fsid())
         return upkeep.look_after(self.restic, self.settings, self.ioctx, record)
 
@@ -174,7 +177,8 @@ class Night:
                 records.write_backup(self.ioctx, name, record | {"running": running | {"done": done, "size": size}})
 
         report(0, 0)
-        points = VmBackup(self.finder, self.restic, self.settings, report).run(name)
+        requested = name in records.read_requests(self.ioctx)
+        points = VmBackup(self.finder, self.restic, self.settings, report).run(name, requested=requested)
         # From its first backup on, so that a VM that no node can ever test is reported, too.
         first = proof_due(self.settings.vms[name].get("test", ""), records.current_time())
         return {

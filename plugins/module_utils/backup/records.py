@@ -10,7 +10,9 @@ The omap of `cairn.backups` has a JSON object for each VM:
 - `points`: the backups, oldest first, each with `id`, `at`, `new` and `size` in bytes
 - `running`: `node`, `since`, `done` and `size` in bytes; null if none is being made
 
-Keys with a slash stand for other things: `/cluster`, its configuration, and `/repository`, its check.
+Keys with a slash stand for other things: `/cluster`, its configuration, and `/repository`, its check. That one has
+`share`, the last share of the data that has passed, and `damaged`: the option of a check that has found damage, until
+the same check passes.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -85,10 +87,20 @@ def being_restored(ioctx: Any) -> set[str]:
     return {path.partition("/")[2].rpartition(".")[0] for path in read_omap(ioctx, FETCHED)}
 
 
+def restore_sources(ioctx: Any) -> set[str]:
+    """Return the VMs from whose backups disks are still being copied."""
+    return {json.loads(text).get("vm") for text in read_omap(ioctx, FETCHED).values()}
+
+
 def answer_request(ioctx: Any, name: str, seen: str) -> None:
     """Remove a request, unless there has been another one since."""
     if read_requests(ioctx).get(name) == seen:
         change_omap(ioctx, WANTED, {}, [name])
+
+
+def is_damaged(check: Object) -> bool:
+    """Whether the record of the repository's check says that there is damage. Those of 1.0.0 only quote restic."""
+    return bool(check.get("damaged")) or "repository contains errors" in check.get("problem", "")
 
 
 def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
@@ -98,3 +110,9 @@ def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
     """
     known = {point["id"]: point["new"] for point in [*old, *found] if point["new"] is not None}
     return [{**{key: one[key] for key in ("id", "at", "size")}, "new": known.get(one["id"])} for one in found]
+
+
+def note_points(ioctx: Any, name: str, found: list[Object]) -> None:
+    """Write into a record, if there is one, which backups the repository has now."""
+    if record := read_backups(ioctx).get(name):
+        write_backup(ioctx, name, record | {"points": merge_points(record.get("points", []), found)})

@@ -29,11 +29,15 @@ def check_known(names: Iterable[str], settings: Settings) -> None:
 
 
 def backup_progress(cluster: Cluster, pool: str, names: Iterable[str]) -> dict[str, Object]:
-    """Return how far the backups of VMs are: `state` (waiting, running, done or failed), `percent` and `problem`."""
+    """Return how far the backups of VMs are: `state` (waiting, running, done or failed), `percent` and `problem`.
+
+    `damaged`: the repository is, and a new backup may share the damaged data.
+    """
     with cluster.ioctx(pool) as ioctx:
         # In this order, because a record is written before its request is removed.
         waiting, there = records.read_requests(ioctx), records.read_backups(ioctx)
-    return {name: state_of(there.get(name, {}), waiting=name in waiting) for name in names}
+    damage = {"damaged": records.is_damaged(there.get(records.REPOSITORY, {}))}
+    return {name: state_of(there.get(name, {}), waiting=name in waiting) | damage for name in names}
 
 
 def state_of(record: Object, *, waiting: bool) -> Object:
@@ -62,5 +66,7 @@ def line_of(name: str, one: Object) -> str:
     if one["state"] == "running":
         return f"{name}: {one['percent']} % on {one['node']}"
     if one["state"] == "done":
-        return f"{name}: done" + (f", {one['new'] / GIB:.2f} GiB new" if one["new"] is not None else "")
+        new = f", {one['new'] / GIB:.2f} GiB new" if one["new"] is not None else ""
+        doubt = "; it may be unreadable, because the repository has failed its check" if one.get("damaged") else ""
+        return f"{name}: done{new}{doubt}"
     return f"{name}: {one['problem'] or one['state']}"

@@ -24,6 +24,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 CACHE = "/var/cache/cairn-backup"
 # The name and the tag of the backups of the cluster's configuration.
 HOST = "cluster"
+# The tag of a backup that somebody has asked for.
+REQUESTED = "requested"
 KEY, CERTIFICATE, KNOWN_HOSTS = "/etc/cairn/backup.key", "/etc/cairn/backup.pem", "/etc/cairn/backup.known_hosts"
 # Where an NFS repository is mounted, for restic alone: the mount vanishes with it. A server that is gone is an error.
 MOUNTED = "/run/cairn/repository"
@@ -36,34 +38,50 @@ WITH_NFS = (
 SECONDS, FIRST_SECONDS = 90, 20
 # For what needs the whole index, which a node may have to fetch first. Without the last manifest, all is read again.
 INDEX_SECONDS = 1800
-# What restic and its servers say, in the words of both Debian releases, and what it means.
+FULL, MISSING, LOCKED, DAMAGED = "it is full", "there is none yet", "another program has locked it", "it is damaged"
+# What restic and its servers say, in the words of both Debian releases, and what it means. The first match counts.
 REASONS = (
+    (r"repository contains errors|LoadIndex returned errors", DAMAGED),
     (r"wrong password|no key found", "its password is not backup_password"),
-    (r"no space left|quota exceeded|insufficient storage|StorageFull| 507 ", "it is full"),
-    (r"Is there a repository|unable to open config file|repository does not exist", "there is none yet"),
-    (r"already locked|unable to create lock", "another program has locked it"),
-    (r"40[13] |unauthorized|forbidden|AccessDenied|InvalidAccessKey|Permission denied", "it refuses access"),
+    (r"no space left|quota exceeded|insufficient storage|StorageFull| 507 ", FULL),
+    (r"already locked", LOCKED),
+    (r"Host key verification failed", f"its server's SSH key is not the one in {KNOWN_HOSTS}"),
+    (
+        r"[ (]40[13][ )]|unauthorized|forbidden|Access ?Denied|Access ?Key|signature we calculated|Permission denied"
+        r"|read-only file system",
+        "it refuses access",
+    ),
     (r"certificate", "its server's certificate is not valid"),
     (
-        r"refused|no such host|unreachable|timeout|timed out|mount\.nfs|connection|EOF|Could not resolve",
+        r"refused|no such host|unreachable|no route to host|dial tcp|timeout|timed out|mount\.nfs|connection|\bEOF"
+        r"|Could not resolve|[ (]50[234][ )]|Bad Gateway|Service Unavailable",
         "it is unreachable",
     ),
+    (r"unable to create lock", LOCKED),
+    # restic asks "Is there a repository?" whatever has kept it from reading this file.
+    (r"repository does not exist|unable to open config file.*(no such file|does not exist)", MISSING),
 )
-FULL, MISSING, LOCKED = (reason for _pattern, reason in REASONS[1:4])
 
 
 class RepositoryFault(ResourceError):
-    """restic failed; `reason` says why, without the object."""
+    """restic failed; `reason` says why, without the object, and `output` is all that restic has said about it."""
 
-    def __init__(self, repository: str, reason: str, words: str = "") -> None:
-        shown = re.sub(r"//[^/@]*@", "//", repository)
+    def __init__(self, repository: str, reason: str, words: str = "", output: str = "") -> None:
+        shown = without_login(repository)
         super().__init__(f"The backup repository {shown} can't be used: {reason}." + (f" ({words})" if words else ""))
-        self.reason = reason
+        self.reason, self.output = reason, output
+
+
+def without_login(text: str) -> str:
+    """Return a text without the users and passwords of its URLs."""
+    return re.sub(r"//[^/@\s]*@", "//", text)
 
 
 def explain(words: str) -> str:
     """Return what an error output means; empty if that is unknown."""
-    return next((reason for pattern, reason in REASONS if re.search(pattern, words, re.IGNORECASE)), "")
+    # Paths and URLs are the user's words, not restic's.
+    said = re.sub(r"\S*/\S*", "", words)
+    return next((reason for pattern, reason in REASONS if re.search(pattern, said, re.IGNORECASE)), "")
 
 
 def ssh_command(repository: str) -> str:
@@ -132,9 +150,12 @@ class Restic:
 
     def fault(self, words: str) -> RepositoryFault:
         """Return the exception for an error output."""
-        last = next((line.strip() for line in reversed(words.splitlines()) if line.strip()), "restic failed")
-        reason = explain(words)
-        return RepositoryFault(self.repository, reason or last[:300], last[:300] if reason else "")
+        words = without_login(words)
+        lines = [line.strip() for line in words.partition("Is there a repository")[0].splitlines() if line.strip()]
+        reason = explain("\n".join(lines))
+        telling = [line for line in lines if explain(line) == reason] or lines or ["restic failed"]
+        last = telling[-1][:300]
+        return RepositoryFault(self.repository, reason or last, last if reason else "", words)
 
     def open(self) -> str:
         """Return the repository's ID. Create it if there is none."""
@@ -150,6 +171,7 @@ class Restic:
     def points(self, name: str, tag: str = "vm") -> list[Object]:
         """Return the backups of a VM, oldest first: `id`, `at`, `snapshot`, `number`, `new` and `size` in bytes.
 
+        `requested`: somebody has asked for it, outside the schedule.
         Their numbers give the order. One that was made while a clock was ahead isn't the newest until that date.
         """
         found = [point for one in self.snapshots(name, tag) if (point := to_point(one))]
@@ -172,6 +194,13 @@ class Restic:
         """Return what the repository has of a VM, also incomplete backups."""
         return json.loads(self.run("snapshots", "--json", "--host", name, "--tag", tag) or "[]") or []
 
+    def by_name(self) -> dict[str, list[Object]]:
+        """Return the snapshots of all VMs and of the cluster's configuration, by name, in one run of restic."""
+        found: dict[str, list[Object]] = {}
+        for one in json.loads(self.run("snapshots", "--json", "--tag", "vm", "--tag", HOST) or "[]") or []:
+            found.setdefault(one["hostname"], []).append(one)
+        return found
+
     def manifest(self, point: str) -> Object:
         """Return the manifest of a backup."""
         found: Object = json.loads(self.run("dump", point, "/manifest.json", seconds=INDEX_SECONDS))
@@ -192,6 +221,7 @@ def to_point(snapshot: Object) -> Object | None:
         "at": snapshot["time"],
         "snapshot": tags.get("snapshot"),
         "cluster": tags.get("cluster"),
+        "requested": REQUESTED in (snapshot.get("tags") or []),
         "number": int(tags.get("number", 0)),
         "new": summary.get("data_added_packed", summary.get("data_added")),
         "size": int(tags["size"]) if "size" in tags else None,

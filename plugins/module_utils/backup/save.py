@@ -19,7 +19,13 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import view
 from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHUNK
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, INDEX_SECONDS, Restic, explain
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
+    FULL,
+    INDEX_SECONDS,
+    REQUESTED,
+    Restic,
+    explain,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -67,7 +73,7 @@ def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str |
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
     tags = ["vm", f"snapshot={manifest['snapshot']}", f"number={manifest['number']}", f"files={total}", f"size={size}"]
-    tags.append(f"cluster={manifest['cluster']}")
+    tags += [f"cluster={manifest['cluster']}", *([REQUESTED] if manifest["requested"] else [])]
     words = ["backup", ".", "--json", "--host", manifest["vm"], *(word for tag in tags for word in ("--tag", tag))]
     words += ["--parent", parent] if parent else ["--force"]
     task: Object = {"disks": manifest["disks"], "snapshot": manifest["snapshot"], "files": files, "restic": words}

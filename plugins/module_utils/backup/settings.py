@@ -12,6 +12,7 @@ import json
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -36,6 +37,10 @@ class Settings:
     rate: int
     vms: dict[str, Object]
     replaces: str | None = None
+
+    def scheduled(self) -> set[str]:
+        """Return the VMs that are backed up regularly."""
+        return {name for name, vm in self.vms.items() if vm["backup"] != NEVER}
 
 
 def read_settings() -> Settings:

@@ -301,7 +301,7 @@ argument_specs:
         default: {daily: 7, weekly: 4, monthly: 12}
         description: How long backups of the VM are kept, for example one a day for seven days.
         options:
-          hourly: {type: int, description: Hours for which one backup an hour is kept.}
+          hourly: {type: int, description: 'Hours for which one backup an hour is kept. With O(vm_backup=hourly), 24 unless it is set.'}
           daily: {type: int, description: Days for which one backup a day is kept.}
           weekly: {type: int, description: Weeks for which one backup a week is kept.}
           monthly: {type: int, description: Months for which one backup a month is kept.}

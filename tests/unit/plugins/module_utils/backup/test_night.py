@@ -61,7 +61,13 @@ def test_the_repository_is_checked_after_the_last_backup(
 
 def test_the_check_goes_on_after_the_last_good_share() -> None:
     asked: list[str] = []
-    restic: Any = SimpleNamespace(run=lambda *words, seconds: asked.append(words[-1]))
+
+    def run(*words: str, seconds: float) -> str:
+        if words[0] == "check":
+            asked.append(words[-1])
+        return "pack\n" * (upkeep.FEW_PACKS + 1)
+
+    restic: Any = SimpleNamespace(run=run)
     settings = Settings("vms", [], "/srv", "secret", {}, True, "", 0, {})
     found = [upkeep.look_after(restic, settings, None, record)["share"] for record in ({}, {"share": 6}, {"share": 30})]
     assert found == [1, 7, 1]

@@ -26,6 +26,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
         ('Get "http://10.0.0.9:8000/config": dial tcp 10.0.0.9:8000: connect: connection refused', "it is unreachable"),
         ("mount.nfs: Connection timed out", "it is unreachable"),
         ("something new", ""),
+        ("Fatal: unable to open config file: something new\nIs there a repository at the following location?", ""),
+        ("Fatal: unable to open config file: stat /srv/certificates/config: no such file or directory", restic.MISSING),
+        ("Fatal: unable to open config file: Lstat: file does not exist", restic.MISSING),
+        ("Fatal: unable to open config file: stat /b/config: permission denied", "it refuses access"),
+        ("unable to open config file: Stat: The Access Key Id you provided does not exist", "it refuses access"),
+        ("unable to create lock in backend: open /b/locks/1: read-only file system", "it refuses access"),
+        ("unable to create lock in backend: dial tcp 10.0.0.9:8000: connection refused", "it is unreachable"),
+        ("pack 7a401 contains 1 errors: [unexpected EOF]\nFatal: repository contains errors", restic.DAMAGED),
     ],
 )
 def test_errors_are_explained(words: str, reason: str) -> None:

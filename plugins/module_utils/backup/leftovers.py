@@ -1,0 +1,40 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The RBD snapshots of VMs that are no longer backed up: removed ones, and those with `vm_backup: never`.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots
+
+
+def release_snapshots(pools: Pools, settings: Settings) -> None:
+    """Remove the snapshots that only another backup would need. They hold all that the VMs overwrite."""
+    ioctx = pools[settings.pool]
+    # By name, because the pools of an external Ceph may also have the VMs of another cluster.
+    known = {name for name in records.read_backups(ioctx) if "/" not in name} | settings.vms.keys()
+    names = known - settings.scheduled()
+    try:
+        found = list_snapshots(pools, names) if names else {}
+    except ResourceError as error:
+        say(f"The snapshots of former backups stay: {error}", problem=True)
+        return
+    for name, there in found.items():
+        for one in (one for one in there if one["kind"] == BACKUP):
+            try:
+                # A requested backup may be reading it.
+                with exclusive(ioctx, f"backup/{name}"):
+                    remove_snapshots(pools, split(one["disks"][0])[0], name, [one["name"]])
+            except ResourceError as error:
+                say(f"{name}: {one['name']} stays: {error}", problem=True)
