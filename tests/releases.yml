@@ -8,6 +8,7 @@
   differences:
     - 'variable ha_storage_fencing: default was "with", is "alone"'
     - "variable preflight_max_clock_skew: default was 1.0, is 0.5"
+    - "variable vm_vnc: default was false, is null"
 - name: "1.0.0"
   commit: "0d436c96397863b9ba4d18a50ae034c83d15ffdf"
   formats: {inventory: 2, cluster: 2, snapshot: 1, backup: 1, mirror: 1, recovery: 1, manager: 1}

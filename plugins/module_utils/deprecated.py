@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import re
 
-from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource
 
@@ -34,5 +33,4 @@ def without_digests(found: dict[str, Object]) -> dict[str, Object]:
 
 def run_deprecated(name: str, successor: str, resource: type[Resource], options: Object) -> None:
     """The `main()` of a deprecated `_info` module."""
-    warn(f"cairn.hci.{name} is deprecated, and keeps working; in new tasks, use {successor}.")
-    run_info(resource, options)
+    run_info(resource, options, f"cairn.hci.{name} is deprecated, and keeps working; in new tasks, use {successor}.")

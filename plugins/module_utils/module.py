@@ -92,13 +92,15 @@ def run_module(resource: type[Resource], options: Object, common: Object | None 
     module.exit_json(**outcome, **given)
 
 
-def run_info(resource: type[Resource], common: Object | None = None) -> None:
+def run_info(resource: type[Resource], common: Object | None = None, warning: str = "") -> None:
     """The `main()` of an `_info` module: return all objects, or those named."""
     key = resource.key
     module = AnsibleModule(
         argument_spec={key: {"type": "list", "elements": "str"}, **(common or {})},
         supports_check_mode=True,
     )
+    if warning:
+        module.warn(warning)
     names = module.params[key]
     wanted = None if names is None else [{**module.params, key: name} for name in names]
     thing = resource(module.params)

@@ -37,7 +37,7 @@ def is_harmless(key: str, then: Any, now: Any) -> bool:
     """Whether a program can't notice that a value has changed."""
     if key == "type":
         return now == "raw" or (then, now) in WIDER
-    return not now and (key == "required" or not then)
+    return not now and (key == "required" or then is None)
 
 
 def breaks(then: Tree, now: Tree, at: str = "") -> Iterator[str]:

@@ -10,7 +10,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import deprecated
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
@@ -24,8 +24,8 @@ URI = "test:///default"
 def warnings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """What the modules warn of."""
     found: list[str] = []
-    for module in (deprecated, domain):
-        monkeypatch.setattr(module, "warn", found.append)
+    monkeypatch.setattr(domain, "warn", found.append)
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _module, text: found.append(text))
     return found
 
 

@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from xml.etree import ElementTree as ET
 
+import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disks_in
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import renamed_cib, renamed_definition
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, disks_in
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import (
+    VmRenames,
+    renamed_cib,
+    renamed_definition,
+)
 
 DEFINITION = f"""
 <domain type='kvm'><name>web1</name><uuid>b25935f8-a233-5b4c-be9c-4c9945461c71</uuid>
@@ -67,3 +73,11 @@ def test_snapshots_are_of_what_the_vm_writes_to() -> None:
     assert disks_in(DEFINITION) == (("vms/web1.disk0", "fast/web10.disk1", "vms/web1.nvram"), ())
     local = "<domain><devices><disk type='file' device='disk'><source file='/srv/a.img'/></disk></devices></domain>"
     assert disks_in(local) == ((), ("/srv/a.img",))
+
+
+def test_a_disk_with_a_dot_in_its_name_is_not_left_behind() -> None:
+    renames = VmRenames.__new__(VmRenames)
+    renames.params, renames.images = {"storage_vms": []}, {"db1": ["vms/db1.disk0"], "db1.log": ["vms/db1.log.old"]}
+    renames.vms = {"db1": FoundVm("db1", "", ("vms/db1.disk0", "vms/db1.log.old"))}
+    with pytest.raises(ResourceError, match=r"its disk vms/db1\.log\.old has a further dot"):
+        renames.plan({"name": "db1"}, {"name": "db1", "to": "db2"})
