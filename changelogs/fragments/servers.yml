@@ -9,3 +9,6 @@ bugfixes:
     An IPMI BMC without a free session is asked again, and the message says so.
   - preflight - apt itself tests the package sources, on a copy of its lists. That finds a cdrom line and missing keys,
     and respects proxy exceptions and auth.conf.
+  - ceph - A Ceph that cairn.hci didn't create is refused. site.yml took it over and replaced its ceph.conf, and destroy.yml erased it.
+  - ceph - With all monitors stopped and every ceph.conf deleted, the cluster keeps its fsid.
+  - ha - The fence agent asks for IPMI's administrator level if a BMC doesn't let operators switch the power.

@@ -7,3 +7,11 @@
       if that Ceph cluster is our own, remove ceph_external.
     quiet: true
   when: ceph_external | default({}, true) | length > 0
+
+- name: Fail if the node has a Ceph that somebody else has set up
+  ansible.builtin.assert:
+    that: cairn_node.ceph.ours or cairn_node.ceph.fsid is none or cairn_node.ceph.marked or cairn_node.ceph.external is not none
+    fail_msg: >-
+      Nothing was changed: {{ inventory_hostname }} belongs to the Ceph cluster {{ cairn_node.ceph.fsid }}, which cairn.hci didn't create; remove the
+      host from the inventory.
+    quiet: true

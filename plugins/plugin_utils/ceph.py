@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds out whether a Ceph cluster exists, so that a run never creates a second one. Pure.
+"""Finds out whose Ceph the nodes have, so that a run neither creates a second one nor takes over another's. Pure.
 
 Private to the collection.
 """
@@ -27,6 +27,10 @@ FOR_CLIENTS = {"ceph_external", "ceph_pools", "ceph_repository", "ceph_timeout",
 # The variables that need a cluster of our own begin like this, and ask for nothing with these values.
 FOR_OWNERS = ("ceph_", "services_", "mirror_sites", "ha_witness", "ha_survive")
 OFF: tuple[object, ...] = (None, False, "", [], {}, "host", "node")
+NOT_OURS = (
+    "cairn.hci doesn't take over a Ceph that it didn't create. Use other servers as nodes, where ceph_external can "
+    "keep the VMs in that cluster, or remove it with the tool that made it; see docs/handbook/setup/storage.md."
+)
 FSID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
@@ -59,6 +63,49 @@ def foreign(node: str, report: Object, fsids: set[str]) -> str | None:
         f"{', '.join(report['monitors'])}); move the file away if the node should leave that cluster, or remove the "
         "node from the inventory."
     )
+
+
+def is_ours(report: Object) -> bool:
+    """Whether the role ceph has set up the node."""
+    return bool(report["ours"] or report.get("marked"))
+
+
+def stranger(report: Object, own: list[Object]) -> str | None:
+    """What a node has of a Ceph that we didn't create. `own` has the reports of the nodes that we have set up."""
+    if is_ours(report):
+        return None
+    if tool := report.get("other_tool"):
+        return f"it has files of a Ceph with {tool['name']} ({tool['path']})"
+    fsid = report["mon_fsid"] or report["fsid"]
+    if not report["mon_store"]:
+        # `foreign` has the others.
+        client = report["monitors"] and not fsid and not any(one["monitors"] == report["monitors"] for one in own)
+        return f"its /etc/ceph/ceph.conf names the monitors {', '.join(report['monitors'])}" if client else None
+    if any(fsid in (one["fsid"], one["mon_fsid"]) if fsid else report["mon_store"] in one["mon_names"] for one in own):
+        return None
+    return f"it has a monitor of {f'the Ceph cluster {fsid}' if fsid else 'a Ceph cluster'} in /var/lib/ceph/mon"
+
+
+def check_owner(known: Mapping[str, Object]) -> None:
+    """Raise ResourceError if nodes have a Ceph that somebody else has set up."""
+    own = [report for report in known.values() if is_ours(report)]
+    found = Problems()
+    for node, report in known.items():
+        if sign := stranger(report, own):
+            found.add(node, f"{sign}, and {NOT_OURS}")
+    if found:
+        raise ResourceError("\n".join(found.sentences()))
+
+
+def remembered(known: Mapping[str, Object]) -> str:
+    """The fsid of a cluster whose monitors are all stopped and whose ceph.conf is gone everywhere: its OSDs' one."""
+    fsids = {osd["ceph_fsid"] for report in known.values() for osd in report["osds"]}
+    if len(fsids) != 1:
+        raise ResourceError(
+            "The nodes have monitors, but none runs, and no /etc/ceph/ceph.conf has their cluster's fsid; restore that "
+            "file on one node."
+        )
+    return str(fsids.pop())
 
 
 def orphans(node: str, osds: list[Object], wipe: list[str]) -> str | None:
@@ -98,9 +145,11 @@ def decide(reports: Reports, monitors: list[str], wipe: Mapping[str, list[str]],
     provides the key and map for the others; `new_monitors`, the nodes of `monitors` without a store; `old_monitors`,
     the other nodes with one.
 
-    Raise ResourceError if the nodes belong to different clusters, or if a cluster would be created beside a lost one.
+    Raise ResourceError if the nodes belong to somebody else's cluster or to different ones, or if a cluster would be
+    created beside a lost one.
     """
     known = {node: report for node, report in reports.items() if report}
+    check_owner(known)
     stores = {node: report for node, report in known.items() if report["mon_store"]}
     seen = [identity for node, report in known.items() for identity in identities(node, report)]
     fsids = {fsid for fsid, _place in seen}
@@ -117,7 +166,7 @@ def decide(reports: Reports, monitors: list[str], wipe: Mapping[str, list[str]],
         raise ResourceError("\n".join(problems))
     ranked = sorted(stores, key=lambda node: (preference(stores[node]), node not in monitors, node))
     return {
-        "fsid": next(iter(fsids), new_fsid),
+        "fsid": next(iter(fsids), None) or (remembered(known) if stores else new_fsid),
         "exists": bool(stores),
         "seed": ranked[0] if ranked else monitors[0],
         "new_monitors": [node for node in monitors if node not in stores],
@@ -198,7 +247,7 @@ def _storage_change(report: Object, external: Object | None) -> str | None:
     if not external:
         return before and "it uses an external Ceph cluster; restore ceph_external, or run playbooks/destroy.yml."
     serves = report["mon_store"] or any(osd["ceph_fsid"] == external["fsid"] for osd in report["osds"])
-    if serves or (report["fsid"] and not before):
+    if serves or (not before and (report["fsid"] or report.get("other_tool"))):
         return "it has Ceph daemons or a ceph.conf of its own, which ceph_external would disturb; use another server."
     if before and any(before[key] != external[key] for key in ("fsid", "nodes")):
         return f"it uses the cluster {before['fsid']} as {before['nodes']}, which can't change; restore ceph_external."

@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.ceph import owner
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
@@ -161,6 +162,8 @@ def report(root: Path = ROOT) -> Object:
     return conf | {
         "fsid": conf["fsid"] or (external or {}).get("fsid"),
         "external": external,
+        "marked": owner.is_marked(root),
+        "other_tool": owner.other_tool(root),
         "mon_store": name,
         "mon_running": status is not None,
         "mon_fsid": monmap.get("fsid"),

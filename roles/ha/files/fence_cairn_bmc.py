@@ -92,6 +92,9 @@ def ipmi(given: dict[str, str], action: str, seconds: float) -> str:
         check=False,
         timeout=seconds,
     )
+    # Some BMCs let an operator log in and read, but not switch.
+    if done.returncode and "privlvl" not in given and "privilege" in done.stderr.lower():
+        return ipmi(given | {"privlvl": "administrator"}, action, seconds)
     return done.stdout.strip().lower().removeprefix("chassis power is ")
 
 

@@ -109,3 +109,14 @@ def test_the_password_is_not_an_argument(agent: ModuleType, tmp_path: Path, monk
     assert password not in log.read_text()
     agent.ask(given | {"privlvl": "administrator"}, "status", SECONDS)
     assert [line.split()[2:4] for line in log.read_text().splitlines()] == [["-L", "OPERATOR"], ["-L", "ADMINISTRATOR"]]
+
+
+@pytest.mark.parametrize(("level", "asked"), [({}, "OPERATOR ADMINISTRATOR"), ({"privlvl": "operator"}, "OPERATOR")])
+def test_a_bmc_that_only_obeys_administrators(agent: ModuleType, tmp_path: Path, level: dict, asked: str) -> None:
+    refusal = "echo Set Chassis Power Control to Down/Off failed: Insufficient privilege level >&2; exit 1"
+    agent.IPMITOOL = tmp_path / "ipmitool"
+    agent.IPMITOOL.write_text(f"#!/bin/sh\necho $4 >> {tmp_path}/log; [ $4 = ADMINISTRATOR ] || {{ {refusal}; }}\n")
+    agent.IPMITOOL.chmod(0o700)
+    given = {"ip": "127.0.0.1", "ipport": "623", "username": "cairn", "password_script": "true"}
+    agent.ask(given | level, "off", SECONDS)
+    assert (tmp_path / "log").read_text().split() == asked.split()
