@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import (
     controller,
+    duplicates,
     inherited,
     inventory_sources,
     kernel_options,
@@ -25,6 +26,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import (
     nodes,
     pci,
     plan_text,
+    reader,
+    values,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import check_external
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
@@ -66,6 +69,7 @@ class ActionModule(ActionBase):
         problems = Problems()
         inventory = self.read(variables, problems)
         plan = self.check(inventory, problems, variables)
+        reader.show_warnings(problems)
         if problems or plan is None:
             return result | {
                 "failed": True,
@@ -79,33 +83,36 @@ class ActionModule(ActionBase):
         return result | facts | {"changed": False, "plan": text, "cairn_plan": plan}
 
     def refused(self, variables: dict[str, Any]) -> str | None:
-        """Return what other problems may only follow from: a half-read inventory, or the lock of another run."""
+        """Return why nothing is checked: the inventory is too large or half-read, or another run has the lock."""
         source = inventory_sources.manager_of(variables["hostvars"])
-        if source and (unread := inventory_sources.unread(source)):
-            return "\n".join(unread)
+        if found := [*reader.too_large(variables["groups"])] or (source and inventory_sources.unread(source)):
+            return "\n".join(found)
         asked = [variables["hostvars"][name].get(ANSWER) for name in variables["groups"].get("nodes", [])]
         answers = [one for one in [*asked, *(self._task.args.get("others") or [])] if one and "holder" in one]
         return answers[0]["msg"] if answers else None
 
-    def read(self, variables: dict[str, Any], problems: Problems) -> Inventory:
-        """Return the inventory with the results of all nodes."""
+    def declared(self, variables: dict[str, Any], problems: Problems) -> Inventory:
+        """Return the inventory as it is written."""
         hostvars, groups = variables["hostvars"], variables["groups"]
-        schema = controller.schema(self._loader)
+        hosts = reader.Reader(hostvars, controller.schema(self._loader), problems)
         leaving = frozenset(map(str, self._task.args.get("leaving") or []))
-        names = sorted(set(groups.get("nodes", [])) - leaving, key=natural)
         inventory = Inventory(
-            controller.machines(names, hostvars, schema, problems),
-            controller.machines(groups.get("vms", []), hostvars, schema, problems),
+            hosts.machines(sorted(set(groups.get("nodes", [])) - leaving, key=natural), reader.NODE_ROLES),
+            hosts.machines(groups.get("vms", [])),
             storage_vms=list(groups.get("storage_vms", [])),
             leaving=leaving,
+            managers=hosts.managers(groups.get("manager", [])),
+            twice=duplicates.check(reader.inventory_files(hostvars), problems),
             limited=bool(self._task.args.get("others")),
             moving=frozenset(map(str, self._task.args.get("moving") or [])),
         )
+        hosts.check_places(groups)
         inventory.ssh_keys = controller.ssh_keys(inventory.vms.values())
-        inventory.managers = controller.manager_hosts(groups.get("manager", []), inventory, hostvars, schema, problems)
-        for sentence in controller.twice(controller.inventory_files(inventory, hostvars)):
-            problems.add("", sentence)
-            inventory.twice = True
+        return inventory
+
+    def read(self, variables: dict[str, Any], problems: Problems) -> Inventory:
+        """Return the inventory with the results of all nodes."""
+        hostvars, inventory = variables["hostvars"], self.declared(variables, problems)
         others = {entry.get("_preflight_other"): entry for entry in self._task.args.get("others") or []}
         reasons = {
             name: controller.answer(node, hostvars[name].get(ANSWER) or others.get(name))
@@ -131,6 +138,7 @@ class ActionModule(ActionBase):
         bad = problems.hosts()
         storage_vms.complete_storage_vms(inventory, problems, bad)
         check_inventory(inventory, problems, bad)
+        values.check(inventory, problems, bad)
         ha_checks.check(inventory, problems, bad)
         manager.check(inventory, problems)
         backup.check(inventory, problems)

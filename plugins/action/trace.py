@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.trace import Trace, follow
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
@@ -52,8 +52,8 @@ class ActionModule(ActionBase):
         hostvars, groups = variables["hostvars"], variables["groups"]
         schema, problems = controller.schema(self._loader), Problems()
         inventory = Inventory(
-            controller.machines(groups.get("nodes", []), hostvars, schema, problems),
-            controller.machines(groups.get("vms", []), hostvars, schema, problems),
+            reader.machines(groups.get("nodes", []), hostvars, schema, problems),
+            reader.machines(groups.get("vms", []), hostvars, schema, problems),
         )
         for name, node in inventory.nodes.items():
             node.facts = hostvars[name].get("cairn_node")

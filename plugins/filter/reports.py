@@ -13,7 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
@@ -52,7 +52,7 @@ def _losses(inventory: Inventory, members: list[str]) -> list[list[str]]:
 def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str]]) -> Object:
     """Return the sizes of the VMs, their groups, and the room of the nodes, as preflight counts them."""
     schema, problems = controller.schema(DataLoader()), Problems()
-    nodes, guests = (controller.machines(groups.get(one, []), hostvars, schema, problems) for one in ("nodes", "vms"))
+    nodes, guests = (reader.machines(groups.get(one, []), hostvars, schema, problems) for one in ("nodes", "vms"))
     if problems:
         raise AnsibleFilterError(" ".join(problems.sentences()))
     inventory = Inventory(nodes, guests)

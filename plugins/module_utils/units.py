@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 
 MIB = 1024**2
 UNITS = {"B": 0, "K": 1, "M": 2, "G": 3, "T": 4, "P": 5}
-_SIZE = re.compile(r"\s*(\d+(?:\.\d+)?)\s*(?:([KMGTP])(?:i?B)?|(B))\s*", re.IGNORECASE)
+_SIZE = re.compile(r"\s*([0-9]{1,30}(?:\.[0-9]{1,30})?)\s*(?:([KMGTP])(?:i?B)?|(B))\s*", re.IGNORECASE)
 
 
 def parse_size(text: object, what: str = "size") -> int:

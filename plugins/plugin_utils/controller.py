@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what is on the controller: the hosts' variables, inventory files, images and SSH keys.
+"""Reads what is on the controller: images, SSH keys and the nodes' answers.
 
 Private to the collection.
 """
@@ -16,84 +16,18 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
-from ansible.errors import AnsibleError
-from ansible.parsing.dataloader import DataLoader
-from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, inspect
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, rename_warnings, with_new_names
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_versions
 
-ROLES = Path(__file__).resolve().parents[2] / "roles"
-LOGIN = ("ansible_host", "ansible_user", "ansible_ssh_private_key_file")
+__all__ = ["plain", "schema"]
 SHA256 = re.compile(r"sha256:([0-9a-f]{64})", re.IGNORECASE)
-
-
-def schema(loader: DataLoader) -> Schema:
-    """The argument specs of all roles, and the options of modules that are passed on from variables."""
-    found = Schema(loader.load_from_file(str(path)) for path in sorted(ROLES.glob("*/meta/argument_specs.yml")))
-    found.named |= {
-        variable: {name: option | {"default": None} for name, option in module.OPTIONS.items() if name != "name"}
-        for variable, module in (("ceph_pools", ceph_pool), ("ceph_keys", ceph_key))
-    }
-    found.named["services_pools"] = found.named["ceph_pools"]
-    return found
-
-
-def plain(value: Any) -> Any:
-    """A templated value without Ansible's own types, which neither compare nor serialize like plain ones."""
-    if isinstance(value, Mapping):
-        return {str(key): plain(item) for key, item in value.items()}
-    if isinstance(value, (list, tuple, set)):
-        return [plain(item) for item in value]
-    return str(value) if isinstance(value, str) else value
-
-
-def variables(host: str, found: Mapping[str, Any], known: Schema, problems: Problems) -> Object:
-    """Template a host's variables for this collection, and those that say how to reach it."""
-    values = {}
-    for name in found:
-        if new_name(name) in known.options or name in LOGIN:
-            try:
-                values[name] = plain(found[name])
-            except AnsibleError as error:
-                problems.add(host, f"{name} can't be templated: {' '.join(str(error).split())}.")
-    for sentence in rename_warnings(values):
-        Display().warning(sentence)
-    return attempt(problems, host, with_new_names, values) or values
-
-
-def machines(
-    names: Iterable[str], hostvars: Mapping[str, Any], known: Schema, problems: Problems
-) -> dict[str, Machine]:
-    """The hosts of a group, with checked variables."""
-    found = {}
-    for name in names:
-        own = hostvars[name]
-        values = variables(name, own, known, problems)
-        known.check_names(name, own, problems)
-        reached = str(values.pop("ansible_host", None) or name)
-        user, key_file = (values.pop(variable, None) for variable in LOGIN[1:])
-        given = frozenset(variable for variable, value in values.items() if value is not None)
-        checked = known.check(name, values, problems)
-        found[name] = Machine(name, checked, reached, ip.address(reached), user, key_file, given)
-    return found
-
-
-def manager_hosts(
-    names: Iterable[str], inventory: Inventory, hostvars: Mapping[str, Any], known: Schema, problems: Problems
-) -> dict[str, Machine]:
-    """The group `manager`. Its hosts may also be nodes or VMs, whose variables are already checked."""
-    found = inventory.nodes | inventory.vms
-    others = machines([name for name in names if name not in found], hostvars, known, problems)
-    return {name: (found | others)[name] for name in names}
 
 
 def resolve(node: Machine) -> None:
@@ -105,34 +39,6 @@ def resolve(node: Machine) -> None:
         except OSError:
             answers = []
         node.address = next((ip.address(one) for one in answers if one in own), None)
-
-
-def twice(files: Iterable[str]) -> Iterator[str]:
-    """Find hosts that an inventory file defines twice in one place; Ansible would silently use the second."""
-    for name in sorted(set(files)):
-        try:
-            text = Path(name).read_text(encoding="utf-8")
-            root = None if text.startswith("#!") else yaml.compose(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-        except (OSError, UnicodeDecodeError, yaml.YAMLError):
-            continue
-        yield from _twice(name, root, "")
-
-
-def _twice(file: str, node: Any, parent: str) -> Iterator[str]:
-    """Find duplicate keys, recursively."""
-    if not isinstance(node, yaml.MappingNode):
-        return
-    lines: dict[str, int] = {}
-    for key, value in node.value:
-        line = key.start_mark.line + 1
-        if key.value in lines and key.value != "<<":
-            where = f"under {parent}" if parent else "at the top level"
-            yield (
-                f"{file}: {key.value} is defined twice {where} (lines {lines[key.value]} and {line}); rename or "
-                "remove one."
-            )
-        lines[key.value] = line
-        yield from _twice(file, value, key.value)
 
 
 def ssh_keys(hosts: Iterable[Machine]) -> list[str]:
@@ -231,10 +137,3 @@ def complaint(result: Mapping[str, Any]) -> str:
     """Why there is no answer. If a module printed no JSON, Ansible's own message says nothing."""
     message, errors = (str(result.get(key) or "") for key in ("msg", "module_stderr"))
     return errors if errors and (not message or "JSON" in message.upper()) else message or "it was not asked"
-
-
-def inventory_files(inventory: Inventory, hostvars: Mapping[str, Any]) -> set[str]:
-    """The inventory files that define the hosts."""
-    names = (*inventory.nodes, *inventory.vms)
-    found = {hostvars[name].get("inventory_file") for name in names}
-    return {str(file) for file in found if file}

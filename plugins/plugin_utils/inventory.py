@@ -86,6 +86,7 @@ _TARGETS = {
     *("all", "nodes", "vms", "answering", "monitors", "speakers", "storage_speakers", "osd_home", "osd_hosts"),
     *("departing", "staying", "staying_speaker", "replaced", "replaced_speakers", "import_host"),
 }
+NAME_IT = "give it a name, and put the address in ansible_host."
 _MAC = re.compile(r"[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 
 
@@ -132,7 +133,8 @@ class Inventory:
     leaves out, see `members.absent`. `leaving` are nodes that are being removed: everything is planned as if the
     inventory did not have them. `managers` is the group `manager`, whose hosts may be VMs, too. `mirror` has the
     names of this and the second cluster, `away` the VMs that belong to that one now. `limited`: this run leaves out
-    some nodes. `moving` are nodes that leave and join again with another address.
+    some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
+    dot in the disk's name that may stay.
     """
 
     nodes: dict[str, Machine]
@@ -151,6 +153,7 @@ class Inventory:
     away: dict[str, str] = field(default_factory=dict)
     limited: bool = False
     moving: frozenset[str] = frozenset()
+    dotted_disks: set[str] = field(default_factory=set)
 
     def cluster(self, variable: str) -> Any:
         """The value of a variable that is the same on all nodes."""
@@ -357,15 +360,22 @@ def or_none(find: Callable[..., T], *arguments: Any) -> T | None:
     return attempt(Problems(), "", find, *arguments)
 
 
-def check_names(inventory: Inventory, problems: Problems) -> None:
-    """Check that names are valid and unique."""
+def _check_hostnames(inventory: Inventory, problems: Problems) -> None:
+    """Check that the names of the nodes make valid and unique hostnames."""
     short: dict[str, str] = {}
     for name in inventory.nodes:
         if not NODE_NAME.fullmatch(name):
             problems.add(name, "a node's name becomes its hostname; use only letters, digits and hyphens.")
         other = short.setdefault(name.partition(".")[0].lower(), name)
-        if other != name:
+        if ip.address(name):
+            (problems.warn if other == name else problems.add)(name, f"a node's name becomes its hostname; {NAME_IT}")
+        elif other != name:
             problems.add("", f"The nodes {other} and {name} have the same hostname; rename one of them.")
+
+
+def check_names(inventory: Inventory, problems: Problems) -> None:
+    """Check that names are valid and unique."""
+    _check_hostnames(inventory, problems)
     for name in inventory.vms:
         if not _VM_NAME.fullmatch(name):
             problems.add(
@@ -462,8 +472,9 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
         where, name = f"vm_disks[{number}]", disk.get("name") or f"disk{number}"
         if name in names or name == "seed":
             yield f"{where}.name: {name!r} is taken; choose another."
-        if not _DISK_NAME.fullmatch(name):
-            yield f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'."
+        if not _DISK_NAME.fullmatch(name) and f"{vm.name}.{name}" not in inventory.dotted_disks:
+            first = " If the image exists, stop the VM, and rename the image with 'rbd rename' first." * ("." in name)
+            yield f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'.{first}"
         names.add(name)
         image = disk.get("image") or (vm.get("vm_image") if number == 0 else None)
         if not disk.get("size") and not image:

@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Callable, Iterable
 from itertools import takewhile
 from operator import eq
@@ -17,7 +18,7 @@ from typing import Any
 from ansible.module_utils.common.text.converters import to_text
 from ansible.module_utils.common.validation import check_type_bool, check_type_float, check_type_int
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import RENAMED, new_name
 
 PREFIXES = (
@@ -85,12 +86,23 @@ class Problems:
     def __init__(self) -> None:
         """Start without any."""
         self._hosts: dict[str, list[str]] = {}
+        self._seen: set[tuple[str, str]] = set()
+        self._warned: dict[str, dict[str, None]] = {}
 
     def add(self, host: str, text: str) -> None:
         """Add a problem of `host`; an empty host stands for the whole cluster."""
         hosts = self._hosts.setdefault(text, [])
-        if host and host not in hosts:
+        if host and (host, text) not in self._seen:
+            self._seen.add((host, text))
             hosts.append(host)
+
+    def warn(self, host: str, text: str) -> None:
+        """Add a doubt, which doesn't stop the run."""
+        self._warned.setdefault(text, {}).update({host: None} if host else {})
+
+    def warnings(self) -> list[str]:
+        """All doubts, as shown to the user."""
+        return [f"{some(hosts)}: {text}" if hosts else text for text, hosts in self._warned.items()]
 
     def extend(self, host: str, texts: Iterable[str]) -> None:
         """Add several problems of `host`."""
@@ -175,35 +187,59 @@ def secret(spec: Object) -> bool:
     return bool(spec.get("no_log") or any(inner.get("no_log") for inner in (spec.get("options") or {}).values()))
 
 
+def _wrong_type(path: str, spec: Object, value: Any) -> str:
+    """The sentence about a value that can't be converted."""
+    kind = spec.get("type", "str")
+    if isinstance(value, str) and value.lstrip().startswith({"list": "[", "dict": "{"}.get(kind, ())):
+        return (
+            f"{path} is a text that only looks like {NAMES[kind].partition(';')[0]}; in an INI file, put each word in "
+            'quotes and write True and False; with -e, pass JSON, such as -e \'{"name": ["value"]}\'.'
+        )
+    shown = "" if secret(spec) else f" {value!r}, which is"
+    return f"{path} is{shown} not {NAMES.get(kind, kind)}."
+
+
 def check_value(name: str, path: str, spec: Object, value: Any, report: Report) -> Any:
-    """Return `value` in the type of its option, with the defaults of its suboptions."""
+    """Return `value` in the type of its option, with the defaults of its suboptions; the default if it is unusable."""
     if value is None:
         return spec.get("default")
     try:
         value = _scalar(spec, value)
-    except (TypeError, ValueError):
-        shown = "" if secret(spec) else f" {value!r}, which is"
-        report(f"{path} is{shown} not {NAMES.get(spec['type'], spec['type'])}.")
+    except (TypeError, ValueError, ArithmeticError):
+        report(_wrong_type(path, spec, value))
         return spec.get("default")
     if spec.get("choices") and value not in spec["choices"]:
         report(f"{path} is {value!r}; choose one of {', '.join(map(str, spec['choices']))}.")
-    if name in SIZES and spec.get("type", "str") == "str":
-        _size(path, value, report)
+    if name in SIZES and spec.get("type", "str") == "str" and (name, value) != ("backup_rate", "0"):
+        value = _size(path, value, report) or spec.get("default")
     if name in LIMITS and isinstance(value, (int, float)) and not LIMITS[name][0] <= value <= LIMITS[name][1]:
         report(f"{path} is {value}; it must be from {LIMITS[name][0]} to {LIMITS[name][1]}.")
     if isinstance(value, list):
-        inner = {"type": spec.get("elements", "raw"), "options": spec.get("options")}
-        return [check_value("", f"{path}[{n}]", inner, item, report) for n, item in enumerate(value)]
+        return _items(path, spec, value, report)
     if isinstance(value, dict) and spec.get("options"):
         return check_options(f"{path}.", spec["options"], value, report)
     return value
 
 
-def _size(path: str, value: str, report: Report) -> None:
+def _items(path: str, spec: Object, values: list[Any], report: Report) -> list[Any]:
+    """Return the usable items of a list. An empty one among dictionaries may be a disk or a NIC that lacks its text."""
+    inner = {"type": spec.get("elements", "raw"), "options": spec.get("options"), "no_log": spec.get("no_log")}
+    for number, item in enumerate(values):
+        if item is None and inner["type"] == "dict":
+            report(f"{path}[{number}] is empty; remove its '-', or write {{}} for one with the defaults.")
+    items = [check_value("", f"{path}[{number}]", inner, item, report) for number, item in enumerate(values)]
+    return [item for item in items if item is not None]
+
+
+def _size(path: str, value: str, report: Report) -> str | None:
+    """Return a size in the spelling that all programs understand: 4GiB for 4gb."""
     try:
-        parse_size(value, path)
+        size = parse_size(value, path)
     except ResourceError as error:
         report(str(error))
+        return None
+    written = re.match(r"\s*([0-9.]+)\s*([KMGTP])", value.upper())
+    return f"{written[1]}{written[2]}iB" if written else format_size(size)
 
 
 def check_options(prefix: str, options: Object, values: Object, report: Report) -> Object:
@@ -221,7 +257,7 @@ def check_named(variable: str, options: Object, values: Object, report: Report) 
     checked = {}
     for key, value in values.items():
         if value is not None and not isinstance(value, dict):
-            report(f"{variable}.{key} is {value!r}, which is not {NAMES['dict']}.")
+            report(_wrong_type(f"{variable}.{key}", {"type": "dict", "options": options}, value))
             continue
         checked[str(key)] = check_options(f"{variable}.{key}.", options, value or {}, report)
     return checked
@@ -264,14 +300,22 @@ class Schema:
             if option := self.meant(name):
                 problems.add(host, f"{name} is unknown; did you mean {option}? Rename it if it is your own.")
 
+    def spec(self, name: str) -> Object:
+        """The option of a variable. If its keys are free, `values` is the option of each."""
+        free = {"values": {"type": "dict", "options": self.named[name]}} if name in self.named else {}
+        return {**self.options[name], **free}
+
+    def value(self, name: str, value: Any, report: Report) -> Any:
+        """Return the value of one variable with types and defaults, and report what is wrong with it."""
+        checked = check_value(name, name, self.options[name], value, report)
+        if name in self.named and isinstance(checked, dict):
+            return check_named(name, self.named[name], checked, report)
+        return checked
+
     def check(self, host: str, values: Object, problems: Problems) -> Object:
         """Return a host's variables with types and defaults, and report what is wrong with them."""
 
         def report(text: str) -> None:
             problems.add(host, text)
 
-        checked = {name: check_value(name, name, spec, values.get(name), report) for name, spec in self.options.items()}
-        for name, options in self.named.items():
-            if isinstance(checked.get(name), dict):
-                checked[name] = check_named(name, options, checked[name], report)
-        return checked
+        return {name: self.value(name, values.get(name), report) for name in self.options}

@@ -53,11 +53,6 @@ def check(inventory: Inventory, problems: Problems) -> None:
     if having and not inventory.cluster("ha_enabled"):
         problems.add("", "ha_ups needs ha_enabled: true; without it, configure NUT yourself, and remove ha_ups.")
         return
-    empty = [node for node in having if None in node.get("ha_ups")]
-    for node in empty:
-        problems.add(node.name, "ha_ups has an empty entry; write {} for a UPS on a USB port of this node.")
-    if empty:
-        return
     for node in having:
         for number, ups in enumerate(node.get("ha_ups")):
             for text in _check_one(inventory, node, ups):

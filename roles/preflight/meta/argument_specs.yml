@@ -14,3 +14,9 @@ argument_specs:
         type: float
         default: 0.5
         description: The maximum difference between the nodes' clocks, in seconds. Ceph's monitors warn above 0.05 s, and respond late above 0.8 s.
+      preflight_new_defaults:
+        type: bool
+        default: false
+        description: >-
+          Accept today's defaults for a cluster that cairn.hci 0.1 has set up. Without it, the first run stops where they would change fencing or Ceph,
+          install a manager or start backups, and says how to keep each. Pass it once, with C(-e).

@@ -53,6 +53,7 @@
     moving: "{{ _preflight_moving | default([]) }}"
     installing: "{{ _preflight_installing | default(false) }}"
     upgrading: "{{ _preflight_upgrading | default(false) }}"
+    facts: false
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
   register: _preflight_planned

@@ -22,8 +22,8 @@ _preflight_packages: >-
 _preflight_asked: "{{ _preflight_other | default(inventory_hostname) }}"
 _preflight_ring: "{{ groups['nodes'] | reject('in', _preflight_leaving | default([])) | list }}"
 _preflight_next: "{{ _preflight_ring[(_preflight_ring.index(_preflight_asked) + 1) % _preflight_ring | length] }}"
-# The keys of ha_bmc that node_info accepts. The timeout is for Pacemaker, and the last task reports unknown keys.
-_preflight_bmc_keys: [type, address, port, user, password, privilege, verify]
+# The keys of ha_bmc that node_info accepts. The last task reports unknown keys.
+_preflight_bmc_keys: [type, address, port, user, password, privilege, verify, system, timeout]
 _preflight_bmc: >-
   {{ dict(hostvars[_preflight_next].ha_bmc | default({}) | dict2items | selectattr('key', 'in', _preflight_bmc_keys) | items2dict,
           name=_preflight_next)
@@ -37,5 +37,5 @@ _preflight_bmc_option: "{{ _preflight_bmc if _preflight_bmc.keys() is superset([
 
 # The nodes that have found images in Ceph. A new cluster has none.
 _preflight_readers: >-
-  {{ cairn_plan.nodes | map('extract', hostvars) | selectattr('cairn_node.images', 'defined') | selectattr('cairn_node.images')
-     | map(attribute='inventory_hostname') }}
+  {{ cairn_plan.nodes | map('extract', hostvars) | selectattr('ansible_facts.cairn_node.images', 'defined')
+     | selectattr('ansible_facts.cairn_node.images') | map(attribute='inventory_hostname') }}

@@ -264,7 +264,8 @@ CASES = {
     ),
     "a disk like another VM's": (
         put(*WEB, "vm_disks", [{"name": "example.com.disk0", "size": "20GiB"}]),
-        "web1: vm_disks[0].name: 'example.com.disk0' is not a valid name; use letters, digits, '-' and '_'.",
+        "web1: vm_disks[0].name: 'example.com.disk0' is not a valid name; use letters, digits, '-' and '_'. If the "
+        "image exists, stop the VM, and rename the image with 'rbd rename' first.",
     ),
     "a VM in place of the controller": (
         add("vms", "localhost"),

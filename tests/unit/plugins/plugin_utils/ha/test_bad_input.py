@@ -190,7 +190,7 @@ CASES = {
     ),
     "UPS without braces": (
         put(*NODE1, "ha_ups", [None]),
-        "node1: ha_ups has an empty entry; write {} for a UPS on a USB port of this node.",
+        "node1: ha_ups[0] is empty; remove its '-', or write {} for one with the defaults.",
     ),
     "name of a UPS": (
         put(*NODE1, "ha_ups", [{"name": "my ups"}]),

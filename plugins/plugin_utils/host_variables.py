@@ -1,0 +1,108 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables of a host as they are written, and their values after templating.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import datetime
+import re
+from collections.abc import Iterator, Mapping
+from functools import cached_property
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.parsing.vault import EncryptedString
+from ansible.template import Templar
+from ansible.vars.hostvars import HostVarsVars
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+# The limits of one variable. YAML's aliases can make a few lines endless.
+MOST_LEVELS = 32
+MOST_VALUES = 200_000
+_TEMPLATE = re.compile(r"\{[{%#]")
+# What Ansible and our roles add. Some of it grows with the cluster.
+_NOT_WRITTEN = ("_", "cairn_", "ansible_facts", "groups", "hostvars", "vars")
+
+
+def plain(value: Any) -> Any:
+    """A templated value without Ansible's own types, which neither compare nor serialize like plain ones."""
+    if isinstance(value, Mapping):
+        return {str(key): plain(item) for key, item in value.items()}
+    if isinstance(value, (list, tuple, set)):
+        return [plain(item) for item in value]
+    if isinstance(value, bytes):
+        return value.decode(errors="surrogateescape")
+    return str(value) if isinstance(value, (str, datetime.date)) else value
+
+
+def leaves(name: str, value: Any) -> Iterator[Any]:
+    """The keys and single values in a variable. Raise ResourceError if it is beyond the limits."""
+    level, count = [value], 0
+    for _depth in range(MOST_LEVELS + 1):
+        below: list[Any] = []
+        for one in level:
+            if isinstance(one, Mapping):
+                yield from one
+                below += one.values()
+            elif isinstance(one, (list, tuple, set)):
+                below += one
+            else:
+                yield one
+            if count + len(below) > MOST_VALUES:
+                raise ResourceError(f"{name} has more than {MOST_VALUES:,} values, which is the limit; shorten it.")
+        level, count = below, count + len(below)
+        if not level:
+            return
+    raise ResourceError(f"{name} is nested more than {MOST_LEVELS} levels deep, which is the limit; flatten it.")
+
+
+def templates(name: str, value: Any) -> list[str]:
+    """The templates in a variable. An encrypted text stands as an empty one: it needs the templar, too."""
+    found = [one for one in leaves(name, value) if isinstance(one, (str, EncryptedString))]
+    return [one if isinstance(one, str) else "" for one in found if not isinstance(one, str) or _TEMPLATE.search(one)]
+
+
+class HostVariables:
+    """The variables of one host. `written` has them before templating."""
+
+    def __init__(self, hostvars: Mapping[str, Any], host: str) -> None:
+        """Take them from `hostvars`."""
+        self.hostvars, self.own = hostvars, hostvars[host]
+        self.written: Mapping[str, Any] = self.own._vars if isinstance(self.own, HostVarsVars) else self.own
+
+    def value(self, name: str) -> Any:
+        """The templated value of a variable. Raise ResourceError if it has none."""
+        found = templates(name, self.written[name])
+        try:
+            return self._templated(name, any("hostvars" in text for text in found)) if found else self.written[name]
+        except AnsibleError as error:
+            raise ResourceError(f"{name} can't be templated: {' '.join(str(error).split()).rstrip('.')}.") from None
+
+    def _templated(self, name: str, needs_others: bool) -> Any:
+        """Ansible leaves `hostvars` out of the variables in `hostvars`, although a task has them."""
+        if not isinstance(self.own, HostVarsVars):
+            return self.own[name]
+        try:
+            if not needs_others:
+                return self.own[name]
+        except AnsibleError as error:
+            if "hostvars" not in str(error):
+                raise
+        templar = Templar(getattr(self.hostvars, "_loader", None), {**self.written, "hostvars": self.hostvars})
+        return templar.template(self.written[name])
+
+    @cached_property
+    def mentioned(self) -> set[str]:
+        """The words in the host's templates. A variable among them has an effect, whatever it is called."""
+        found: set[str] = set()
+        for name, value in self.written.items():
+            try:
+                texts = [] if str(name).startswith(_NOT_WRITTEN) else templates(name, value)
+            except ResourceError:
+                continue
+            found.update(word for text in texts for word in re.findall(r"\w+", text))
+        return found

@@ -1,0 +1,155 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the variables of the inventory's hosts, and checks each by itself.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Container, Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.parsing.dataloader import DataLoader
+from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, leaves, plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.literals import Literals
+from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, rename_warnings, with_new_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.variable_names import Names, stray_files
+
+# Each with its other name, which Ansible honours, too.
+LOGIN = (
+    ("ansible_host", "ansible_ssh_host"),
+    ("ansible_user", "ansible_ssh_user"),
+    ("ansible_ssh_private_key_file", "ansible_private_key_file"),
+)
+_LOGIN_NAMES = {name for names in LOGIN for name in names}
+MOST_HOSTS = {"nodes": 256, "vms": 20_000}
+# The roles whose arguments Ansible validates on each node.
+NODE_ROLES = ("base", "network", "ceph", "libvirt", "ha", "backup", "mirror", "vm", "monitoring", "services", "verify")
+
+
+def too_large(groups: Mapping[str, list[str]]) -> Iterator[str]:
+    """Check the limits of an inventory."""
+    for group, most in MOST_HOSTS.items():
+        if (count := len(groups.get(group, []))) > most:
+            yield f"The group {group} has {count:,} hosts, and the limit is {most:,}; split it into several clusters."
+
+
+class Reader:
+    """Reads and checks the variables of hosts."""
+
+    def __init__(self, hostvars: Mapping[str, Any], known: Schema, problems: Problems) -> None:
+        """Take what all hosts share."""
+        self.hostvars, self.known, self.problems = hostvars, known, problems
+        self.literals = Literals(getattr(hostvars, "_loader", None) or DataLoader())
+        self.names = Names(known, hostvars, problems)
+        self.hosts: dict[str, Machine] = {}
+
+    def values(self, host: str, own: HostVariables) -> Object:
+        """Template a host's variables for this collection, and those that say how to reach it."""
+        values = {}
+        for name in own.written:
+            if (ours := new_name(name) in self.known.options) or name in _LOGIN_NAMES:
+                try:
+                    value = own.value(name)
+                except ResourceError as error:
+                    self.problems.add(host, str(error))
+                    continue
+                if ours:
+                    self.check_literal(host, name, value)
+                values[name] = plain(value)
+        for sentence in rename_warnings(values):
+            Display().warning(sentence)
+        return attempt(self.problems, host, with_new_names, values) or values
+
+    def check_literal(self, host: str, name: str, value: Any) -> None:
+        """Report what YAML or INI has misread in a variable."""
+        for found in self.literals.check(name, new_name(name), self.known.spec(new_name(name)), value):
+            (self.problems.add if found.certain else self.problems.warn)(host, found.text)
+
+    def machine(self, name: str, roles: Container[str]) -> Machine:
+        """A host with checked variables, on which Ansible will validate the arguments of these roles."""
+        own = HostVariables(self.hostvars, name)
+        values = self.values(name, own)
+        self.names.check(name, own)
+        self.names.note(name, own)
+        reached, user, key_file = (
+            next((str(values[one]) for one in names if values.get(one)), None) for names in LOGIN
+        )
+        values = {variable: value for variable, value in values.items() if variable not in _LOGIN_NAMES}
+        given = frozenset(variable for variable, value in values.items() if value is not None)
+        checked = self.known.check(name, values, self.problems)
+        for variable, value in values.items():
+            role = variable.partition("_")[0]
+            if role in roles and variable in checked and (role != "ha" or checked["ha_enabled"]):
+                self.problems.extend(name, _empty(variable, self.known.options[variable], value))
+        return Machine(name, checked, reached or name, ip.address(reached or name), user, key_file, given)
+
+    def machines(self, names: Iterable[str], roles: Container[str] = ()) -> dict[str, Machine]:
+        """The hosts of a group."""
+        found = {name: self.machine(name, roles) for name in names}
+        self.hosts |= found
+        return found
+
+    def managers(self, names: Iterable[str]) -> dict[str, Machine]:
+        """The group `manager`. Its hosts may also be nodes or VMs, whose variables are already checked."""
+        return {name: self.hosts.get(name) or self.machines([name], ("manager",))[name] for name in names}
+
+    def check_places(self, groups: Mapping[str, list[str]]) -> None:
+        """Report variables that stand where they have no effect, also on hosts outside the cluster."""
+        for name in groups.get("all", []):
+            if name not in self.hosts and name not in groups.get("nodes", []):
+                with suppress(AnsibleError):  # The variables of other hosts may have a password that this run lacks.
+                    self.names.note(name, HostVariables(self.hostvars, name))
+        self.names.check_places(groups, self.hostvars)
+        if source := inventory_sources.manager_of(self.hostvars):
+            folders = {
+                one if os.path.isdir(one) else os.path.dirname(one) for one in inventory_sources.sources_of(source)
+            }
+            for sentence in stray_files(folders, {"group": source.groups, "host": source.hosts}, self.known.options):
+                self.problems.warn("", sentence)
+
+
+def _empty(name: str, spec: Object, value: Any) -> Iterator[str]:
+    """Refuse an empty value if Ansible would, when it validates the arguments of the role."""
+    reported = spec.get("elements") == "dict" and isinstance(value, list) and None in value
+    if reported or not any(one is None for one in leaves(name, value)):
+        return
+    errors = (
+        ArgumentSpecValidator({name: spec}).validate({name: value}, validate_role_argument_spec=True).error_messages
+    )
+    if errors and (value is None or any("None" in error for error in errors)):
+        yield f"{name} {'is empty' if value is None else 'has an empty option'}; give it a value, or remove it."
+
+
+def show_warnings(problems: Problems) -> None:
+    """Show what is doubtful."""
+    for sentence in problems.warnings():
+        Display().warning(as_called(sentence))
+
+
+def machines(
+    names: Iterable[str], hostvars: Mapping[str, Any], known: Schema, problems: Problems
+) -> dict[str, Machine]:
+    """The hosts of a group, with checked variables."""
+    return Reader(hostvars, known, problems).machines(names)
+
+
+def inventory_files(hostvars: Mapping[str, Any]) -> list[str]:
+    """The inventory files that define the nodes and VMs."""
+    source = inventory_sources.manager_of(hostvars)
+    if source is None:
+        return sorted({str(one["inventory_file"]) for one in hostvars.values() if one.get("inventory_file")})
+    hosts = (host for name in ("nodes", "vms") if name in source.groups for host in source.groups[name].get_hosts())
+    return sorted({str(file) for host in hosts if (file := host.vars.get("inventory_file"))})

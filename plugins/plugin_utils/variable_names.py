@@ -1,0 +1,165 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds variables without effect: those that nearly have one of our names, and ours on hosts that don't use them.
+
+People may have variables of their own with such names. So only a setting that the cluster clearly lacks is refused.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import difflib
+import os
+from collections.abc import Iterator, Mapping
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import CLUSTER_WIDE, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import PREFIXES, Problems, Schema
+
+VERBS = Path(__file__).resolve().parents[2] / "playbooks/vars/verbs.yml"
+OWN = "Rename it if it is your own."
+# What other tools call our variables.
+SYNONYMS = {
+    **dict.fromkeys(("vm_mem", "vm_ram"), "vm_memory"),
+    **dict.fromkeys(("vm_cpu", "vm_cpus", "vm_cores"), "vm_vcpus"),
+    **dict.fromkeys(("ceph_devices", "ceph_disks", "ceph_osd_disks"), "ceph_osd_devices"),
+    "ceph_replicas": "ceph_copies",
+    "backup_repo": "backup_repository",
+}
+# These may as well be meant for something else.
+HINTS = {
+    **dict.fromkeys(("memory", "ram", "vm_ram_mb", "vm_ram_gb"), "vm_memory"),
+    **dict.fromkeys(("vcpus", "cpus", "vm_cpu_count", "vm_cpu_cores"), "vm_vcpus"),
+    **dict.fromkeys(("disks", "vm_disk_size", "vm_disk_gb", "vm_volumes"), "vm_disks"),
+    **dict.fromkeys(("nics", "vm_network", "vm_networks", "vm_interfaces", "vm_bridge", "vm_vlan"), "vm_nics"),
+    **dict.fromkeys(("vm_ip", "vm_address"), "ansible_host"),
+    "vm_cloud_init": "vm_user_data",
+}
+NEAR = 0.8  # similarity of two names, as measured by difflib
+# The groups whose hosts use a variable, by the beginning of its name. The first match counts; the default is nodes.
+USERS = (
+    (("vm_images",), ("vms", "nodes")),
+    (("vm_", "ansible_host"), ("vms",)),
+    (("manager_", "monitoring_mail", "monitoring_webhooks", "monitoring_retention"), ("manager",)),
+    (("base_",), ("nodes", "storage_vms", "manager")),
+    (("ceph_config",), ("nodes", "storage_vms")),
+)
+
+
+@cache
+def questions() -> set[str]:
+    """The variables that playbooks take with -e."""
+    verbs = yaml.load(VERBS.read_text(encoding="utf-8"), getattr(yaml, "CSafeLoader", yaml.SafeLoader))["verbs"]
+    return {question["name"] for verb in verbs for question in verb.get("questions", [])}
+
+
+def users(variable: str) -> tuple[str, ...]:
+    """The groups whose hosts use a variable."""
+    return next((groups for starts, groups in USERS if variable.startswith(starts)), ("nodes",))
+
+
+class Names:
+    """Checks the names of the variables of all hosts."""
+
+    def __init__(self, known: Schema, hostvars: Mapping[str, Any], problems: Problems) -> None:
+        """Start without hosts."""
+        self.known, self.problems = known, problems
+        manager = getattr(hostvars, "_variable_manager", None)
+        self.extra: Mapping[str, Any] | None = manager.extra_vars if manager else None
+        self.near = cache(self._near)
+        # For each of our variables, the hosts that have it, with its value as it is written.
+        self.holders: dict[str, dict[str, Any]] = {}
+
+    def _near(self, name: str) -> tuple[str, bool] | None:
+        """The variable that a name resembles, and whether it can hardly mean anything else."""
+        options, usual = self.known.options, name.lower().replace("-", "_")
+        if new_name(name) in options or name.startswith(("_", "ansible_", "cairn_")):
+            return None
+        same = (option for option in options if option.replace("_", "") == usual.replace("_", ""))
+        if meant := SYNONYMS.get(usual) or next(same, None):
+            return meant, True
+        if usual in HINTS:
+            return HINTS[usual], False
+        longer = [option for option in options if option.startswith(usual) and len(usual.partition("_")[2]) > 2]
+        close = usual.startswith(PREFIXES) and (longer or difflib.get_close_matches(usual, options, 1, NEAR))
+        return (close[0], False) if close else None
+
+    def is_question(self, name: str) -> bool:
+        """Whether a variable is an answer to a playbook rather than a part of the inventory."""
+        return (self.extra is None or name in self.extra) and name in questions()
+
+    def check(self, host: str, variables: HostVariables) -> None:
+        """Report the names that nearly are ours."""
+        for name in map(str, variables.written):
+            typo, near = self.known.meant(name), self.near(name)
+            if not (typo or near) or self.is_question(name) or name in variables.mentioned:
+                continue
+            meant, clear = (typo, True) if typo else near or ("", False)
+            uses = not set(users(meant)).isdisjoint(variables.written.get("group_names", users(meant)))
+            text = f"{name} is unknown; did you mean {meant}? {OWN}"
+            if typo or (clear and uses and meant not in variables.written):
+                self.problems.add(host, text)
+            elif uses and name not in (self.extra or ()) and (clear or meant not in variables.written):
+                self.problems.warn(host, text)
+
+    def note(self, host: str, variables: HostVariables) -> None:
+        """Remember which of our variables a host has."""
+        for name, value in variables.written.items():
+            if value is not None and new_name(name) in self.known.options and name not in (self.extra or ()):
+                self.holders.setdefault(new_name(name), {})[host] = value
+
+    def check_places(self, groups: Mapping[str, list[str]], hostvars: Mapping[str, Any]) -> None:
+        """Report variables that reach no host that uses them. What is set for the group all reaches both kinds."""
+        members = {name: set(groups.get(name, [])) for name in ("nodes", "vms", "storage_vms", "manager")}
+        for name, holders in self.holders.items():
+            using = set().union(*(members[group] for group in users(name)))
+            used = {id(value): value for host, value in holders.items() if host in using}
+            strays: dict[int, list[str]] = {}
+            for host, value in holders.items():
+                if host not in using and id(value) not in used and (using or users(name) == ("manager",)):
+                    strays.setdefault(id(value), []).append(host)
+            for hosts in strays.values():
+                value, first = holders[hosts[0]], HostVariables(hostvars, hosts[0])
+                if name in first.mentioned or not or_none(_is_new, first, name, value, used):
+                    continue
+                inside = [host for host in hosts if host in members["nodes"] or host in members["vms"]]
+                lacking = bool(inside) and not used and self.is_setting(name, value)
+                text = f"{name} has no effect here, only on hosts of the group {users(name)[0]}; set it there. {OWN}"
+                for host in hosts:
+                    (self.problems.add if lacking else self.problems.warn)(host, text)
+
+    def is_setting(self, name: str, value: Any) -> bool:
+        """Whether a value would change the cluster or its VMs, unlike the default, or somebody's own variable."""
+        wrong: list[str] = []
+        checked = self.known.value(name, plain(value), wrong.append)
+        shared = name in CLUSTER_WIDE or name.startswith("vm_")
+        return shared and not wrong and checked != self.known.value(name, None, wrong.append)
+
+
+def _is_new(variables: HostVariables, name: str, value: Any, used: Mapping[int, Any]) -> bool:
+    """Whether no host that uses a variable has this value. Raise ResourceError if it can't be read."""
+    if name in variables.written:
+        variables.value(name)
+    return value not in used.values()
+
+
+def stray_files(folders: set[str], names: Mapping[str, Any], known: Object) -> Iterator[str]:
+    """Find our variables in files of group_vars and host_vars that belong to no group or host. `names` has those."""
+    for folder in sorted(folders):
+        for kind, there in names.items():
+            for path in sorted(Path(folder, f"{kind}_vars").glob("[!.]*")):
+                name, ending = os.path.splitext(path.name)
+                if path.name in there or (name in there and ending in (".yml", ".yaml", ".json")):
+                    continue
+                files = [one for one in (path, *sorted(path.glob("*"))) if one.is_file() and os.access(one, os.R_OK)]
+                lines = [line for one in files for line in one.read_text("utf-8", "replace").splitlines()]
+                if ours := next((key for line in lines if (key := line.partition(":")[0]) in known), None):
+                    yield f"{path} sets {ours}, but is the file of no {kind} in the inventory; rename or remove it."
