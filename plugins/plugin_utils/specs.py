@@ -8,22 +8,41 @@ Private to the collection.
 
 from __future__ import annotations
 
+from functools import cache
 from pathlib import Path
 
+import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Schema
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
+SPECS = "meta/argument_specs.yml"
 
 
-def schema(loader: DataLoader, role: str = "*") -> Schema:
-    """The argument specs of all roles, or of one, and the options of modules that are passed on from variables."""
-    found = Schema(loader.load_from_file(str(path)) for path in sorted(ROLES.glob(f"{role}/meta/argument_specs.yml")))
+def _complete(found: Schema) -> Schema:
+    """Add the options of modules that are passed on from variables."""
     found.named |= {
         variable: {name: option | {"default": None} for name, option in module.OPTIONS.items() if name != "name"}
         for variable, module in (("ceph_pools", ceph_pool), ("ceph_keys", ceph_key))
     }
     found.named["services_pools"] = found.named["ceph_pools"]
     return found
+
+
+def schema(loader: DataLoader) -> Schema:
+    """The variables of all roles."""
+    return _complete(Schema(loader.load_from_file(str(path)) for path in sorted(ROLES.glob(f"*/{SPECS}"))))
+
+
+def schema_of(variable: str) -> Schema:
+    """The variables of the role that a variable is named after. Each task loads them anew, so this is quick."""
+    return _of_role(variable.partition("_")[0])
+
+
+@cache
+def _of_role(role: str) -> Schema:
+    """The variables of a role; none if there is no such role."""
+    path, loader = ROLES / role / SPECS, getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+    return _complete(Schema([yaml.load(path.read_text(encoding="utf-8"), loader)] if path.is_file() else []))

@@ -1,0 +1,104 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read a variable the way preflight does."""
+
+from __future__ import annotations
+
+DOCUMENTATION = """
+name: checked
+short_description: Read a variable of this collection, checked and converted
+version_added: 1.1.0
+author: The cairn.hci authors (@cairn-hci)
+description:
+  - Returns the value that M(cairn.hci.preflight) works with. It has the type of its option, however it was written in
+    YAML, in INI or with C(-e), and the defaults of its suboptions. Suboptions without a value are left out.
+  - Fails with preflight's sentence if the value is wrong. The roles of this collection read all their variables with it.
+options:
+  _terms:
+    description: The names of the variables.
+    type: list
+    elements: str
+    required: true
+  default:
+    description: The value if the variable is not set, instead of its documented default, or null if it has none.
+    type: raw
+  host:
+    description: The host whose variable is meant. By default, it is that of the task.
+    type: str
+  hosts:
+    description: Several hosts. The result is a dictionary with the value of each.
+    type: list
+    elements: str
+  strict:
+    description: If false, a wrong value counts as not set. This is for tasks that run before preflight reports it.
+    type: bool
+    default: true
+"""
+
+EXAMPLES = """
+- name: Show whether this node is a witness, even if the inventory has "false" in quotes
+  ansible.builtin.debug:
+    msg: "{{ lookup('cairn.hci.checked', 'ha_witness') }}"
+"""
+
+RETURN = """
+_raw:
+  description: The value of each variable.
+  type: list
+  elements: raw
+"""
+
+from collections.abc import Callable, Container
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import spellings, with_new_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema_of
+
+
+def without_unset(spec: Object, value: Any) -> Any:
+    """Return a value without the suboptions that are not set."""
+    if isinstance(value, list):
+        return [without_unset(spec, item) for item in value]
+    if isinstance(value, dict) and "values" in spec:
+        return {key: without_unset(spec["values"], item) for key, item in value.items()}
+    if isinstance(value, dict) and spec.get("options"):
+        return {key: without_unset(spec["options"][key], item) for key, item in value.items() if item is not None}
+    return value
+
+
+def checked(name: str, among: Container[str], read: Callable[[str], Any], options: Object) -> Any:
+    """Return one variable. `read` templates those that `among` has."""
+    known, value = schema_of(name), None
+    wrong: list[str] = []
+    try:
+        value = with_new_names({one: plain(read(one)) for one in spellings(name, among)}).get(name)
+    except ResourceError as error:
+        wrong.append(str(error))
+    found = without_unset(known.spec(name), known.value(name, value, wrong.append))
+    if wrong and options.get("strict", True):
+        raise AnsibleLookupError(" ".join(wrong))
+    return options["default"] if "default" in options and None in (value, found) else found
+
+
+class LookupModule(LookupBase):
+    """The lookup checked."""
+
+    def run(self, terms: list[str], variables: Any = None, **kwargs: Any) -> list[Any]:
+        """Return the values."""
+        if unknown := [name for name in terms if name not in schema_of(name).options]:
+            raise AnsibleLookupError(f"{unknown[0]} is not a variable of cairn.hci; correct the name.")
+
+        def of(host: str, name: str) -> Any:
+            own = HostVariables(variables["hostvars"], host)
+            return checked(name, own.written, own.value, kwargs)
+
+        if "hosts" in kwargs:
+            return [{str(host): of(host, name) for host in kwargs["hosts"]} for name in terms]
+        if "host" in kwargs:
+            return [of(kwargs["host"], name) for name in terms]
+        return [checked(name, variables, lambda one: self._templar.template(variables[one]), kwargs) for name in terms]
