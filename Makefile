@@ -154,7 +154,7 @@ molecule: venv ## install a cluster on a separate lab, check idempotence, and ve
 	$(LIMITED) molecule test
 
 last-release: export LAB_PACKAGES ?= roles
-last-release: venv ## let the last release build a cluster, and this one take it over
+last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
 	$(LINES_OF) --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
 	$(LAB) down -i tests/acceptance/years/labs/release
 

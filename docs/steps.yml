@@ -29,7 +29,10 @@ filter:
   - disk_replacement
   - ending
   - foreign_machine
+  - import_cds
   - import_disks
+  - import_files
+  - import_notes
   - import_source
   - imported_vm
   - inventory_lines
