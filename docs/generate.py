@@ -14,6 +14,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import changelog
+import results
 import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -263,6 +265,8 @@ def files() -> dict[Path, str]:
     made = {
         ROOT / "docs/variables.md": variables_page(),
         ROOT / "docs/handbook/playbooks.md": verbs_page(),
+        ROOT / "docs/results.md": f"{MADE}\n{results.page()}",
+        ROOT / "CHANGELOG.md": f"{MADE}\n{changelog.page()}",
         ROOT / "meta/runtime.yml": runtime(),
     }
     for name, spec in roles().items():

@@ -40,7 +40,7 @@ CONTROLLER = (
         "plugin_utils/services",
         "plugin_utils/vm",
     },
-    {"action", "filter", "inventory", "lookup", "vars"},
+    {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
 
 
