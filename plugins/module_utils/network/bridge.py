@@ -173,7 +173,7 @@ def inherited(node: NodeNetwork, wanted: Object, task: Task) -> Object:
     masters = {port: node.links.get(port, {}).get("master") for port in task.below(wanted["ports"] or [])}
     for port, master in masters.items():
         sources += [port, *([master] if master in task.leaving else [])] if master != name else []
-    parts = [{"details": []} | saved] if saved else []
+    parts: list[Object] = [{"details": []} | saved] if saved else []
     parts.append(carry.layer3(node, list(dict.fromkeys(sources)), name, task))
     parts[-1]["dns"] = [server for source in sources for server in dns(node, source)]
     result: Object = {"gateway": [], "routes": [], "addresses": [], "dns": [], "details": []}
@@ -290,7 +290,7 @@ def complete(node: NodeNetwork, wanted: Object, task: Task) -> Object:
         **vlan(node, wanted, kept, task),
         "cards": cards(node, [name, *ports]),
         "client_id": kept["client_id"] if "dhcp" in layer3["addresses"] else None,
-        "given": [key for key in ("addresses", "gateway", "routes") if wanted[key] is not None],
+        "given": [key for key in ("gateway", "routes", "mtu") if wanted[key] is not None],
         "state": wanted["state"],
     }
 
@@ -305,15 +305,18 @@ def satisfied(key: str, live: Object, wanted: Object) -> bool:
     want, have = wanted[key], live[key]
     if key in {"mtu", "vlan"}:
         return want is None or want == have
-    if key == "dns":
-        return True
     if key == "bond":
         return want is None or (have is not None and all(want[k] in (None, have[k]) for k in want))
     if key == "vxlan":
         return want is None or (have is not None and unordered(have) == unordered(want))
-    if key in {"ports", "addresses", "gateway", "routes"}:
+    if key in {"gateway", "routes"}:
+        # Which of several default routes counts as the gateway depends on their metrics.
+        defaults = [{"to": "::/0" if ":" in via else "0.0.0.0/0", "via": via} for via in live["gateway"]]
+        further = [route["via"] for route in live["routes"] if route["to"].endswith("/0")]
+        return all(entry in [*have, *defaults, *further] for entry in want)
+    if key in {"ports", "addresses"}:
         return all(entry in have or entry == "auto" for entry in want)
-    return bool(want == have)
+    return key == "dns" or bool(want == have)
 
 
 def expected_files(wanted: Object) -> dict[str, str]:

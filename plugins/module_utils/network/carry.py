@@ -12,6 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 import ipaddress
+import re
 
 from ansible_collections.cairn.hci.plugins.module_utils.network import details, hooks, ifupdown, kernel, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import Section
@@ -26,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     leased_route,
     link_addresses,
     link_kind,
+    routing_hooks,
     static_addresses,
     static_routes,
 )
@@ -128,8 +130,7 @@ def owners(node: NodeNetwork, rule: Object) -> set[str]:
 
 def configuration(node: NodeNetwork, name: str) -> list[str]:
     """The commands and the lines with which a link's former configuration adds routes and rules."""
-    lines = [value for key, value in ifupdown.stanza_options(node.ifupdown, name) if key in hooks.OPTIONS]
-    found = [one for line in lines for one in hooks.effect(line, node.former.get("scripts", {})).routing]
+    found = routing_hooks(node, name)
     for title, entries in former_sections(node, name):
         words = " ".join(value for _key, value in entries)
         found += {"Route": [f"ip route add {words}"], "RoutingPolicyRule": [f"ip rule add {words}"]}.get(title, [])
@@ -140,7 +141,7 @@ def adds(node: NodeNetwork, name: str, entry: Object) -> bool:
     """Whether a link's former configuration seems to add a rule, or a route without a link."""
     is_rule = "priority" in entry
     words = [kernel.selector(entry, key) for key in ("src", "dst")] if is_rule else [entry["dst"]]
-    mine = [line for line in configuration(node, name) if (" ru" in line) == is_rule]
+    mine = [line for line in configuration(node, name) if hooks.is_rule(line) == is_rule]
     return any(all(word in line for word in words if word) for line in mine)
 
 
@@ -188,6 +189,8 @@ def settings(node: NodeNetwork, name: str) -> list[Section]:
     leased = leased_route(node, name)
     if leased and leased.get("metric", 0) != LEASE_METRIC and not former_sections(node, name):
         found.append(("DHCPv4", [("RouteMetric", str(leased.get("metric", 0)))]))
+    if not leased and any(re.search(r" (d|rep|ch)\S* default", command) for command in routing_hooks(node, name)):
+        found.append(("DHCPv4", [("UseGateway", "no")]))
     return found
 
 

@@ -1,9 +1,9 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A network change as files and two shell scripts: one applies it, one rolls it back. Pure: no I/O.
+"""A network change as files, and a shell script that applies it. Pure: no I/O.
 
-The scripts run as systemd units, so they finish whatever happens to the SSH session.
+The script runs as a systemd unit, so it finishes whatever happens to the SSH session.
 
 Private to the collection.
 """
@@ -15,15 +15,12 @@ from dataclasses import dataclass, field
 
 from ansible_collections.cairn.hci.plugins.module_utils.network import (
     carry,
-    details,
     handover,
-    ifupdown,
     kernel,
     takeover,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.network import networkd as network_networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.bridge import (
-    BOND,
     expected_files,
     harmless,
     is_a,
@@ -103,6 +100,8 @@ def removed(node: NodeNetwork, change: NetworkChange, name: str, task: Task) -> 
         change.files |= handed_back(node, name, task)
         change.deleted |= {port for port in ports if link_kind(node.links.get(port)) == "vxlan"}
         change.deleted.add(name)
+        kept = [network_networkd.kept_path(name, kind) for kind in ("netdev", "network")]
+        change.forget([path for path in kept if path in node.files])
     change.links |= {name, *ports, *network_networkd.links_below(node.files, name)}
 
 
@@ -277,143 +276,3 @@ def apply_script(change: NetworkChange, clients: list[int], module: int) -> str:
         *(["networkctl reload"] if change.deleted else []),
     ]
     return "\n".join(["#!/bin/sh", "exec 2>&1", *lines, ""])
-
-
-def bond_words(node: NodeNetwork, name: str) -> str:
-    """The options of a bond as arguments of `ip link`, except the primary, which must be a port first."""
-    words = {"lacp_rate": "lacp_rate", "hash_policy": "xmit_hash_policy", "mode": "mode", "miimon": "miimon"}
-    live = live_bond(node, name) or {}
-    # The kernel rejects an LACP rate in other modes.
-    given = {key: live.get(key) for key in BOND if key in words and (key != "lacp_rate" or live["mode"] == "802.3ad")}
-    return " ".join(f"{words[key]} {value}" for key, value in given.items() if value is not None)
-
-
-def made_lines(node: NodeNetwork, change: NetworkChange, name: str) -> list[str]:
-    """The lines that recreate a bridge, bond or VLAN as it was."""
-    link, lines = node.links[name], []
-    if name in change.rebuilt:
-        lines.append(f"link delete dev {name}")
-    if name in change.deleted and link_kind(link) == "bridge":
-        lines.append(f"link add name {name} address {link['address']} type bridge forward_delay 0")
-    if name in change.deleted | change.rebuilt and link_kind(link) == "bond":
-        lines.append(f"link add name {name} address {link['address']} type bond {bond_words(node, name)}")
-    if name in change.deleted | change.rebuilt and (vlan := live_vlan(node, name)):
-        lines.append(quote(*vlan_words(name, vlan)))
-    if info(link).get("vlan_filtering"):
-        lines.append(f"link set dev {name} type bridge vlan_filtering {info(link)['vlan_filtering']}")
-    return lines
-
-
-def live_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
-    """The lines of `ip -batch` that restore the links of a change."""
-    known = sorted(name for name in change.links if name in node.links)
-    # A VLAN comes after the link below.
-    known.sort(key=lambda name: live_vlan(node, name) is not None)
-    lines = [line for name in known for line in made_lines(node, change, name)]
-    for name in known:
-        link = node.links[name]
-        master = f"master {link['master']}" if "master" in link else "nomaster"
-        # A link must be down to join a bond.
-        lines += [f"link set dev {name} down"] if is_a(node, link.get("master", "")) == "bond" else []
-        lines.append(f"link set dev {name} {master}")
-        lines.append(f"link set dev {name} mtu {link['mtu']}")
-        lines.append(f"link set dev {name} {'up' if 'UP' in link['flags'] else 'down'}")
-        lines.append(f"address flush dev {name} scope global")
-    primaries = [
-        (name, (live_bond(node, name) or {}).get("primary")) for name in sorted(change.rebuilt | change.deleted)
-    ]
-    lines += [f"link set dev {name} type bond primary {primary}" for name, primary in primaries if primary]
-    rejecting = [route for route in kernel.static_routes(node.routes, None) if route.get("protocol") != "static"]
-    lines += [kernel.route_line("delete", route | {"protocol": "static"}) for route in rejecting]
-    # With the addresses, the kernel removes the routes of IPv4, but not those of IPv6.
-    lines += [f"route flush table all dev {name} proto static" for name in known]
-    return lines + layer3_batch(node, change)
-
-
-def layer3_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
-    """The lines of `ip -batch` that restore the addresses and routes of a change. They can be repeated."""
-    known = [node.links[name] for name in sorted(change.links) if name in node.links]
-    entries = [(link, entry) for link in known for entry in kernel.in_order(link.get("addr_info", []))]
-    lines = [kernel.address_line(link["ifname"], entry) for link, entry in entries if not entry.get("temporary")]
-    lines += kernel.route_lines(node.routes, change.links)
-    gone = [(link, entry) for link, entry in entries if kernel.lacks_prefix_route(node.routes, link, entry)]
-    return lines + [f"route delete {kernel.prefix(entry)} dev {link['ifname']} proto kernel" for link, entry in gone]
-
-
-def restore_rules(node: NodeNetwork, change: NetworkChange) -> list[str]:
-    """The commands that remove the rules in the new files, and restore the former ones."""
-    sections = [one for text in change.files.values() for one in network_networkd.parse(text or "")]
-    added = [dict(lines) for title, lines in sections if title == "RoutingPolicyRule"]
-    ours = [{"family": one["Family"][-1], "priority": one["Priority"], "protocol": "static"} for one in added]
-    return [quote(*kernel.rule_command("delete", rule)) for rule in ours] + [
-        quote(*kernel.rule_command("add", rule)) for rule in node.rules if not details.unknown_in_rule(rule)
-    ]
-
-
-@dataclass(frozen=True)
-class Saved:
-    """What a rollback needs in addition to the links.
-
-    `files` maps each path to its copy (None: the file didn't exist), `sysctls` each path to its value; `networkd` is
-    whether it was running.
-    """
-
-    directory: str
-    files: dict[str, str | None]
-    sysctls: dict[str, str]
-    networkd: bool
-
-
-def restore_live(node: NodeNetwork, change: NetworkChange, saved: Saved) -> list[str]:
-    """The commands that restore the running network."""
-    dhcp = [name for name in sorted(change.links) if ifupdown.uses_dhcp(node.ifupdown, name)]
-    stop = [
-        "systemctl stop systemd-networkd.socket systemd-networkd.service",
-        "systemctl --quiet disable systemd-networkd.service",
-    ]
-    known = sorted(change.links - change.created)
-    again = [f"networkctl reconfigure {quote(name)}" for name in known]
-    return [
-        "systemctl stop cairn-network-apply.service",
-        "systemctl daemon-reload",
-        *(["networkctl reload"] if saved.networkd else stop),
-        *(quote("ip", "link", "delete", name) for name in sorted(change.created)),
-        *(f"echo {quote(value)} >{quote(path)}" for path, value in saved.sysctls.items()),
-        f"ip -force -batch {saved.directory}/pending/live",
-        # networkd removes what isn't in its files, such as routes that were added by hand.
-        *([*again, settled(known), f"ip -force -batch {saved.directory}/pending/layer3"] if saved.networkd else []),
-        *restore_rules(node, change),
-        # In its own scope and without the lock, because the client must outlive this unit.
-        *(f"systemd-run --quiet --scope ifup --force {quote(name)} 9>&-" for name in dhcp),
-    ]
-
-
-def restore_script(node: NodeNetwork, change: NetworkChange, saved: Saved) -> str:
-    """The script that rolls the change back.
-
-    With the argument `boot`, it only restores the files, before the network comes up.
-    """
-    directory, pending = saved.directory, f"{saved.directory}/pending"
-    files = [
-        quote("cp", "-a", copy, path) if copy else quote("rm", "-f", path) for path, copy in sorted(saved.files.items())
-    ]
-    return "\n".join(
-        [
-            "#!/bin/sh",
-            "# Rolls back an unconfirmed change of this node's network. Written by cairn.hci.",
-            "exec 2>&1 9>/run/cairn-network.lock",
-            "flock 9",
-            f"test -d {pending} || exit 0",
-            *files,
-            'if [ "${1:-}" != boot ]; then',
-            *(f"  {line}" for line in restore_live(node, change, saved)),
-            "fi",
-            f"rm -rf {directory}/rolled-back",
-            f"mv {pending} {directory}/rolled-back",
-            "rm -f /etc/systemd/system/sysinit.target.wants/cairn-network-rollback-boot.service",
-            "sync",
-            'if [ "${1:-}" != boot ]; then systemctl stop --no-block cairn-network-rollback.timer; fi',
-            "exit 0",
-            "",
-        ]
-    )

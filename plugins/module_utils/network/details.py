@@ -60,7 +60,7 @@ def address(routes: list[Object], link: Object, entry: Object, carrier: str) -> 
     # rivals, so the kernel's route has to step back.
     if own and next(route for route in routes if kernel.slot(route) == kernel.slot(own)).get("gateway"):
         metric = own.get("metric", 0) + 1
-    label = entry.get("label", name)
+    label = str(entry.get("label", name))
     usual = str(ipaddress.ip_network(kernel.prefix(entry)).broadcast_address)
     given = {
         "Address": f"{entry['local']}/{entry['prefixlen']}",

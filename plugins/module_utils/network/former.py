@@ -106,9 +106,11 @@ def resolvconf() -> str | None:
     return text if "resolvconf" in os.path.realpath("/etc/resolv.conf") + text.partition("\n")[0] else None
 
 
-def read(links: dict[str, Object], texts: dict[str, str]) -> Object:
-    """What only a takeover needs to know; `texts` are ifupdown's files."""
+def read(links: dict[str, Object], texts: dict[str, str], taken: list[str]) -> Object:
+    """What only the takeover of the links `taken` needs to know; `texts` are ifupdown's files."""
     return {
+        "taken": taken,
+        "sysctl": text_files(["/etc/sysctl.conf", "/etc/sysctl.d/*.conf"]),
         "networkd": {name: found for name, link in links.items() if (found := networkd_files(link))},
         "scripts": scripts(texts),
         "up_scripts": {path: text_of(path) for path in own_up_scripts()},

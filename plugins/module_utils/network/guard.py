@@ -25,7 +25,7 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, run, succeeds
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
-from ansible_collections.cairn.hci.plugins.module_utils.network import dhcp, former, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network import dhcp, former, networkd, rollback
 from ansible_collections.cairn.hci.plugins.module_utils.network.former import text_files
 from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -172,13 +172,13 @@ def read_node(vlan: bool, wanted: Container[str] = ()) -> NodeNetwork:
     vxlans = [name for name, link in links.items() if (link.get("linkinfo") or {}).get("info_kind") == "vxlan"]
     flood = documents("bridge", "-json", "fdb", "show", expected=ANY) if vxlans else []
     files, interfaces = text_files(list(networkd.PATTERNS)), former.ifupdown_files()
-    taking = any(name in wanted and networkd.path(name, "network") not in files for name in links)
+    taken = [name for name in links if name in wanted and networkd.path(name, "network") not in files]
     return NodeNetwork(
         host=os.uname().nodename.partition(".")[0],
         links=links,
         routes=routing("route", "show", "table", "all"),
         rules=routing("-details", "rule"),
-        former=former.read(links, interfaces) if taking else {},
+        former=former.read(links, interfaces, taken) if taken else {},
         files=files,
         ifupdown=interfaces,
         ifupdown2=former.has_ifupdown2(),
@@ -230,9 +230,9 @@ def save(node: NodeNetwork, change: network_change.NetworkChange, token: str) ->
     links = sorted(change.links - change.created)
     keys = [f"/proc/sys/net/ipv6/conf/{link}/{key}" for link in links for key in SYSCTLS]
     sysctls = {key: Path(key).read_text(encoding="ascii").strip() for key in keys if Path(key).exists()}
-    state = network_change.Saved(str(STATE), saved, sysctls, is_active("systemd-networkd.service"))
-    script = network_change.restore_script(node, change, state)
-    batches = {"live": network_change.live_batch(node, change), "layer3": network_change.layer3_batch(node, change)}
+    state = rollback.Saved(str(STATE), saved, sysctls, is_active("systemd-networkd.service"))
+    script = rollback.restore_script(node, change, state)
+    batches = {"live": rollback.live_batch(node, change), "layer3": rollback.layer3_batch(node, change)}
     for name, lines in (batches | {"expected": change.expected}).items():
         (draft / name).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
     (draft / "restore").write_text(script, encoding="utf-8")

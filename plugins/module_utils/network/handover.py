@@ -15,7 +15,7 @@ import re
 
 from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.ifupdown import Line, Stanza
-from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork, link_addresses
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork, hook_effect, link_addresses
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 METHODS = frozenset({"static", "dhcp", "manual", "auto"})
@@ -38,7 +38,7 @@ WAIT = "/lib/systemd/systemd-networkd-wait-online --timeout=30 --interface="
 def stays(node: NodeNetwork, line: Line) -> bool:
     """Whether ifupdown has to keep running an option."""
     if line.key in hooks.OPTIONS:
-        return bool(hooks.effect(line.value, node.former.get("scripts", {})).other)
+        return bool(hook_effect(node, line.value).other)
     if line.key.startswith("dns-"):
         return node.former.get("resolvconf") is not None
     return not REPLACED.fullmatch(line.key)
@@ -71,10 +71,18 @@ def remains(node: NodeNetwork, stanza: Stanza) -> bool:
 
 def options(node: NodeNetwork, stanza: Stanza, items: list[Object]) -> list[str]:
     """The options of the stanza that remains. `items` are the complete options of the links that change."""
-    link = str(stanza.link)
-    own = next((item for item in items if link in (item["name"], *item["ports"])), None)
-    if not remains(node, stanza) or own is None:
+    if not remains(node, stanza):
         return []
+    link = str(stanza.link)
+    # Without an item, the link leaves its bridge or bond, or is removed.
+    alone = {
+        "name": link,
+        "type": "interface",
+        "master": None,
+        "addresses": [],
+        "mtu": node.links.get(link, {}).get("mtu"),
+    }
+    own = next((item for item in items if link in (item["name"], *item["ports"])), alone)
     above = next((item for item in items if item["name"] == own["master"]), own)
     # Hooks may need the addresses, and those of a bridge, bond or VLAN need their link.
     phase = "pre-up" if link == own["name"] and own["type"] != "interface" else "up"

@@ -13,9 +13,11 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 
-OPTIONS = frozenset({"pre-up", "up", "post-up", "pre-down", "down", "post-down"})
+UP = frozenset({"pre-up", "up", "post-up"})
+OPTIONS = UP | {"pre-down", "down", "post-down"}
 # Commands whose effect the kernel shows as an address, a route, a rule or an MTU.
 ROUTING = re.compile(
     r"ip( -\S+( inet6?)?)* (a|ad|add|addr|address|r|ro|route|ru|rule) (a|d|rep|ch|pre|f)\S*( .*)?"
@@ -29,6 +31,7 @@ IDLE = re.compile(r"(true|:|exit|sleep|set|test|\[\[?|for|case|fi|done|esac|\}|\
 LAYER3 = re.compile(
     r"\b(ip6?tables\S*|nft|arp|arping|ip( -\S+)* n\S*|dhclient|dhcpcd)\s|net[./]ipv[46][./](conf|neigh)"
 )
+WRITES = re.compile(r">>? *(?!/dev/null)[^&> ]")
 SEPARATOR = re.compile(r"&&|\|\||[;|\n]|(?<![>&])&(?!>)")
 LEADING = re.compile(r"^((if|then|else|elif|do|while|exec|!|\{|\(|(/usr)?(/bin/)?(ba)?sh( -\w+)*|[^\s(]+\)) +)*[\"'(]?")
 
@@ -45,7 +48,7 @@ def commands(text: str) -> list[str]:
     """The simple commands of a line or script."""
     code = re.sub(r"(?m)(^|\s)#.*", "", text.replace("\\\n", " "))
     parts = [LEADING.sub("", " ".join(part.split())) for part in SEPARATOR.split(code)]
-    return [part for part in parts if not IDLE.fullmatch(part)]
+    return [part for part in parts if not IDLE.fullmatch(part) or WRITES.search(part)]
 
 
 def programs(text: str) -> list[str]:
@@ -53,16 +56,24 @@ def programs(text: str) -> list[str]:
     return [command.split()[0] for command in commands(text) if command.startswith("/")]
 
 
-def effect(text: str, scripts: dict[str, str]) -> Effect:
-    """What a line or script does. `scripts` has the text of the scripts that it may run, by path."""
+def effect(text: str, scripts: dict[str, str], elsewhere: Callable[[str], bool] = lambda _command: False) -> Effect:
+    """What a line or script does.
+
+    `scripts` has the text of the scripts that it may run, by path. `elsewhere` tells whether a command is for a link
+    that isn't taken over.
+    """
     found: list[str] = []
     for command in commands(text):
         program = command.partition(" ")[0]
         found += commands(scripts[program]) if program in scripts else [command]
     short = [re.sub(r"^\S+", lambda word: os.path.basename(word[0]), command) for command in found]
-    return Effect(
-        [one for one in short if ROUTING.fullmatch(one)], [one for one in short if not ROUTING.fullmatch(one)]
-    )
+    routing = [one for one in short if ROUTING.fullmatch(one) and not elsewhere(one)]
+    return Effect(routing, [one for one in short if one not in routing])
+
+
+def is_rule(command: str) -> bool:
+    """Whether a command is `ip rule`."""
+    return re.match(r"ip( -\S+( inet6?)?)* ru", command) is not None
 
 
 def names(text: str, link: str) -> bool:

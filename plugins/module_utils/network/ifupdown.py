@@ -239,5 +239,7 @@ def disable(
                 body = body[last:]
         elif lists(stanza.head.word):
             head = without_names(stanza.head, {one for one in stanza.fields if physical(one) in names} - staying)
+            # Misplaced options would become those of the stanza before.
+            body = body if head == stanza.head.raw else [marked(line) for line in stanza.body]
         result += [head, *body]
     return "".join(result)

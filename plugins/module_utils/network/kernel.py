@@ -87,8 +87,12 @@ def is_automatic(route: Object) -> bool:
 
 def is_plain(route: Object) -> bool:
     """Whether a route is one of the main table with a single next hop, as the options of the module describe it."""
-    special = {"table", "nexthops", "from", "via", "type"} & route.keys()
-    return not special and (route["dst"] != "default" or "gateway" in route)
+    return route.keys().isdisjoint({"table", "nexthops", "from", "via", "type"})
+
+
+def is_default(route: Object) -> bool:
+    """Whether a route is one to a default gateway of the main table."""
+    return route["dst"] == "default" and "gateway" in route and is_plain(route)
 
 
 def static_routes(routes: list[Object], name: str | None) -> list[Object]:
@@ -128,7 +132,7 @@ def in_order(addresses: list[Object]) -> list[Object]:
 def address_line(name: str, entry: Object) -> str:
     """The line of `ip -batch` that restores an address, with its peer and its lifetimes."""
     peer = f" peer {entry['address']}" if "address" in entry else ""
-    words = ["address", "replace", f"{entry['local']}{peer}/{entry['prefixlen']}", "dev", name]
+    words: list[object] = ["address", "replace", f"{entry['local']}{peer}/{entry['prefixlen']}", "dev", name]
     words += [f"{key} {entry[key]}" for key in ("broadcast", "metric") if entry.get(key)]
     if entry.get("label") not in {None, name}:
         words += ["label", entry["label"]]

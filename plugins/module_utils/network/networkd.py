@@ -56,6 +56,7 @@ COMMON = {
 PATTERNS = (
     f"{DIRECTORY}/05-cairn*",
     f"{PREFIX}*.network.d/05-cairn-*.conf",
+    f"{PREFIX}*.d/50-kept.conf",
     f"{CARDS}*.link",
     WAIT_ONLINE,
 )

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Container
 from dataclasses import dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown, kernel, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, kernel, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -135,6 +136,32 @@ def is_written(node: NodeNetwork, address: str) -> bool:
     return any(re.search(rf"(?<![\w.:]){re.escape(address)}(?![\w.:])", text, re.IGNORECASE) for text in texts)
 
 
+def marks(node: NodeNetwork, names: Container[str]) -> set[str]:
+    """The words by which a command can refer to some links: their names and their gateways."""
+    hops = [hop for route in node.routes for hop in kernel.hops(route) if hop.get("dev") in names]
+    return {name for name in node.links if name in names} | {via for via in map(kernel.gateway, hops) if via}
+
+
+def hook_effect(node: NodeNetwork, text: str) -> hooks.Effect:
+    """What a hook does. What it adds to links that aren't taken over is not saved, and so counts among the others."""
+    taken = set(node.former.get("taken", node.links))
+    ours = marks(node, taken)
+    others = marks(node, node.links.keys() - taken) - ours
+
+    def elsewhere(command: str) -> bool:
+        device = set(re.findall(r"\bdev (\S+)", command))
+        own = any(word in taken or "$" in word for word in device)
+        return not hooks.is_rule(command) and not own and any(hooks.names(command, word) for word in others | device)
+
+    return hooks.effect(text, node.former.get("scripts", {}), elsewhere)
+
+
+def routing_hooks(node: NodeNetwork, name: str) -> list[str]:
+    """The commands with which a link's stanzas add or remove addresses, routes and rules at boot."""
+    lines = [value for key, value in ifupdown.stanza_options(node.ifupdown, name) if key in hooks.UP]
+    return [command for line in lines for command in hook_effect(node, line).routing]
+
+
 def static_addresses(node: NodeNetwork, name: str) -> list[Object]:
     """The addresses of a link that are neither leases nor the kernel's own."""
     entries = kernel.in_order(node.links.get(name, {}).get("addr_info", []))
@@ -163,9 +190,11 @@ def link_addresses(node: NodeNetwork, name: str) -> list[str]:
 
 def leased_route(node: NodeNetwork, name: str) -> Object | None:
     """The default route from a link's lease. ISC's client doesn't mark it."""
-    mine = [one for one in node.routes if one.get("dev") == name and one["dst"] == "default" and kernel.is_plain(one)]
+    mine = [one for one in node.routes if one.get("dev") == name and kernel.is_default(one)]
     found = [one for one in mine if kernel.family(one) == 4 and one.get("protocol", "boot") in {"dhcp", "boot"}]
-    found.sort(key=lambda one: one.get("protocol") != "dhcp")
+    written = " ".join(one for one in routing_hooks(node, name) if re.search(r" (add|rep\S*|ch\S*) default", one))
+    found = [one for one in found if one.get("protocol") == "dhcp" or not hooks.names(written, one["gateway"])]
+    found.sort(key=lambda one: (one.get("protocol") != "dhcp", one.get("metric", 0)))
     return found[0] if found and "dhcp" in link_addresses(node, name) else None
 
 
@@ -180,7 +209,7 @@ def default_routes(routes: list[Object]) -> list[Object]:
     """The first default route of each family."""
     found: dict[int, Object] = {}
     for route in routes:
-        if route["dst"] == "default" and kernel.is_plain(route):
+        if kernel.is_default(route):
             found.setdefault(kernel.family(route), route)
     return list(found.values())
 

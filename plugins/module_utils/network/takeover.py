@@ -28,11 +28,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     NodeNetwork,
     Task,
     former_sections,
+    hook_effect,
     info,
     is_foreign,
     leased_route,
     link_addresses,
     link_kind,
+    marks,
     static_addresses,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -92,18 +94,24 @@ def stanza_errors(node: NodeNetwork, name: str) -> Iterator[str]:
 def hook_errors(node: NodeNetwork, name: str, carrier: str, links: set[str]) -> Iterator[str]:
     """Hooks that would fail after the takeover of a link, or lose their effect. `links` are all links of the task."""
     every = [ifupdown.with_inherited(node.ifupdown, one) for one in ifupdown.all_stanzas(node.ifupdown) if one.link]
-    lines = [(one.link, line) for one in every for line in one.options if line.key in hooks.OPTIONS]
-    found = [(link, line, hooks.effect(line.value, node.former.get("scripts", {}))) for link, line in lines]
-    adapted = any(hooks.names(command, carrier) for _link, _line, effect in found for command in effect.other)
-    for link, line, effect in found:
-        where = f"{line.place}: this {line.word} command"
-        if link == name and effect.routing and effect.other and line.key.endswith("up"):
+    found = [
+        (one, line, hook_effect(node, line.value)) for one in every for line in one.options if line.key in hooks.UP
+    ]
+    adapted = any(hooks.names(command, carrier) for _stanza, _line, effect in found for command in effect.other)
+    words = marks(node, {name})
+    for stanza, line, effect in found:
+        where, own = f"{line.place}: this {line.word} command", stanza.link == name
+        if own and effect.routing and effect.other:
             yield (
                 f"{where}, or its script, sets addresses, routes or rules and does other things, too; remove the "
                 f"former, or give them lines of their own ({TAKEN})"
             )
-        stale = [*([] if adapted else effect.other), *([] if link in links else effect.routing)]
-        if moves(node, name, carrier) and any(hooks.needs_addresses(one, name, own=link == name) for one in stale):
+        if (stanza.kept or stanza.link not in links) and any(
+            hooks.names(one, word) for one in effect.routing for word in words
+        ):
+            yield f"{where} of {stanza.link} sets addresses, routes or rules for {name}; remove it ({TAKEN})"
+        stale = any(hooks.needs_addresses(command, name, own=own) for command in effect.other)
+        if stale and moves(node, name, carrier) and not adapted:
             yield f"{where} names {name}, whose addresses move to {carrier}; add the same for {carrier}, or remove it"
 
 
@@ -192,6 +200,13 @@ def link_warnings(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
         yield f"ifupdown keeps running these at boot, from a stanza with the method manual: {', '.join(kept)}.{moved}"
     if any(handover.leased_servers(node, stanza) for stanza in stanzas):
         yield f"resolvconf keeps the present name servers of {name}; install systemd-resolved to follow those of DHCP."
+    for path, text in node.former.get("sysctl", {}).items() if moves(node, name, carrier) else []:
+        lines = " ".join(hooks.commands(text))
+        if hooks.names(lines, name) and not hooks.names(lines, carrier):
+            yield f"{path} has settings for {name}, whose addresses move to {carrier}; add the same for {carrier}."
+    written = {key for _title, entries in former_sections(node, name) for key, _value in entries}
+    if written & {"Address", "DHCP"} and not link_addresses(node, name):
+        yield f"{name} has none of the addresses in its former files, so they aren't kept; list them in addresses."
     for one in node.links[name].get("addr_info", []):
         if one["family"] == "inet6" and one.get("dynamic") and not one.get("temporary") and "ff:fe" not in one["local"]:
             yield f"{one['local']} isn't derived from the MAC, and may change; to keep it, list it in addresses."
@@ -206,6 +221,8 @@ def warnings(node: NodeNetwork, wanted: Object, task: Task) -> list[str]:
     found: list[str] = []
     for link in taken(node, wanted):
         found += link_warnings(node, link, task.carrier(name))
+        if "mtu" not in wanted["given"] and wanted["mtu"] not in {None, node.links[link]["mtu"]}:
+            found.append(f"the MTU of {link} changes to {wanted['mtu']}, like that of the others; set mtu to choose.")
         gone = [] if wanted["master"] else dropped(node, link, wanted, task)
         found += (
             [f"{link} loses {', '.join(gone)}, with its routes; to keep it, add 'keep' to addresses."] if gone else []

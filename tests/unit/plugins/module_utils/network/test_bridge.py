@@ -7,13 +7,14 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, networkd, rollback
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
 from ansible_collections.cairn.hci.plugins.module_utils.network import checks as network_checks
+from ansible_collections.cairn.hci.plugins.module_utils.network.state import NodeNetwork, Task
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 Object = dict[str, Any]
-NONE, GONE = bridge.Task(), bridge.Task(leaving=frozenset({"lan"}))
+NONE, GONE = Task(), Task(leaving=frozenset({"lan"}))
 MAC = "52:54:00:00:00:01"
 INTERFACES = "auto eno1\niface eno1 inet static\n  address 192.0.2.11/24\n  gateway 192.0.2.1\n"
 
@@ -44,7 +45,7 @@ def wanted(name: str = "lan", **options: Any) -> Object:
 
 ADDRESSES = [static("192.0.2.11/24"), static("2001:db8::11/64")]
 DEFAULT = {"dst": "default", "gateway": "192.0.2.1"}
-FRESH = bridge.NodeNetwork(
+FRESH = NodeNetwork(
     host="node1",
     links={"lo": link("lo"), "eno1": link("eno1", addr_info=ADDRESSES), "eno2": link("eno2")},
     routes=[DEFAULT | {"dev": "eno1"}, {"dst": "10.0.0.0/8", "gateway": "192.0.2.9", "dev": "eno1"}],
@@ -52,7 +53,7 @@ FRESH = bridge.NodeNetwork(
 )
 
 
-def converged(node: bridge.NodeNetwork, options: Object) -> bridge.NodeNetwork:
+def converged(node: NodeNetwork, options: Object) -> NodeNetwork:
     """The node after `options` (complete) were applied."""
     name = options["name"]
     links = dict(node.links)
@@ -68,7 +69,7 @@ def converged(node: bridge.NodeNetwork, options: Object) -> bridge.NodeNetwork:
     return replace(node, links=links, routes=routes, files=networkd.network_files(options))
 
 
-def plan(node: bridge.NodeNetwork, item: Object) -> dict[str, tuple[Any, Any]]:
+def plan(node: NodeNetwork, item: Object) -> dict[str, tuple[Any, Any]]:
     full = item if item["state"] == "absent" else bridge.complete(node, item, NONE)
     changes = bridge.plan(node, bridge.to_dict(node, item["name"]), full)
     return {change.field: (change.before, change.after) for change in changes}
@@ -118,7 +119,7 @@ def test_plans_of_a_bridge_that_is_there(options: Object, changes: Any) -> None:
         (FRESH, wanted("eno2", type="interface", addresses=["10.0.0.1/24"]), False),
     ],
 )
-def test_whether_a_change_interrupts_anything(node: bridge.NodeNetwork, item: Object, used: bool) -> None:
+def test_whether_a_change_interrupts_anything(node: NodeNetwork, item: Object, used: bool) -> None:
     full = bridge.complete(node, item, NONE)
     changes = bridge.plan(node, bridge.to_dict(node, item["name"]), full)
     assert changes
@@ -176,7 +177,7 @@ def test_an_address_belongs_to_one_link() -> None:
     """The storage network moves from the bridge to a card of its own."""
     before = bridge.complete(FRESH, wanted(ports=["eno1"], addresses=["keep", "10.10.0.1/24"]), NONE)
     items = [wanted(ports=["eno1"]), wanted("eno2", type="interface", addresses=["keep", "10.10.0.1/24"])]
-    lan, card = (bridge.complete(converged(FRESH, before), item, bridge.Task.of(items)) for item in items)
+    lan, card = (bridge.complete(converged(FRESH, before), item, Task.of(items)) for item in items)
     assert (lan["addresses"], card["addresses"]) == (LAN["addresses"], ["10.10.0.1/24"])
 
 
@@ -224,9 +225,9 @@ JOINED = wanted("bond0", type="bond", ports=["eno1", "eno2"])
 TASK = [JOINED, wanted(ports=["bond0"])]
 
 
-def bonded() -> tuple[bridge.NodeNetwork, list[Object]]:
+def bonded() -> tuple[NodeNetwork, list[Object]]:
     """A node whose bridge is on a bond, and the complete options of both."""
-    task = bridge.Task.of(TASK)
+    task = Task.of(TASK)
     bond, lan = (bridge.complete(FRESH, item, task) for item in TASK)
     node = converged(converged(FRESH, bond), lan)
     data = {"mode": "active-backup", "miimon": 100, "xmit_hash_policy": "layer2", "ad_lacp_rate": "slow"}
@@ -262,13 +263,13 @@ def test_plans_of_a_bond_that_is_there(options: Object, changes: set[str]) -> No
 
 
 def test_an_interface_goes_from_a_bridge_into_its_bond() -> None:
-    task = bridge.Task.of(TASK)
+    task = Task.of(TASK)
     items = [bridge.complete(READY, item, task) for item in TASK]
     assert items[1]["addresses"] == LAN["addresses"]
     change = network_change.make_change(READY, items, task)
     assert change.created == {"bond0"}
     assert "Bond=bond0" in (change.files[networkd.path("eno1", "network")] or "")
-    assert "link set dev eno1 master lan" in network_change.live_batch(READY, change)
+    assert "link set dev eno1 master lan" in rollback.live_batch(READY, change)
     for item in TASK:
         network_checks.check(READY, item, task, network_checks.released(READY, TASK))
 
@@ -281,7 +282,7 @@ def test_another_mode_recreates_a_bond_and_the_rollback_restores_it() -> None:
     script = network_change.apply_script(change, [], 1)
     assert "networkctl reconfigure eno1" in script
     assert "networkctl reconfigure bond0" not in script
-    lines = network_change.live_batch(node, change)
+    lines = rollback.live_batch(node, change)
     made = lines.index(
         f"link add name bond0 address {MAC} type bond mode active-backup miimon 100 xmit_hash_policy layer2"
     )
@@ -291,7 +292,7 @@ def test_another_mode_recreates_a_bond_and_the_rollback_restores_it() -> None:
 def test_a_bridge_and_its_bond_that_go_together_give_the_addresses_to_the_interface() -> None:
     node, _items = bonded()
     items = [wanted(state="absent"), wanted("bond0", type="bond", state="absent")]
-    change = network_change.make_change(node, items, bridge.Task.of(items))
+    change = network_change.make_change(node, items, Task.of(items))
     assert "Address=192.0.2.11/24" in (change.files[networkd.path("eno1", "network")] or "")
     assert change.deleted == {"lan", "bond0"}
 
@@ -299,7 +300,7 @@ def test_a_bridge_and_its_bond_that_go_together_give_the_addresses_to_the_interf
 def test_a_bond_that_leaves_its_bridge_takes_the_address_of_storage() -> None:
     node, _items = bonded()
     items = [wanted("bond0", type="bond", addresses=["10.10.0.1/24"]), wanted(ports=[])]
-    task = bridge.Task.of(items)
+    task = Task.of(items)
     change = network_change.make_change(node, [bridge.complete(node, item, task) for item in items], task)
     assert "Address=10.10.0.1/24" in (change.files[networkd.path("bond0", "network")] or "")
 
@@ -318,8 +319,8 @@ def test_a_link_that_would_not_be_there_after_the_next_start_is_refused(case: st
     text = "iface eno1.10 inet static\n  address 192.0.2.7/24\niface bond0 inet manual\n  bond-slaves eno1 eno2\n"
     node = replace(FRESH, links=links, ifupdown={"/etc/network/interfaces": text})
     with pytest.raises(ResourceError, match=re.escape(message)):
-        network_checks.check(node, item, bridge.Task.of([item]), set())
-    network_checks.check(replace(node, ifupdown={}), item, bridge.Task.of([item]), set())
+        network_checks.check(node, item, Task.of([item]), set())
+    network_checks.check(replace(node, ifupdown={}), item, Task.of([item]), set())
 
 
 BAD_BONDS: dict[str, tuple[Object, str]] = {
@@ -343,7 +344,7 @@ def test_bad_bonds_are_one_sentence_each(case: str) -> None:
     node, _items = bonded()
     item = wanted(**{"name": "bond0", "type": "bond"} | options)
     with pytest.raises(ResourceError) as caught:
-        network_checks.check(node, item, bridge.Task.of([item]), set())
+        network_checks.check(node, item, Task.of([item]), set())
     assert message in str(caught.value)
     assert str(caught.value).startswith(f"node1: bond {item['name']}: ")
 
@@ -351,7 +352,7 @@ def test_bad_bonds_are_one_sentence_each(case: str) -> None:
 SAN = wanted("san", type="vlan", vlan={"id": 20, "interface": "lan"}, addresses=["10.10.0.1/24"])
 
 
-def tagged() -> bridge.NodeNetwork:
+def tagged() -> NodeNetwork:
     """A node whose bridge lan has a VLAN."""
     full = bridge.complete(READY, SAN, NONE)
     node = converged(READY, full)
@@ -385,7 +386,7 @@ def test_a_new_vlan_takes_nothing_from_the_link_below_but_may_interrupt_it() -> 
 
 @pytest.mark.parametrize("aware", [False, True])
 def test_a_vlan_aware_bridge_is_a_member_of_its_own_vlans(aware: bool) -> None:
-    task = bridge.Task.of([wanted(ports=["eno1"], vlan_aware=aware), SAN])
+    task = Task.of([wanted(ports=["eno1"], vlan_aware=aware), SAN])
     assert bridge.complete(READY, SAN, task)["filtered"] is aware
 
 
@@ -393,7 +394,7 @@ def test_another_id_recreates_a_vlan_and_the_rollback_restores_it() -> None:
     node, item = tagged(), SAN | {"vlan": {"id": 21, "interface": "lan"}}
     change = network_change.make_change(node, [bridge.complete(node, item, NONE)], NONE)
     assert change.before == ["ip link delete dev san", "ip link add link lan name san type vlan id 21"]
-    lines = network_change.live_batch(node, change)
+    lines = rollback.live_batch(node, change)
     assert lines.index("link delete dev san") < lines.index("link add link lan name san type vlan id 20")
 
 
@@ -426,7 +427,7 @@ def test_bad_vlans_are_one_sentence_each(case: str) -> None:
     options, message = BAD_VLANS[case]
     item = SAN | {"name": "new"} | options
     with pytest.raises(ResourceError) as caught:
-        network_checks.check(tagged(), item, bridge.Task.of([item]), set())
+        network_checks.check(tagged(), item, Task.of([item]), set())
     assert message in str(caught.value)
     assert all(line.startswith(f"node1: vlan {item['name']}: ") for line in str(caught.value).splitlines())
 
@@ -435,7 +436,7 @@ def test_a_link_with_a_vlan_is_not_removed() -> None:
     with pytest.raises(ResourceError, match="can't be removed, because it carries san; remove that first"):
         network_checks.check(tagged(), wanted(state="absent"), GONE, set())
     both = [wanted(state="absent"), SAN | {"state": "absent"}]
-    network_checks.check(tagged(), both[0], bridge.Task.of(both), set())
+    network_checks.check(tagged(), both[0], Task.of(both), set())
 
 
 def test_a_vlan_is_not_removed_while_it_is_an_uplink() -> None:
@@ -447,7 +448,7 @@ def test_a_vlan_is_not_removed_while_it_is_an_uplink() -> None:
 
 def test_a_kernel_without_vlans_is_refused() -> None:
     with pytest.raises(ResourceError, match="CONFIG_VLAN_8021Q"):
-        network_checks.check(replace(READY, vlans=False), SAN, bridge.Task.of([SAN]), set())
+        network_checks.check(replace(READY, vlans=False), SAN, Task.of([SAN]), set())
 
 
 def test_what_we_created_must_stay_declared() -> None:
@@ -532,13 +533,13 @@ def test_a_removed_bridge_gives_its_addresses_back() -> None:
     assert change.files[networkd.path("lan", "network")] is None
     assert "Address=192.0.2.11/24" in (change.files[networkd.path("eno1", "network")] or "")
     assert change.deleted == {"lan"}
-    both = network_change.make_change(READY, [wanted(state="absent")], bridge.Task(leaving=frozenset({"lan", "eno1"})))
+    both = network_change.make_change(READY, [wanted(state="absent")], Task(leaving=frozenset({"lan", "eno1"})))
     assert both.files[networkd.path("eno1", "network")] is None
 
 
 def test_the_rollback_restores_addresses_before_the_routes_that_need_them() -> None:
     change = network_change.make_change(FRESH, [LAN], NONE)
-    lines = network_change.live_batch(FRESH, change)
+    lines = rollback.live_batch(FRESH, change)
     assert lines[0] == "link set dev eno1 nomaster"
     address, default = "address replace 192.0.2.11/24 dev eno1", "route replace default via 192.0.2.1 dev eno1"
     assert lines.index(address) < lines.index(default)
@@ -546,10 +547,8 @@ def test_the_rollback_restores_addresses_before_the_routes_that_need_them() -> N
 
 def test_the_rollback_of_a_boot_touches_files_only() -> None:
     change = network_change.make_change(FRESH, [LAN], NONE)
-    saved = network_change.Saved(
-        "/state", {"/etc/network/interfaces": "/state/pending/file.0", "/new": None}, {}, False
-    )
-    script = network_change.restore_script(FRESH, change, saved)
+    saved = rollback.Saved("/state", {"/etc/network/interfaces": "/state/pending/file.0", "/new": None}, {}, False)
+    script = rollback.restore_script(FRESH, change, saved)
     files, live = script.split("!= boot ]; then", 1)
     assert "cp -a /state/pending/file.0 /etc/network/interfaces" in files
     assert "rm -f /new" in files
@@ -561,4 +560,4 @@ def test_a_renamed_overlay_does_not_take_the_tunnel_from_its_vms() -> None:
     node = replace(FRESH, links=FRESH.links | {"vxlan100": {"master": "blue"}})
     item = wanted("green", vxlan={"id": 100, "local": "10.10.0.1", "remotes": ["10.10.0.2"], "port": 4789})
     with pytest.raises(ResourceError, match="VNI 100 already belongs to blue"):
-        network_checks.check(node, item, bridge.Task.of([item]), set())
+        network_checks.check(node, item, Task.of([item]), set())

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.network import ifupdown
+from ansible_collections.cairn.hci.plugins.module_utils.network import former, guard, hooks, ifupdown
 
 STOCK = """\
 source /etc/network/interfaces.d/*
@@ -63,3 +65,85 @@ def test_who_uses_dhcp(name: str, dhcp: bool) -> None:
 
 def test_name_servers_of_a_link() -> None:
     assert ifupdown.resolvconf_servers({"f": STOCK}, "eno1") == ["192.0.2.53", "192.0.2.54"]
+
+
+def test_tabs_line_ends_continuations_and_templates_are_read():
+    text = "iface base inet static\r\n\tmtu 9000\r\n# note \\\niface\teno1 inet inherits base\r\n\tdns_search a \\\n b"
+    assert ifupdown.stanza_options({"f": text}, "eno1") == [
+        ("method", "inet static"),
+        ("mtu", "9000"),
+        ("dns-search", "a  b"),
+    ]
+
+
+def test_includes_are_followed_as_ifupdown_follows_them(tmp_path):
+    files = {
+        "interfaces": "source-directory d\nsource interfaces\n",
+        "d/site": "source ../deep/*.conf\n",
+        "d/site.bak": "",
+        "d/site~": "",
+        "deep/uplink.conf": "",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text)
+    found = former.ifupdown_files(str(tmp_path / "interfaces"))
+    assert list(found) == [str(tmp_path / name) for name in ("interfaces", "d/site", "deep/uplink.conf")]
+
+
+def test_a_file_keeps_its_bytes_and_its_permissions(tmp_path):
+    path = tmp_path / "interfaces"
+    path.write_bytes(b"# B\xfcro\r\niface eno1 inet dhcp\r\n")
+    path.chmod(0o600)
+    guard.replace_file(str(path), ifupdown.disable(former.text_of(str(path)), {"eno1"}))
+    assert path.read_bytes() == b"# B\xfcro\r\n#cairn.hci# iface eno1 inet dhcp\r\n"
+    assert path.stat().st_mode & 0o777 == 0o600
+
+
+STARTS = (
+    "iface eno1",
+    "iface eno1:0",
+    "iface eno2",
+    "iface",
+    "auto",
+    "allow-hotplug",
+    "mapping",
+    "source",
+    "up",
+    "#",
+    "",
+)
+WORDS = (
+    "eno1",
+    "eno2",
+    "inet",
+    "inet dhcp",
+    "inherits",
+    "inherits eno1",
+    "a=b",
+    "/e*=",
+    "'",
+    "\udcfc",
+    "\0",
+    "ip r a",
+    ";",
+)
+ENDS = ("\n", "\n", "\n", "\r\n", " \\\n", "\\\r\n", "\\", "\n\t", "\x0c")
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_any_text_is_read_and_only_the_link_is_disabled(seed):
+    chance = random.Random(seed)
+    for _round in range(200):
+        rows = [[chance.choice(STARTS), *chance.choices(WORDS, k=chance.randrange(4))] for _row in range(8)]
+        text = "".join(chance.choice(" \t").join(row) + chance.choice(ENDS) for row in rows)
+        stanzas, after = ifupdown.stanzas(text), ifupdown.disable(text, {"eno1"})
+        assert "".join(line.raw for one in stanzas for line in (one.head, *one.body)) == text
+        assert ifupdown.stanza_options({"f": after}, "eno1") == []
+        assert ifupdown.disable(after, {"eno1"}) == after
+        assert all(
+            pattern in text.replace("\\\n", "").replace("\\\r\n", "") for pattern, _folder in ifupdown.includes(text)
+        )
+        assert all(command for command in hooks.effect(text, {}).other)
+        if not ifupdown.indirections({"f": text}, "eno1"):
+            assert ifupdown.stanza_options({"f": after}, "eno2") == ifupdown.stanza_options({"f": text}, "eno2")
