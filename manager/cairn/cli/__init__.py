@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import os
 import sys
+from typing import Annotated
 
 import typer
 
+from cairn import __version__
 from cairn.cli import changes, login, node, verbs, vm
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
@@ -17,10 +19,23 @@ from cairn.cli.config import connect
 from cairn.errors import Refused
 
 
+def show_version(asked: bool) -> None:
+    """Print the version and end, if that was asked for."""
+    if asked:
+        typer.echo(f"cairn {__version__}")
+        raise typer.Exit
+
+
+Version = Annotated[bool, typer.Option("--version", help="Show the version.", callback=show_version, is_eager=True)]
+
+
+def options(_version: Version = False) -> None:
+    """Look at a cairn.hci cluster, and change it."""
+
+
 def build(words: list[str]) -> typer.Typer:
     """Return the command. The manager is only asked for its verbs if the user's words need them."""
-    text = "Look at a cairn.hci cluster, and change it."
-    app = typer.Typer(help=text, no_args_is_help=True, pretty_exceptions_enable=False)
+    app = typer.Typer(callback=options, no_args_is_help=True, pretty_exceptions_enable=False)
     app.command()(bootstrap)
     login.add_to(app)
     app.add_typer(vm.app, name="vm")

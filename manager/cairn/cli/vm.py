@@ -2,33 +2,22 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated
 
 import typer
-import yaml
 
 from cairn.cli import console
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
 from cairn.cli.follow import consent, follow, power
 from cairn.cli.names import VmName, VmNames, node_names
-from cairn.errors import Refused
+from cairn.cli.settings import read
 from cairn.models import Edit, Run, Setting, Vm, VmDetails
 
 app = typer.Typer(help="Virtual machines.", no_args_is_help=True)
 Settings = Annotated[list[str], typer.Argument(metavar="SETTING=VALUE...", help="As in the inventory: vm_memory=8GiB.")]
 Group = Annotated[str, typer.Option(help="The group of the inventory that the VM belongs to.")]
 Node = Annotated[str, typer.Option("--to", help="The default is Pacemaker's choice.", autocompletion=node_names)]
-
-
-def read(settings: list[str]) -> dict[str, Any]:
-    """Read settings as YAML, like the inventory. An empty value returns to the default."""
-    if wrong := [text for text in settings if "=" not in text]:
-        raise Refused(f"{wrong[0]}: write SETTING=VALUE, for example vm_memory=8GiB.")
-    try:
-        return {name: yaml.safe_load(value) for name, _other, value in (text.partition("=") for text in settings)}
-    except yaml.YAMLError as error:
-        raise Refused(f"This is not YAML: {error}.") from error
 
 
 @command(app, "list")

@@ -1,19 +1,25 @@
-"""Serve console and API."""
+"""The command cairn-manager. A laptop has it, too, but without the packages that the server needs."""
 
 from __future__ import annotations
 
+import argparse
 import sys
+from importlib import import_module
+from typing import TYPE_CHECKING, cast
 
-import uvicorn
-from fastapi import FastAPI
-
-from cairn.server.app import create_app
+from cairn import __version__
+from cairn.errors import Refused
 from cairn.server.settings import Settings, load
+
+if TYPE_CHECKING:
+    import uvicorn
+    from fastapi import FastAPI
 
 
 def web_server(app: FastAPI, settings: Settings) -> uvicorn.Server:
     """Return the server. Without a certificate, it only listens for a proxy on this machine."""
-    config = uvicorn.Config(
+    library = import_module("uvicorn")
+    config = library.Config(
         app,
         host=settings.listen if settings.certificate else "127.0.0.1",
         port=settings.port,
@@ -27,13 +33,31 @@ def web_server(app: FastAPI, settings: Settings) -> uvicorn.Server:
     if config.ssl:
         # The client of websockets can lose its request if its other thread reads a session ticket at that moment.
         config.ssl.num_tickets = 0
-    return uvicorn.Server(config)
+    return cast("uvicorn.Server", library.Server(config))
+
+
+def advice(missing: str) -> str:
+    """Return what to install for a module that is missing."""
+    if missing.startswith("ansible_collections"):
+        return "cairn-manager needs the collection cairn.hci; install it, and add its collections folder to PYTHONPATH."
+    return (
+        f"cairn-manager needs the Python module {missing}; install the server's packages with "
+        "pip install './manager[server]' in a clone of cairn.hci. On a cluster, site.yml installs the manager."
+    )
 
 
 def main() -> None:
     """Run the server."""
+    parser = argparse.ArgumentParser("cairn-manager", description="Serve the console and the API of a cluster.")
+    parser.add_argument("--version", action="version", version=f"%(prog)s {__version__}")
+    parser.parse_args()
     settings = load()
-    server = web_server(create_app(settings), settings)
+    try:
+        server = web_server(import_module("cairn.server.app").create_app(settings), settings)
+    except ModuleNotFoundError as error:
+        sys.exit(advice(error.name or ""))
+    except Refused as error:
+        sys.exit(str(error))
     server.run()
     sys.exit(not server.started)
 

@@ -63,7 +63,7 @@ def bring(tmp_path: Path, reader: Reader) -> Bring:
         for name, text in ({"debian-13.qcow2": "QFI" + "x" * (1 << 20)} | files).items():
             path = tmp_path / "laptop" / name
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(text.encode())
+            path.write_bytes(text.encode(errors="surrogateescape"))
         settings = Settings(home=tmp_path / "home", collections=ROOT / "collections")
         adopt(settings, tmp_path / "laptop")
         found = Inventory(settings)

@@ -44,7 +44,7 @@ PLACES: dict[str, tuple[dict[str, str], str, str]] = {
     "JSON": (
         {"hosts": "vms: {hosts: {web1: }}\n", "host_vars/web1.json": '{\n  "vm_vcpus": 2,\n  "vm_memory": "2GiB"\n}\n'},
         "host_vars/web1.json",
-        '{\n  "vm_vcpus": 2,\n  "vm_memory": 4GiB\n}\n',
+        '{\n  "vm_vcpus": 2,\n  "vm_memory": "4GiB"\n}\n',
     ),
 }
 # What can't be edited, and why.

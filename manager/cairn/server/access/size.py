@@ -1,29 +1,42 @@
-"""Nobody can fill the memory with a large request, not even before the login."""
+"""Nobody can fill the memory or the stack with a request, not even before the login."""
 
 from __future__ import annotations
+
+import json
 
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-MOST = 1 << 20  # bytes
+from cairn.limits import REQUEST_BYTES, TOO_DEEP, flaw
+
+
+def flaw_in(body: bytearray) -> str:
+    """Return why the manager can't take a request's JSON, if so. Whether it is JSON at all, FastAPI says."""
+    try:
+        return flaw(json.loads(body))
+    except RecursionError:
+        return TOO_DEEP
+    except ValueError:
+        return ""
 
 
 class SmallRequests:
-    """Stop reading a request that is larger than any of ours."""
+    """Stop reading a request that exceeds a limit."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass a request on."""
-        size = 0
+        body = bytearray()
 
         async def take() -> Message:
-            nonlocal size
             message = await receive()
-            size += len(message.get("body", b""))
-            if size > MOST:
-                raise HTTPException(413, "The request is too large")
+            body.extend(message.get("body", b""))
+            if len(body) > REQUEST_BYTES:
+                raise HTTPException(413, f"The request is too large; the limit is {REQUEST_BYTES >> 20} MiB")
+            if scope["path"].startswith("/api/") and not message.get("more_body") and (why := flaw_in(body)):
+                raise HTTPException(422, f"The request {why}")
             return message
 
         await self._app(scope, take if scope["type"] == "http" else receive, send)

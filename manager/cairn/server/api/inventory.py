@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from fastapi import APIRouter
 from pydantic import Field
 
-from cairn.errors import Missing
-from cairn.models import Change, Edit, Networks, Proposal, Run, Setting, User
+from cairn.errors import Missing, Refused
+from cairn.limits import EDITS
+from cairn.models import Change, Edit, Networks, Problem, Proposal, Run, Setting, User
 from cairn.server.access import CurrentUser, change_for, check_change, check_edits, check_vm
 from cairn.server.api.common import Everything, Limit, VmName
 from cairn.server.cluster.picture.networks import networks
@@ -51,6 +52,9 @@ def changes(parts: Parts, user: CurrentUser, limit: Limit = 100) -> list[Change]
 @router.post("/changes", status_code=201)
 def propose(proposal: StrictProposal, parts: Parts, user: CurrentUser) -> Change:
     """Propose a change: nothing happens yet. The answer has the diff, and soon what the change will do."""
+    if len(proposal.edits) > EDITS:
+        text = f"The request has {len(proposal.edits):,} edits, and the limit is {EDITS:,}; make several changes."
+        raise Refused(Problem(text=text, field="edits"))
     check_edits(parts.users, user, proposal.edits)
     return _show(user, parts.changes.propose(proposal.edits, user, proposal.title or None))
 

@@ -99,6 +99,7 @@ class Changes:
             through=through,
             diff=self.inventory.diff(draft.before.commit, commit),
             problems=draft.problems,
+            warnings=list(draft.warnings),
             reverts=reverts.id if reverts else "",
             pushed=bool(reverts and reverts.pushed),
         )
@@ -186,6 +187,7 @@ class Changes:
         draft = self.inventory.draft(record.edits, head)
         commit, through = self._write(draft, record.title, user)
         fields: dict[str, Any] = {"base": head, "commit": commit, "through": through, "overtaken": bool(touched)}
+        fields["warnings"] = list(draft.warnings)
         if not touched:
             return record.model_copy(update=fields | {"diff": self.inventory.diff(head, commit)})
         fields |= {"title": draft.title, "diff": self.inventory.diff(head, commit)}

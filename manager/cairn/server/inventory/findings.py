@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
+from cairn.errors import Refused
 from cairn.models import Edit, Problem
 from cairn.server.sentences import explain
 
@@ -18,6 +19,7 @@ class Finding:
 
     text: str
     hosts: Sequence[str] = ()
+    fatal: bool = False  # the inventory can't be read, so it declares nothing
 
     @property
     def marks(self) -> set[tuple[str, str]]:
@@ -30,9 +32,24 @@ def tell(text: str, hosts: Sequence[str]) -> Problem:
     return explain(f"{some(hosts)}: {text}" if hosts else text)
 
 
+def check_read(findings: Iterable[Finding]) -> None:
+    """Raise Refused if an inventory could not be read."""
+    if reasons := [finding.text for finding in findings if finding.fatal]:
+        raise Refused(*reasons)
+
+
+def check_lines(findings: Iterable[Finding]) -> None:
+    """Raise Refused if a mistake in a line is why. What the manager lacks, such as a vault's password, is none."""
+    check_read(finding for finding in findings if re.search(r", line \d+: ", finding.text))
+
+
 def added(before: Iterable[Finding], after: Iterable[Finding], own: Collection[str] = ()) -> Iterator[Problem]:
-    """Yield what an edit has made worse: a problem for each of its `own` hosts, and one for all others together."""
-    known = {mark for finding in before for mark in finding.marks}
+    """Yield what an edit has made worse: a problem for each of its `own` hosts, and one for all others together.
+
+    That an inventory can't be read always counts, because it hides all other problems.
+    """
+    known = {mark for finding in before if not finding.fatal for mark in finding.marks}
+    own = set(own)
     for finding in after:
         hosts = [host for host, _other in sorted(finding.marks - known)]
         for host in hosts:
@@ -45,7 +62,9 @@ def added(before: Iterable[Finding], after: Iterable[Finding], own: Collection[s
 def locate(problem: Problem, edits: Iterable[Edit]) -> Problem:
     """Find the host and the field of a problem that concerns several hosts, such as an address that two have."""
     for edit in edits:
-        if not problem.about and re.search(rf"(?<![\w.-]){re.escape(edit.host)}(?![\w-])", problem.text):
+        if problem.about or edit.host not in problem.text:
+            continue
+        if re.search(rf"(?<![\w.-]){re.escape(edit.host)}(?![\w-])", problem.text):
             named = (name for name, value in edit.settings.items() if str(value) and str(value) in problem.text)
             return problem.model_copy(update={"about": edit.host, "field": problem.field or next(named, "")})
     return problem

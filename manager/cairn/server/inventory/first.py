@@ -12,25 +12,29 @@ from __future__ import annotations
 
 import shutil
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from cairn.errors import Conflict
+from cairn.errors import Conflict, Refused
+from cairn.limits import FILE_BYTES, too_large
+from cairn.server.data import open_data
 from cairn.server.inventory.copies import Copies
+from cairn.server.inventory.files.layout import EXTENSIONS, is_part
+from cairn.server.inventory.findings import check_lines
 from cairn.server.inventory.git import MAIN, Git
 from cairn.server.inventory.history import APPLIED
+from cairn.server.inventory.inventory import Inventory
 from cairn.server.settings import Settings, load
 
 # How the log of the main branch calls such a commit. The folder's digest follows, by which the next run recognizes it.
 WHY = "run of site.yml"
-MOST = 1 << 20  # bytes of a file in git
 KEYS = (b"PRIVATE KEY-----", b"PuTTY-User-Key-File")
 
 
 def reason(size: int, start: bytes) -> str:
     """Return what a file is that doesn't belong in git; empty if it does."""
-    if size > MOST:
-        return "large file"
+    if size > FILE_BYTES:
+        return f"file of more than {FILE_BYTES >> 20} MiB"
     return "private key" if any(key in start[:4096] for key in KEYS) else ""
 
 
@@ -47,11 +51,38 @@ def find(folder: Path) -> Iterator[Path]:
             yield path
 
 
-def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = "", *flags: str) -> dict[str, str]:
-    """Commit a folder. Return the files that were left out, and why.
+def check_sizes(settings: Settings, files: Mapping[str, Path]) -> None:
+    """Raise Refused if a file with hosts or variables is too large. An image in the inventory's folder is none."""
+    for name, path in files.items():
+        if path.stat().st_size > FILE_BYTES and is_part(name, settings.inventory):
+            with path.open("rb") as file:
+                if path.suffix in (*EXTENSIONS, ".ini") and b"\0" not in file.read(FILE_BYTES):
+                    raise Refused(too_large(name))
+
+
+def check_syntax(settings: Settings, commit: str) -> None:
+    """Raise Refused if Ansible can read only a part of a commit."""
+    inventory = Inventory(settings)
+    try:
+        findings = inventory.declared(commit).findings
+    finally:
+        inventory.reader.close()
+    check_lines(findings)
+
+
+def adopt(
+    settings: Settings,
+    folder: Path,
+    who: str = "cairn",
+    digest: str = "",
+    *flags: str,
+    check: Callable[[Settings, str], None] | None = None,
+) -> dict[str, str]:
+    """Commit a folder, if the commit passes the `check`. Return the files that were left out, and why.
 
     Raise Conflict if people have changed the inventory here, unless the run is to `undo` that.
     """
+    open_data(settings.home)
     git = Git(settings.home / "inventory.git")
     git.create()
     head = git.head()
@@ -62,6 +93,7 @@ def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = ""
     ):
         raise Conflict("The inventory was changed in the console or by a push since the last run from elsewhere.")
     files = {str(path.relative_to(folder)): path for path in find(folder)}
+    check_sizes(settings, files)
     left_out = {name: why for name, path in files.items() if (why := why_not(path))}
     for name in left_out:
         place = settings.home / "files" / name
@@ -72,10 +104,24 @@ def adopt(settings: Settings, folder: Path, who: str = "cairn", digest: str = ""
     content |= {name: path.read_bytes() for name, path in files.items() if name not in left_out}
     title = f"The inventory with which {who} ran site.yml" if parent else "The inventory, as it was before the manager"
     note = f"{WHY} {digest}" + (APPLIED if "applied" in flags else "")
-    git.move(git.write(parent, content, title, who, settings.home / "index"), head, note, who)
+    commit = git.write(parent, content, title, who, settings.home / "index")
+    if check:
+        check(settings, commit)
+    git.move(commit, head, note, who)
     return left_out
 
 
+def main() -> str | None:
+    """Adopt the folder that the arguments name. Return why not, if so."""
+    settings = load()
+    try:
+        left_out = adopt(settings, Path(sys.argv[1]), *sys.argv[2:], check=check_syntax)
+    except Refused as error:
+        return str(error)
+    for file, what in left_out.items():
+        print(f"{file} is a {what}, so it is not in git, but in {settings.home}/files.")
+    return None
+
+
 if __name__ == "__main__":
-    for file, what in adopt(load(), Path(sys.argv[1]), *sys.argv[2:]).items():
-        print(f"{file} is a {what}, so it is not in git, but in {load().home}/files.")
+    sys.exit(main())

@@ -11,7 +11,7 @@ from pathlib import Path
 from pydantic import BaseModel
 
 from cairn.errors import Missing
-from cairn.models import Change, ChangeState, Edit, Problem
+from cairn.models import Change, ChangeState, Edit, Effect, Problem
 from cairn.private import write_private
 from cairn.server.inventory.git import MAIN, Git
 
@@ -34,6 +34,7 @@ class Record(BaseModel):
     through: str = ""  # what to run instead of the commit: a VM is removed before its lines are
     diff: str = ""
     problems: list[Problem] = []
+    warnings: list[Effect] = []  # what its edits take out of the files, such as a template
     check: str = ""  # the run that predicts it
     run: str = ""  # the run that applies it
     merged: bool = False  # the main branch has it

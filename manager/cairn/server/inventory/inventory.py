@@ -14,12 +14,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import with_new_names
 
 from cairn.errors import Conflict, Refused
-from cairn.models import Change, Edit, Problem, User
+from cairn.limits import FILE_BYTES, flaw, too_large
+from cairn.models import Change, Edit, Effect, Problem, User
+from cairn.server.data import open_data
 from cairn.server.inventory.declared import Declared, understand
 from cairn.server.inventory.diff import diff
 from cairn.server.inventory.files.edits import Editor
 from cairn.server.inventory.files.layout import Layout
-from cairn.server.inventory.findings import Finding, added, locate
+from cairn.server.inventory.findings import Finding, added, check_lines, check_read, locate
 from cairn.server.inventory.git import Git
 from cairn.server.inventory.history import History
 from cairn.server.inventory.pushes import describe
@@ -29,6 +31,7 @@ from cairn.server.inventory.secrets import Secrets
 from cairn.server.inventory.trees import Trees
 from cairn.server.inventory.words import title_of
 from cairn.server.settings import Settings
+from cairn.values import for_json
 
 KEPT = 16  # commits whose declarations stay in memory
 
@@ -46,6 +49,7 @@ class Draft:
     before: Declared
     after: Declared
     secrets: Secrets
+    warnings: Sequence[Effect] = ()
 
     @property
     def title(self) -> str:
@@ -63,6 +67,9 @@ class Draft:
             if edit.new and not now and not problems:
                 text = f"{edit.host}: the group {edit.group} is not part of vms or nodes; choose another one."
                 problems.append(Problem(text=text, about=edit.host))
+            if edit.remove and now:
+                text = f"{edit.host} is also in a range, or in a part of the inventory that can't be edited here."
+                problems.append(Problem(text=f"{text} Remove it there.", about=edit.host))
             for name, value in self.secrets.hide(edit.settings).items():
                 if name in now and value is not None and name not in known and self._differ(name, now[name], value):
                     text = (
@@ -76,10 +83,29 @@ class Draft:
         return str(self.after.lean(name, one)) != str(self.after.lean(name, other))
 
 
+def understood(edit: Edit) -> Edit:
+    """Return an edit with today's names, in the types of JSON. Raise Refused for a value that can't be written."""
+    for name, value in edit.settings.items():
+        if why := flaw(value):
+            raise Refused(Problem(text=f"{edit.host}: {name} {why}.", about=edit.host, field=name))
+    try:
+        return edit.model_copy(update={"settings": for_json(with_new_names(edit.settings))})
+    except ResourceError as error:
+        raise Refused(str(error)) from None
+
+
+def check_sizes(files: Mapping[str, str | None]) -> None:
+    """Raise Refused for a file that nobody could push any more."""
+    for name, text in files.items():
+        if text and len(text.encode(errors="surrogateescape")) > FILE_BYTES:
+            raise Refused(f"With this change, {too_large(name)}")
+
+
 class Inventory:
     """Reads, edits and commits. People push to the same repository."""
 
     def __init__(self, settings: Settings) -> None:
+        open_data(settings.home)
         self.settings = settings
         self.git = Git(settings.home / "inventory.git")
         self.git.create()
@@ -110,7 +136,8 @@ class Inventory:
         return up_to_date(self, commit)
 
     def tree(self, commit: str) -> Path:
-        """Return a folder with the files of a commit, to run playbooks from."""
+        """Return a folder with the files of a commit, to run playbooks from. Raise Refused if a line is unreadable."""
+        check_lines(self.declared(commit).findings)
         return self._trees.get(self.git.commit(commit))
 
     def declared(self, commit: str | None = None) -> Declared:
@@ -144,7 +171,9 @@ class Inventory:
             return self.git.read(there[name]).decode(errors="surrogateescape") if new is None else new
 
         gone = {name for name, text in files.items() if text is None}
-        return Layout(names - gone, read, self.settings.inventory)
+        outside = dict.fromkeys(self._trees.others(), "is not in git, because it is large or has a private key")
+        outside |= {name: "is a link" for name, blob in there.items() if not blob.is_file}
+        return Layout(names - gone, read, self.settings.inventory, outside)
 
     def _read(self, commit: str, files: Mapping[str, str | None]) -> Declared:
         """Return what a commit declares, with `files` in place of its own."""
@@ -152,28 +181,31 @@ class Inventory:
             answer = self.reader.read(self._trees.get(commit), files)
             findings = [Finding(one["text"], one["hosts"]) for one in answer["problems"]]
         except Refused as error:
-            answer, findings = {"hosts": {}, "groups": {}}, [Finding(problem.text) for problem in error.problems]
+            answer, findings = {"hosts": {}, "groups": {}}, [Finding(one.text, fatal=True) for one in error.problems]
         return understand(answer, commit, self._layout(commit, files), self.reader.specs(), findings)
 
     # -- edits
 
     def draft(self, edits: Sequence[Edit], base: str | None = None) -> Draft:
         """Return edits as they would be written. Raise Refused if that's impossible."""
-        try:
-            edits = [edit.model_copy(update={"settings": with_new_names(edit.settings)}) for edit in edits]
-        except ResourceError as error:
-            raise Refused(str(error)) from None
+        edits = [understood(edit) for edit in edits]
         before = self.declared(base)
-        files = Editor(before).apply(edits)
+        check_read(before.findings)
+        editor = Editor(before)
+        files = editor.apply(edits)
         if files and all(before.is_power(edit) for edit in edits):  # A stop shouldn't wait for Ansible.
+            check_sizes(files)
             after = before.with_power(edits, self._layout(before.commit, files))
-            return Draft(edits, files, before, after, self.secrets)
-        return self.draft_files(edits, files, base)
+            return Draft(edits, files, before, after, self.secrets, editor.warnings)
+        return dataclasses.replace(self.draft_files(edits, files, base), warnings=editor.warnings)
 
     def draft_files(self, edits: Sequence[Edit], files: Mapping[str, str | None], base: str | None = None) -> Draft:
-        """Return new texts of files as a draft."""
+        """Return new texts of files as a draft. Raise Refused if the inventory could then not be read."""
+        check_sizes(files)
         before = self.declared(base)
-        return Draft(edits, files, before, self._read(before.commit, files) if files else before, self.secrets)
+        after = self._read(before.commit, files) if files else before
+        check_read(after.findings)
+        return Draft(edits, files, before, after, self.secrets)
 
     def preview(self, edits: Sequence[Edit]) -> tuple[str, list[Problem]]:
         """Return the diff of edits, and what is wrong with them. Nothing is written."""

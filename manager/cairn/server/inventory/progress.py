@@ -27,7 +27,7 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         return "site", {}, about
     if replaced := [edit.host for edit in record.edits if edit.replaced]:
         return "replace_node", {"node": replaced}, about
-    states = {edit.settings.get("vm_power") for edit in record.edits if set(edit.settings) == {"vm_power"}}
+    states = {str(edit.settings["vm_power"]) for edit in record.edits if set(edit.settings) == {"vm_power"}}
     plain = not any(edit.new or edit.remove or edit.whole_group for edit in record.edits)
     plain = plain and all(set(edit.settings) == {"vm_power"} for edit in record.edits)
     if plain and len(states) == 1 and states <= POWER.keys():
@@ -44,7 +44,11 @@ def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bo
     problems = [*record.problems, *(latest.problems if latest else [])]
     if record.merged and state in (ChangeState.FAILED, ChangeState.READY):
         problems.append(Problem(text=f"{HALF} Apply it{' again' if run else ''}, or revert it."))
-    more = {"effects": list(_effects(record, latest)), "problems": problems, "run": latest.id if latest else ""}
+    more = {
+        "effects": [*record.warnings, *_effects(record, latest)],
+        "problems": problems,
+        "run": latest.id if latest else "",
+    }
     return record.as_change(state).model_copy(update=more)
 
 

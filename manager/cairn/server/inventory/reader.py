@@ -24,6 +24,7 @@ START = """
 import sys
 from ansible.plugins.loader import init_plugin_loader
 init_plugin_loader([sys.argv[1]])
+sys.path.insert(0, sys.argv[3])
 with open(sys.argv[2], encoding="utf-8") as worker:
     exec(compile(worker.read(), worker.name, "exec"))
 """
@@ -59,8 +60,8 @@ class Reader:
             except (OSError, ValueError) as error:
                 self._stop()
                 raise Unavailable("The inventory could not be read; see the manager's journal.") from error
-        if "error" in found:
-            raise Refused(found["error"])
+        if "errors" in found:
+            raise Refused(*found["errors"])
         return found
 
     def specs(self) -> dict[str, Any]:
@@ -83,11 +84,13 @@ class Reader:
             "HOME": os.environ.get("HOME", str(self.settings.home)),
             "LC_ALL": "C.UTF-8",
             "ANSIBLE_CONFIG": str(CONFIG),
+            "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "false",  # The worker says it, with file and line.
             "ANSIBLE_LOCAL_TEMP": str(self.settings.home / "inventory/ansible"),
             **({"ANSIBLE_VAULT_PASSWORD_FILE": str(vault)} if vault.exists() and vault.stat().st_size > 1 else {}),
         }
+        places = (self.settings.collections.resolve(), WORKER, WORKER.parents[3])
         self._process = process = subprocess.Popen(
-            [sys.executable, "-P", "-c", START, str(self.settings.collections.resolve()), str(WORKER)],
+            [sys.executable, "-P", "-c", START, *map(str, places)],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             env=environment,

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator
+from contextlib import closing
 from pathlib import Path
 
 from cairn.errors import Refused
+from cairn.limits import FILE_BYTES, too_large
 from cairn.models import Problem
 from cairn.server.inventory.findings import added
 from cairn.server.inventory.first import reason
@@ -33,7 +35,9 @@ def check_push(inventory: Inventory, old: str, new: str) -> list[Problem]:
 def unwanted(inventory: Inventory, new: str) -> Iterator[Problem]:
     """Yield the new files that don't belong in git, where they would stay for ever."""
     for path, size, content in inventory.git.added(new):
-        if why := reason(size, content):
+        if size > FILE_BYTES and path == inventory.settings.inventory:
+            yield Problem(text=too_large(path), about=path)
+        elif why := reason(size, content):
             text = f"{path} is a {why}, which doesn't belong in git; remove it from all commits."
             yield Problem(text=text, about=path)
 
@@ -50,13 +54,12 @@ def check(inventory: Inventory, lines: Iterable[str]) -> Iterator[str]:
 
 def main() -> int:
     """Return 1 to refuse the push. The only argument is another file with the settings, if there is one."""
-    inventory = Inventory(load(*map(Path, sys.argv[1:])))
     try:
-        found = list(check(inventory, sys.stdin))
+        inventory = Inventory(load(*map(Path, sys.argv[1:])))
+        with closing(inventory.reader):
+            found = list(check(inventory, sys.stdin))
     except Refused as error:
         found = [problem.text for problem in error.problems]
-    finally:
-        inventory.reader.close()
     for text in found:
         print(text)
     if found:

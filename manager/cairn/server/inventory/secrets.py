@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
-from cairn.server.inventory.files.document import LOADER
+from cairn.server.inventory.files.document import CannotEdit, parse
 
 HIDDEN = "secret"
 # These say nothing, whatever their names, such as cloud-init's lock_passwd.
@@ -19,7 +19,7 @@ NAME = re.compile(
     r"(.*[_-])?((ch)?pass(word|wd|phrase)?|secret|token|credentials?|(private|api|secret|access)[_-]?key)s?", re.I
 )
 # For files that are not YAML, such as inventories in INI format.
-LINE = re.compile(r"(?i)([\w-]*(?:pass(?:word|wd|phrase)?|secret|token|private_key|api_key)s?[\"']?\s*[=:]\s*)(\S.*)")
+LINE = re.compile(r"(?i)((?:pass(?:word|wd|phrase)?|secret|token|private_key|api_key)s?[\"']?\s*[=:]\s*)(\S.*)")
 COMMENT = re.compile(r"(^|\s)#.*")
 VAULT = "$ANSIBLE_VAULT"
 
@@ -51,18 +51,21 @@ class Secrets:
         if text.startswith(VAULT):
             return ["(encrypted)" for _other in text.splitlines()]
         try:
-            root = yaml.compose(text, LOADER)
-        except yaml.YAMLError:
-            root = None
-        if not isinstance(root, yaml.MappingNode | yaml.SequenceNode):
+            document = parse(text)
+        except CannotEdit:
+            document = None
+        if not document or not isinstance(document.root, yaml.CollectionNode):
             return [LINE.sub(rf"\1{HIDDEN}", line) for line in text.split("\n")]
-        found = sorted({(node.start_mark.index, node.end_mark.index) for node in self._find(root, set())}, reverse=True)
-        for start, end in found:
-            whole = text[start:end]
-            # Each line stays, so that the diff still knows it.
-            kept = "\n".join([HIDDEN, *(f"  {HIDDEN}" for _other in range(whole.rstrip().count("\n")))])
-            text = text[:start] + kept + whole[len(whole.rstrip()) :] + text[end:]
-        return [COMMENT.sub(lambda found: LINE.sub(rf"\1{HIDDEN}", found[0]), line) for line in text.split("\n")]
+        parts, done = [document.mark], 0
+        spans = {(node.start_mark.index, node.end_mark.index) for node in self._find(document.root, set())}
+        for start, end in sorted(spans):
+            if start >= done:
+                whole = document.text[start:end].rstrip()
+                # Each line stays, so that the diff still knows it.
+                parts += [document.text[done:start], HIDDEN, f"\n  {HIDDEN}" * whole.count("\n")]
+                done = start + len(whole)
+        lines = "".join([*parts, document.text[done:]]).split("\n")
+        return [COMMENT.sub(lambda found: LINE.sub(rf"\1{HIDDEN}", found[0]), line) for line in lines]
 
     def _find(self, node: yaml.Node, seen: set[int]) -> Iterator[yaml.Node]:
         """Yield the values to hide."""

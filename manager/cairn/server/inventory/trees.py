@@ -42,14 +42,18 @@ class Trees:
         """Return the path of a file that only this thread uses."""
         return self.folder / f"scratch-{os.getpid()}-{threading.get_ident()}"
 
+    def others(self) -> list[str]:
+        """Return the files that are too large or too secret for git."""
+        folder = self.home / "files"
+        return [str(path.relative_to(folder)) for path in folder.rglob("*") if path.is_file()]
+
     def _add_others(self, tree: Path) -> None:
-        """Put the files that are too large or too secret for git in their places."""
-        others = self.home / "files"
-        for path in others.rglob("*"):
-            place = tree / path.relative_to(others)
-            if path.is_file() and not os.path.lexists(place):
+        """Put them in their places."""
+        for name in self.others():
+            place = tree / name
+            if not os.path.lexists(place):
                 place.parent.mkdir(parents=True, exist_ok=True)
-                place.symlink_to(path)
+                place.symlink_to(self.home / "files" / name)
 
     def _clean_up(self) -> None:
         """Remove what nobody has used for a week."""

@@ -11,6 +11,7 @@ import re
 import shutil
 import sys
 import tempfile
+import traceback
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import cache
@@ -18,6 +19,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+import yaml
 from ansible import constants
 from ansible.cli import CLI
 from ansible.errors import AnsibleError
@@ -29,8 +31,12 @@ from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.action.preflight import ActionModule
 from ansible_collections.cairn.hci.plugins.plugin_utils.controller import plain, schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import files_of, unread
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from jinja2 import Environment, TemplateError, meta
+
+from cairn.limits import FILE_BYTES, BeyondLimit, check_yaml
+from cairn.values import for_json
 
 # The cluster may have the image, which then needs no file. Only the nodes know.
 NO_FILE = re.compile(r"vm_images\.[^ ]+: there is no file ")
@@ -64,6 +70,7 @@ class Loader(DataLoader):
         """Return the content of a file."""
         with open(file_name, "rb") as file:
             whole = is_encrypted(file.read(32))
+        check_limits(file_name)
         try:
             found = super().load_from_file(file_name, cache=cache, **(options | {"unsafe": True}))
         except AnsibleVaultError:
@@ -119,6 +126,16 @@ class Values(HostVarsVars):
                     yield from self.sources(other, seen)
 
 
+@cache
+def check_limits(file: str) -> None:
+    """Raise AnsibleError for a file that would crash the parser, or keep it busy for ever."""
+    with suppress(OSError, yaml.YAMLError), open(file, "rb") as opened:
+        try:
+            check_yaml(yaml.parse(opened.read(FILE_BYTES), getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+        except BeyondLimit as error:
+            raise AnsibleError(f"{file}, {error}") from None
+
+
 def strings(value: Any) -> Iterator[str]:
     """Yield the texts in a value."""
     if isinstance(value, str | EncryptedString):
@@ -147,7 +164,12 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
     lay_out(question, root)
     loader = Loader()
     CLI.setup_vault_secrets(loader, vault_ids=list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False)
-    found = InventoryManager(loader, sources=[str(root / question["inventory"])])
+    sources = [str(root / question["inventory"])]
+    for file in files_of(sources):
+        check_limits(file)
+    found = InventoryManager(loader, sources=sources)
+    if errors := unread(found):
+        return {"errors": hide(errors, loader.secrets)}
     groups = found.get_groups_dict()
     variables = {"hostvars": Hosts(found, VariableManager(loader, found), loader), "groups": groups}
     # A node without facts is one that the checks know nothing about.
@@ -159,7 +181,7 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
     machines = {**inventory.vms, **inventory.nodes}
     hosts = {name: {"values": dict(describe(one)), "groups": order(found, name)} for name, one in machines.items()}
     module.check(inventory, problems, variables)
-    return {"groups": groups, **hide({"hosts": hosts, "problems": problems.listed()}, loader.secrets)}
+    return {"groups": groups, **hide(for_json({"hosts": hosts, "problems": problems.listed()}), loader.secrets)}
 
 
 def hide(value: Any, secrets: set[str]) -> Any:
@@ -183,7 +205,7 @@ def lay_out(question: Mapping[str, Any], root: Path) -> None:
         path.unlink(missing_ok=True)
         if text is not None:
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text, encoding="utf-8", newline="")
+            path.write_text(text, encoding="utf-8", errors="surrogateescape", newline="")
 
 
 def describe(machine: Any) -> Iterator[tuple[str, Any]]:
@@ -207,8 +229,26 @@ def reply(question: Mapping[str, Any], specs: DataLoader) -> str:
         try:
             found = answer(question, root, specs)
         except AnsibleError as error:
-            found = {"error": " ".join(str(error).split())}
-        return json.dumps(found, ensure_ascii=False).replace(f"{root}/", "")
+            found = {"errors": [located(error)]}
+        except (TypeError, ValueError, LookupError, AttributeError, ArithmeticError, RecursionError) as error:
+            traceback.print_exc()  # Its message may quote a secret, so only the journal gets it.
+            found = {
+                "errors": [f"This inventory can't be checked ({type(error).__name__}); see the manager's journal."]
+            }
+        return json.dumps(for_json(found), ensure_ascii=False).replace(f"{root}/", "")
+
+
+def located(error: AnsibleError) -> str:
+    """Return an error of Ansible with its file and line, if it or one of its causes knows them."""
+    text = " ".join(str(error).split())
+    cause: BaseException | None = error
+    while cause:
+        origin = getattr(cause, "obj", None)
+        if path := getattr(origin, "path", None):
+            line = getattr(origin, "line_num", None)
+            return f"{path}{f', line {line}' if line else ''}: {text}"
+        cause = cause.__cause__ or cause.__context__
+    return text
 
 
 def serve() -> None:

@@ -2,15 +2,24 @@
 
 from __future__ import annotations
 
+import json
 import re
-from functools import lru_cache
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import cached_property, lru_cache
 from typing import Any
 
 import yaml
 
+from cairn.limits import check_yaml
+
 Path = tuple[str | int, ...]
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 ALIAS = re.compile(r"\s*:\s*(\*[^\s,\[\]{}]+)")
+BOM = "\ufeff"
+# What Ansible reads, but libyaml doesn't: bytes that aren't UTF-8, and the halves in which JSON escapes an emoji.
+NO_UTF8 = re.compile("[\ud800-\udfff]")
+HALF = re.compile(r"\\u[dD][89a-fA-F]")
 
 
 class CannotEdit(Exception):
@@ -21,16 +30,42 @@ class CannotEdit(Exception):
 
 
 class Document:
-    """A YAML file with the positions of everything in it."""
+    """A YAML or JSON file with the positions of everything in it. They count from after the byte order mark."""
 
     def __init__(self, text: str) -> None:
-        self.text = text
+        self.text = text.removeprefix(BOM)
+        self.mark = BOM if text.startswith(BOM) else ""
+        self._entries: dict[yaml.Node, dict[str, list[int]]] = {}
+        readable = NO_UTF8.sub("\ufffd", HALF.sub(r"\\uE0", self.text) if self.is_json else self.text)
         try:
-            self.root = yaml.compose(text, LOADER)
+            check_yaml(yaml.parse(readable, LOADER))
+            self.root = yaml.compose(readable, LOADER)
         except yaml.YAMLError as error:
             mark = getattr(error, "problem_mark", None)
             where = f"line {mark.line + 1}: " if mark else ""
             raise CannotEdit(None, f"{where}{getattr(error, 'problem', None) or error}") from error
+
+    @cached_property
+    def is_json(self) -> bool:
+        """Whether the file is JSON, which other programs may read, too."""
+        try:
+            return isinstance(json.loads(self.text), dict)
+        except (ValueError, RecursionError):
+            return False
+
+    def numbers(self, node: yaml.Node | None, key: str | int) -> list[int]:
+        """Return which pairs of a dictionary have a key."""
+        if not isinstance(node, yaml.MappingNode):
+            return []
+        if node not in self._entries:
+            self._entries[node] = {}
+            for number, (name, _other) in enumerate(node.value):
+                self._entries[node].setdefault(name_of(name), []).append(number)
+        return self._entries[node].get(str(key), [])
+
+    def entries(self, node: yaml.Node | None, key: str | int) -> list[tuple[yaml.Node, yaml.Node]]:
+        """Return the pairs of a dictionary that have a key."""
+        return [node.value[number] for number in self.numbers(node, key)] if node else []
 
     def pair(self, path: Path) -> tuple[yaml.Node | None, yaml.Node] | None:
         """Return the key and the value at a path; None if there is nothing. Of two equal keys, the last one counts."""
@@ -40,7 +75,7 @@ class Document:
             if isinstance(node, yaml.SequenceNode) and isinstance(step, int):
                 key, node = None, node.value[step]
                 continue
-            found = entries(node, step)
+            found = self.entries(node, step)
             if not found:
                 return None
             key, node = found[-1]
@@ -50,7 +85,7 @@ class Document:
         """Raise CannotEdit if a key on the way is defined twice."""
         for length, step in enumerate(path):
             found = self.pair(path[:length])
-            if found and len(same := entries(found[1], step)) > 1:
+            if found and len(same := self.entries(found[1], step)) > 1:
                 raise CannotEdit(same[1][0], f"{step} is defined twice; remove one.")
 
     def is_alias(self, key: yaml.Node | None, value: yaml.Node) -> bool:
@@ -68,7 +103,7 @@ class Document:
         if isinstance(value, yaml.ScalarNode):
             if value.style in ("|", ">"):
                 return start, self.line_break(end)
-            return (start, end) if start < end else (len(self.text[:end].rstrip(" \t")), end)
+            return (start, end) if start < end else (self.blank_start(end), end)
         if isinstance(value, yaml.MappingNode) and not value.flow_style:
             return start, self.span(*value.value[-1])[1]
         if isinstance(value, yaml.SequenceNode) and not value.flow_style:
@@ -82,29 +117,32 @@ class Document:
             raise CannotEdit(node, "this list ends with a reference.")
         return self.span(None, last)[1]
 
+    def blank_start(self, end: int) -> int:
+        """Return where the spaces before a position begin."""
+        while end and self.text[end - 1] in " \t":
+            end -= 1
+        return end
+
+    def begins_line(self, position: int) -> bool:
+        """Whether only spaces stand before a position in its line."""
+        start = self.blank_start(position)
+        return not start or self.text[start - 1] == "\n"
+
     def line_break(self, end: int) -> int:
         """Return where the line break before a position begins."""
-        if self.text[:end].endswith("\r\n"):
+        if self.text.endswith("\r\n", 0, end):
             return end - 2
-        return end - 1 if self.text[:end].endswith("\n") else end
+        return end - 1 if self.text.endswith("\n", 0, end) else end
 
     def line_end(self, position: int) -> int:
         """Return the end of a line, before its line break."""
         end = self.text.find("\n", position)
         return len(self.text) if end < 0 else self.line_break(end + 1)
 
-    def line_start(self, position: int) -> int:
-        """Return the start of a line."""
-        return self.text.rfind("\n", 0, position) + 1
-
-    @property
+    @cached_property
     def newline(self) -> str:
         """How lines end in this file."""
         return "\r\n" if "\r\n" in self.text else "\n"
-
-    def replace(self, start: int, end: int, new: str) -> str:
-        """Return the text with another part."""
-        return self.text[:start] + new + self.text[end:]
 
 
 @lru_cache(maxsize=8)
@@ -113,10 +151,26 @@ def parse(text: str) -> Document:
     return Document(text)
 
 
-def entries(node: yaml.Node | None, key: str | int) -> list[tuple[yaml.Node, yaml.Node]]:
-    """Return the pairs of a dictionary that have a key."""
-    pairs = node.value if isinstance(node, yaml.MappingNode) else []
-    return [pair for pair in pairs if isinstance(pair[0], yaml.ScalarNode) and pair[0].value == str(key)]
+def name_of(key: yaml.Node) -> str:
+    """Return a key as Ansible's variables have it: `on` is True, and 0x10 is 16."""
+    if not isinstance(key, yaml.ScalarNode):
+        return ""
+    if key.tag.endswith((":bool", ":int", ":float", ":null")):
+        with suppress(ValueError, LookupError):
+            return str(yaml.constructor.SafeConstructor().construct_object(key))
+    return str(key.value)
+
+
+def pairs(node: yaml.Node | None) -> list[tuple[yaml.Node, yaml.Node]]:
+    """Return the keys and values of a dictionary; none if it is something else."""
+    return node.value if isinstance(node, yaml.MappingNode) else []
+
+
+def nodes_in(node: yaml.Node) -> Iterator[yaml.Node]:
+    """Yield a value and all values in it."""
+    yield node
+    for item in node.value if isinstance(node, yaml.SequenceNode) else [value for _other, value in pairs(node)]:
+        yield from nodes_in(item)
 
 
 def is_empty(node: yaml.Node) -> bool:

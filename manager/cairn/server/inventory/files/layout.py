@@ -5,18 +5,21 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 import yaml
 
 from cairn.server.inventory.files.compare import load
-from cairn.server.inventory.files.document import CannotEdit, Document, Path, entries, parse
+from cairn.server.inventory.files.document import CannotEdit, Document, Path, name_of, pairs, parse
 from cairn.server.inventory.secrets import HIDDEN
+from cairn.values import for_json
 
 # Ansible takes these for something else than a part of an inventory folder.
-IGNORED = (".bak", ".cfg", ".ini", ".md", ".orig", ".pyc", ".retry", ".rst", ".swp", ".txt", "~")
+IGNORED = (".bak", ".cfg", ".md", ".orig", ".pyc", ".pyo", ".retry", ".rpm", ".rst", ".swp", ".txt", "~")
+VARIABLES = ("group_vars", "host_vars")
 EXTENSIONS = ("", ".yml", ".yaml", ".json")
 RANGE = re.compile(r"\[[0-9a-zA-Z]+:[0-9a-zA-Z]+(:[0-9]+)?\]")
 
@@ -37,6 +40,7 @@ class Layout:
     names: Collection[str]
     read: Callable[[str], str]
     inventory: str
+    outside: Mapping[str, str] = field(default_factory=dict)  # the files that aren't in git, with what they are
     hosts: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
     members: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
     variables: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
@@ -45,22 +49,23 @@ class Layout:
     def __post_init__(self) -> None:
         """Find hosts and groups in the inventory's own files."""
         for file in self.sources():
-            document = self.document(file)
-            if document and isinstance(document.root, yaml.MappingNode):
-                for key, value in document.root.value:
-                    self._add_group(file, (), key, value)
+            if document := self.document(file):
+                for key, value in pairs(document.root):
+                    self._add_group(document, Place(file, (name_of(key),)), value)
 
     def sources(self) -> list[str]:
         """Return the inventory's file, or those in its folder."""
-        if self.inventory in self.names:
-            return [self.inventory]
-        inside = [name for name in self.names if posixpath.dirname(name) == self.folder]
-        return sorted(name for name in inside if not name.endswith(IGNORED) and posixpath.basename(name)[0] != ".")
+        return self._sources
+
+    @cached_property
+    def _sources(self) -> list[str]:
+        return sorted(name for name in self.names if is_source(name, self.inventory))
 
     @property
     def folder(self) -> str:
         """The folder that has group_vars and host_vars."""
-        return posixpath.dirname(self.inventory) if self.inventory in self.names else self.inventory.strip("/.")
+        is_file = self.inventory in self.names or self.inventory in self.outside
+        return posixpath.dirname(self.inventory) if is_file else self.inventory.strip("/.")
 
     def document(self, file: str) -> Document | None:
         """Return a file with its positions; None if it isn't there or isn't YAML."""
@@ -71,48 +76,62 @@ class Layout:
         except CannotEdit:
             return None
 
-    def _add_group(self, file: str, above: Path, key: yaml.Node, node: yaml.Node) -> None:
-        path = (*above, key.value)
-        self.groups.add(key.value)
-        for name, found in (("hosts", self.members), ("vars", self.variables)):
-            if entries(node, name):
-                found[key.value].append(Place(file, (*path, name), key.value))
-        for _other, hosts in entries(node, "hosts"):
-            for host, _other in hosts.value if isinstance(hosts, yaml.MappingNode) else []:
-                self.hosts[host.value].append(Place(file, (*path, "hosts", host.value)))
-        for _other, children in entries(node, "children"):
-            for child, value in children.value if isinstance(children, yaml.MappingNode) else []:
-                self._add_group(file, (*path, "children"), child, value)
+    def _add_group(self, document: Document, group: Place, node: yaml.Node) -> None:
+        file, path, name = group.file, group.path, str(group.path[-1])
+        self.groups.add(name)
+        for part, found in (("hosts", self.members), ("vars", self.variables)):
+            if document.entries(node, part):
+                found[name].append(Place(file, (*path, part), name))
+        for _other, hosts in document.entries(node, "hosts"):
+            for host, _other in pairs(hosts):
+                self.hosts[name_of(host)].append(Place(file, (*path, "hosts", name_of(host))))
+        for _other, children in document.entries(node, "children"):
+            for child, value in pairs(children):
+                self._add_group(document, Place(file, (*path, "children", name_of(child))), value)
+
+    @cached_property
+    def _folders(self) -> dict[str, list[str]]:
+        """The files in each folder and below it, without hidden ones."""
+        found = defaultdict(list)
+        for name in sorted(name for name in self.names if "/." not in name):
+            for slash in re.finditer("/", name):
+                found[name[: slash.start()]].append(name)
+        return found
 
     def files(self, kind: str, name: str) -> list[Place]:
         """Return the files in host_vars or group_vars, the most important one last."""
         group = name if kind == "group_vars" else ""
         base = posixpath.join(self.folder, kind, name)
-        folder = sorted(file for file in self.names if file.startswith(f"{base}/") and "/." not in file)
-        if folder:
+        if folder := self._folders.get(base):
             return [Place(file, (), group) for file in folder if posixpath.splitext(file)[1] in EXTENSIONS]
         return [Place(base + extension, (), group) for extension in EXTENSIONS if base + extension in self.names][:1]
 
     def own(self, host: str) -> list[Place]:
         """Return all places that may set variables for a host or a group alone, the most important one last."""
-        if host in self.groups and host not in self.hosts:
+        if (host in self.groups or self.files("group_vars", host)) and host not in self.hosts:
             return [*self.variables.get(host, []), *self.files("group_vars", host)]
         return [*self.hosts.get(host, []), *self.files("host_vars", host)]
 
     def values(self, place: Place) -> dict[str, Any]:
         """Return what a place sets. What Ansible only reads while it runs, such as an encrypted value, is a secret."""
-        found = load(self.read(place.file)) if self.document(place.file) else None
+        try:
+            found = load(self.read(place.file))
+        except CannotEdit:
+            return {}
         for step in place.path:
             found = found.get(step) if isinstance(found, dict) else None
         return {str(name): plain(value) for name, value in found.items()} if isinstance(found, dict) else {}
 
     def range_of(self, host: str) -> list[Place]:
         """Return the places that define a host by a range, such as web[1:3]."""
+        return [place for pattern, places in self._ranges if pattern.fullmatch(host) for place in places]
+
+    @cached_property
+    def _ranges(self) -> list[tuple[re.Pattern[str], list[Place]]]:
         return [
-            place
+            (re.compile("[0-9a-zA-Z]+".join(map(re.escape, _parts(pattern)))), places)
             for pattern, places in self.hosts.items()
-            if RANGE.search(pattern) and re.fullmatch("[0-9a-zA-Z]+".join(map(re.escape, _parts(pattern))), host)
-            for place in places
+            if RANGE.search(pattern)
         ]
 
     def keys(self, place: Place) -> dict[str, int]:
@@ -129,13 +148,28 @@ class Layout:
         return {name: (place, line) for place in places for name, line in self.keys(place).items()}
 
 
+def is_source(name: str, inventory: str) -> bool:
+    """Whether Ansible reads hosts and groups from a file: it is the inventory, or in its folder or one below."""
+    folder = inventory.strip("/.")
+    if name == inventory or (folder and not name.startswith(f"{folder}/")):
+        return name == inventory
+    parts = name.removeprefix(f"{folder}/").split("/")
+    return not any(part in (*VARIABLES, "vars_plugins") or part[0] == "." or part.endswith(IGNORED) for part in parts)
+
+
+def is_part(name: str, inventory: str) -> bool:
+    """Whether Ansible reads hosts or variables from a file."""
+    variables = not set(VARIABLES).isdisjoint(name.split("/")) and "/." not in name
+    return is_source(name, inventory) or (variables and posixpath.splitext(name)[1] in EXTENSIONS)
+
+
 def plain(value: Any) -> Any:
     """Return a value without tags of Ansible in it. See `compare.load`."""
     if isinstance(value, tuple):
         return value[1] if value[0] == "!unsafe" else HIDDEN
     if isinstance(value, dict):
-        return {name: plain(item) for name, item in value.items()}
-    return [plain(item) for item in value] if isinstance(value, list) else value
+        return {str(name): plain(item) for name, item in value.items()}
+    return [plain(item) for item in value] if isinstance(value, list) else for_json(value)
 
 
 def _parts(pattern: str) -> list[str]:
@@ -144,9 +178,8 @@ def _parts(pattern: str) -> list[str]:
 
 def _keys(node: yaml.Node) -> Iterator[tuple[str, int]]:
     """Yield the keys of a dictionary; first those that it merges from others."""
-    pairs = node.value if isinstance(node, yaml.MappingNode) else []
-    for key, value in pairs:
+    for key, value in pairs(node):
         if key.value == "<<":
             for other in value.value if isinstance(value, yaml.SequenceNode) else [value]:
                 yield from _keys(other)
-    yield from ((key.value, key.start_mark.line + 1) for key, _other in pairs if key.value != "<<")
+    yield from ((name_of(key), key.start_mark.line + 1) for key, _other in pairs(node) if key.value != "<<")

@@ -1,24 +1,35 @@
 """Changes YAML files as text: only what is asked for moves, so comments, anchors and everybody's style survive.
 
-A path is a tuple of the keys and indexes that lead to a value. Every step reads the text again, which is slower than
-keeping positions up to date, and can't go wrong.
+A path is a tuple of the keys and indexes that lead to a value. Each function returns the one splice that does its job.
 """
 
 from __future__ import annotations
 
+import json
 import re
 import sys
-from collections.abc import Sequence
-from difflib import SequenceMatcher
-from typing import Any, Final
+from dataclasses import dataclass
+from typing import Any
 
 import yaml
 
-from cairn.server.inventory.files.document import CannotEdit, Document, Path, is_empty, parse
+from cairn.server.inventory.files.document import CannotEdit, Document, Path, is_empty
 
 # A text that begins like this chooses its own marks for templates.
 TEMPLATE = re.compile(r"\{[{%#]|\A#jinja2:")
-MISSING: Final = object()
+# What YAML takes for a line break, or doesn't allow in a file.
+UNPRINTABLE = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
+REST_OF_LINE = re.compile(r"[ \t,]*(#.*|\r)?(\n|\Z)")
+
+
+@dataclass(frozen=True)
+class Splice:
+    """A part of a file, and the text that takes its place."""
+
+    start: int
+    end: int
+    new: str
+    entry: Path = ()  # what it adds to a dictionary or takes out, if its neighbours may come or go at the same time
 
 
 class Dumper(yaml.SafeDumper):
@@ -33,172 +44,153 @@ def _represent_text(dumper: yaml.SafeDumper, text: str) -> yaml.Node:
     """A text from a form must never become a template, which could run any command on the manager."""
     if TEMPLATE.search(text):
         return dumper.represent_scalar("!unsafe", text, style='"')
-    return dumper.represent_str(text)
+    return dumper.represent_scalar("tag:yaml.org,2002:str", text, style=None if text.isprintable() else '"')
 
 
 Dumper.add_representer(str, _represent_text)
 
 
-def write(value: Any) -> str:
-    """Return a value in one line, as it may stand anywhere."""
+def _tagged(document: Document, value: Any) -> Any:
+    """Return a value for a JSON file, in which no text is a template either."""
+    if isinstance(value, dict):
+        if any(str(name).startswith("__ansible_") for name in value):
+            raise CannotEdit(None, "in JSON, Ansible reserves the keys that begin with __ansible_; use another key.")
+        return {name: _tagged(document, item) for name, item in value.items()}
+    if isinstance(value, str) and TEMPLATE.search(value):
+        if document.mark:  # Ansible then reads the file as YAML, without the tags of JSON.
+            raise CannotEdit(None, "this text would become a template; save the file without a byte order mark first.")
+        return {"__ansible_unsafe": value}
+    return [_tagged(document, item) for item in value] if isinstance(value, list) else value
+
+
+def write(document: Document, value: Any) -> str:
+    """Return a value in one line, as it may stand anywhere in a file."""
+    if document.is_json:
+        whole = json.dumps(_tagged(document, value), ensure_ascii=False)
+        return UNPRINTABLE.sub(lambda found: f"\\u{ord(found[0]):04x}", whole)
     whole = yaml.dump(
         [value], Dumper=Dumper, default_flow_style=True, sort_keys=False, allow_unicode=True, width=sys.maxsize
     )
     return whole.strip()[1:-1]
 
 
-def put(text: str, path: Path, value: Any, *, block: bool = False) -> str:
+def _entry(document: Document, key: str | int, value: Any) -> str:
+    return write(document, {key: value})[1:-1]
+
+
+def put(document: Document, path: Path, value: Any, *, block: bool = False) -> Splice:
     """Set the value at a path. With `block`, a new dictionary has a line for each key."""
-    document = parse(text)
     document.check(path)
-    if document.root is None or (len(path) == 1 and is_empty(document.root)):
+    if len(path) == 1 and (document.root is None or is_empty(document.root)):
+        text = document.text
         separator = "" if not text or text.endswith("\n") else document.newline
-        return f"{text}{separator}{path[0]}: {write(value)}{document.newline}"
+        return Splice(len(text), len(text), f"{separator}{_entry(document, path[0], value)}{document.newline}")
     above = document.pair(path[:-1])
     if above is None:
-        return put(text, path[:-1], {path[-1]: value}, block=block)
+        return put(document, path[:-1], {path[-1]: value}, block=block)
     key, parent = above
     if document.is_alias(key, parent):
         start, end = document.span(key, parent)
-        return document.replace(start, end, f"{{<<: {text[start:end]}, {write({path[-1]: value})[1:-1]}}}")
+        return Splice(start, end, f"{{<<: {document.text[start:end]}, {_entry(document, path[-1], value)}}}")
     found = document.pair(path)
     if found:
-        return _overwrite(document, *found, write(value))
+        return _overwrite(document, *found, write(document, value))
     if is_empty(parent):
         holder = document.pair(path[:-2]) if block else None
         within = not holder or not isinstance(holder[1], yaml.MappingNode) or holder[1].flow_style
         return _fill(document, key, parent, {path[-1]: value}, flow=bool(within))
     if not isinstance(parent, yaml.MappingNode):
         raise CannotEdit(parent, "this is no dictionary.")
-    return _insert(document, parent, path[-1], value, block)
+    return _insert(document, parent, path, value, block)
 
 
-def _overwrite(document: Document, key: yaml.Node | None, node: yaml.Node, new: str) -> str:
+def _overwrite(document: Document, key: yaml.Node | None, node: yaml.Node, new: str) -> Splice:
     start, end = document.span(key, node)
     if isinstance(node, yaml.CollectionNode) and not node.flow_style and key and not document.is_alias(key, node):
         start = document.text.index(":", key.end_mark.index) + 1
-    space = "" if document.text[start - 1 : start].isspace() or document.text[start - 1 : start] in ("[", "{") else " "
-    return document.replace(start, end, space + new)
+    before = document.text[start - 1 : start]
+    return Splice(start, end, new if not start or before.isspace() or before in ("[", "{") else f" {new}")
 
 
-def _fill(document: Document, key: yaml.Node | None, node: yaml.Node, value: dict[Any, Any], *, flow: bool) -> str:
+def _fill(document: Document, key: yaml.Node | None, node: yaml.Node, value: dict[Any, Any], *, flow: bool) -> Splice:
     """Give an empty entry, such as "web1:", its first values."""
     start, end = document.span(key, node)
     if flow or key is None or document.text[start:end].strip():
-        return _overwrite(document, key, node, write(value))
+        return _overwrite(document, key, node, write(document, value))
     indent = " " * (key.start_mark.column + 2)
-    return document.replace(document.line_end(end), document.line_end(end), _lines(document, value, indent))
+    return Splice(document.line_end(end), document.line_end(end), _lines(document, value, indent))
 
 
 def _lines(document: Document, value: dict[Any, Any], indent: str) -> str:
-    return "".join(f"{document.newline}{indent}{write({name: item})[1:-1]}" for name, item in value.items())
+    return "".join(f"{document.newline}{indent}{_entry(document, name, item)}" for name, item in value.items())
 
 
-def _insert(document: Document, parent: yaml.MappingNode, key: str | int, value: Any, block: bool) -> str:
+def _insert(document: Document, parent: yaml.MappingNode, path: Path, value: Any, block: bool) -> Splice:
     """Add a key to a dictionary, after the others."""
-    entry = write({key: value})[1:-1]
+    entry = _entry(document, path[-1], value)
     if not parent.value:
-        return document.replace(parent.end_mark.index - 1, parent.end_mark.index - 1, entry)
-    end = document.span(*parent.value[-1])[1]
+        return Splice(parent.end_mark.index - 1, parent.end_mark.index - 1, entry)
+    last, end = parent.value[-1][0].start_mark.index, document.span(*parent.value[-1])[1]
     if parent.flow_style:
-        return document.replace(end, end, f", {entry}")
+        indent = document.text[document.blank_start(last) : last]
+        space = document.newline + indent if document.is_json and document.begins_line(last) else " "
+        return Splice(end, end, f",{space}{entry}", path)
     end = document.line_end(end)
     indent = " " * parent.value[0][0].start_mark.column
     if block and isinstance(value, dict) and value:
-        first = f"{document.newline}{indent}{write(key)}:"
-        return document.replace(end, end, first + _lines(document, value, indent + "  "))
-    return document.replace(end, end, f"{document.newline}{indent}{entry}")
+        entry = f"{write(document, path[-1])}:{_lines(document, value, indent + '  ')}"
+    return Splice(end, end, f"{document.newline}{indent}{entry}", path)
 
 
-def drop(text: str, path: Path) -> str:
-    """Remove what is at a path. Comments above it stay, because they may be about what follows."""
-    document = parse(text)
+def drop(document: Document, path: Path) -> Splice | None:
+    """Remove what is at a path, if anything. Comments above it stay, because they may be about what follows."""
     document.check(path)
     above, found = document.pair(path[:-1]), document.pair(path)
     if above is None or found is None:
-        return text
+        return None
     parent = above[1]
     if document.is_alias(*above) or not isinstance(parent, yaml.CollectionNode):
         raise CannotEdit(found[1], "this is shared with other places.")
-    alone = not text[document.line_start(parent.start_mark.index) : parent.start_mark.index].strip()
+    alone = document.begins_line(parent.start_mark.index)
     if len(parent.value) == 1 and (parent.flow_style or isinstance(parent, yaml.SequenceNode) or not alone):
-        empty = "[]" if isinstance(parent, yaml.SequenceNode) else "{}"
-        return _overwrite(document, *above, empty)
-    spans = [_whole(document, parent, child) for child in parent.value]
-    number = path[-1] if isinstance(path[-1], int) else [pair[0] for pair in parent.value].index(found[0])
-    return document.replace(*_gap(document, spans, number, flow=bool(parent.flow_style)), "")
+        return _overwrite(document, *above, "[]" if isinstance(parent, yaml.SequenceNode) else "{}")
+    number = path[-1] if isinstance(path[-1], int) else document.numbers(parent, path[-1])[-1]
+    return Splice(*_gap(document, parent, number), "", path)
 
 
-def _whole(document: Document, parent: yaml.CollectionNode, child: Any) -> tuple[int, int]:
+def _whole(document: Document, parent: yaml.CollectionNode, number: int) -> tuple[int, int]:
     """Return where an entry begins and ends: a key with its value, or an item with its dash."""
+    child = parent.value[number]
     if isinstance(parent, yaml.MappingNode):
         return child[0].start_mark.index, document.span(*child)[1]
-    if child.start_mark.index < parent.start_mark.index:
+    earlier = parent.value[number - 1].end_mark.index if number else 0
+    if child.start_mark.index < max(parent.start_mark.index, earlier):
         raise CannotEdit(parent, "this list has a reference in it.")
     start, end = document.span(None, child)
     return (start if parent.flow_style else document.text.rindex("-", 0, start)), end
 
 
-def _gap(document: Document, spans: Sequence[tuple[int, int]], number: int, *, flow: bool) -> tuple[int, int]:
+def _gap(document: Document, parent: yaml.CollectionNode, number: int) -> tuple[int, int]:
     """Return what to cut out for an entry: its lines if it has them to itself, else up to its neighbour."""
-    text, (start, end) = document.text, spans[number]
-    line, stop = document.line_start(start), document.line_end(end)
-    rest = text[end:stop].lstrip(" \t,") if flow else text[end:stop].lstrip()
-    if not text[line:start].strip() and (not rest or rest.startswith("#")):
-        return line, min(stop + len(document.newline), len(text))
-    if number + 1 < len(spans):
-        return start, spans[number + 1][0]
-    return spans[number - 1][1], end
+    start, end = _whole(document, parent, number)
+    rest = REST_OF_LINE.match(document.text, end)
+    if rest and document.begins_line(start) and not document.is_json:  # JSON allows no comma after the last entry.
+        return document.blank_start(start), rest.end()
+    if number + 1 < len(parent.value):
+        return start, _whole(document, parent, number + 1)[0]
+    return _whole(document, parent, number - 1)[1], end
 
 
-def patch(text: str, path: Path, old: Any, new: Any) -> str:
-    """Change the value at a path from `old`, which is what the text means, to `new`, and leave alone what is equal."""
-    if old == new:
-        return text
-    found = parse(text).pair(path)
-    node = found[1] if found else None
-    if new and isinstance(new, dict) and isinstance(old, dict) and isinstance(node, yaml.MappingNode):
-        for key, value in new.items():
-            text = patch(text, (*path, key), old.get(key, MISSING), value)
-        for key in [key for key in old if key not in new]:
-            text = drop(text, (*path, key))
-        return text
-    same = isinstance(node, yaml.SequenceNode) and isinstance(old, list) and len(node.value) == len(old)
-    if old and new and isinstance(new, list) and same:
-        return _patch_list(text, path, old, new)
-    return put(text, path, new)
-
-
-def _patch_list(text: str, path: Path, old: list[Any], new: list[Any]) -> str:
-    """Change the items of a list that differ. The last ones come first, so that the numbers of the others hold."""
-    steps = SequenceMatcher(None, [repr(item) for item in old], [repr(item) for item in new], autojunk=False)
-    for kind, start, end, first, last in reversed(steps.get_opcodes()):
-        if kind == "equal":
-            continue
-        common = min(end - start, last - first)
-        for item in reversed(new[first + common : last]):
-            text = add(text, path, start + common, item)
-        for number in reversed(range(start + common, end)):
-            text = drop(text, (*path, number))
-        for number in reversed(range(common)):
-            text = patch(text, (*path, start + number), old[start + number], new[first + number])
-    return text
-
-
-def add(text: str, path: Path, number: int, value: Any) -> str:
-    """Insert an item into a list that has others."""
-    document = parse(text)
-    found = document.pair(path)
-    assert found
-    assert isinstance(found[1], yaml.SequenceNode)
+def add(document: Document, path: Path, value: Any) -> Splice:
+    """Insert an item into a list that has others. The path ends with the number that the item gets."""
+    found, number, item = document.pair(path[:-1]), int(path[-1]), write(document, value)
+    if not found or not isinstance(found[1], yaml.SequenceNode) or not found[1].value:
+        return put(document, path[:-1], [value])
     node = found[1]
-    spans = [_whole(document, node, child) for child in node.value]
-    if node.flow_style:
-        if number < len(spans):
-            return document.replace(spans[number][0], spans[number][0], f"{write(value)}, ")
-        return document.replace(spans[-1][1], spans[-1][1], f", {write(value)}")
-    indent = " " * node.start_mark.column
-    if number < len(spans):
-        return document.replace(spans[number][0], spans[number][0], f"- {write(value)}{document.newline}{indent}")
-    end = document.line_end(spans[-1][1])
-    return document.replace(end, end, f"{document.newline}{indent}- {write(value)}")
+    indent = document.newline + " " * node.start_mark.column
+    if number < len(node.value):
+        start = _whole(document, node, number)[0]
+        return Splice(start, start, f"{item}, " if node.flow_style else f"- {item}{indent}")
+    end = _whole(document, node, len(node.value) - 1)[1]
+    end = end if node.flow_style else document.line_end(end)
+    return Splice(end, end, f", {item}" if node.flow_style else f"{indent}- {item}")

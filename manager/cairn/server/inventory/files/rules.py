@@ -1,0 +1,69 @@
+"""What an edit may ask for, before any file is read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from cairn.errors import Missing
+from cairn.models import Edit, Problem
+from cairn.server.inventory.declared import Declared
+
+NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
+# SSH gets these on its command line, so they must not look like options.
+REACHED = {
+    "ansible_host": re.compile(r"[a-z0-9:][a-z0-9.:%_-]*", re.IGNORECASE),
+    "ansible_user": re.compile(r"[a-z_][a-z0-9._-]*", re.IGNORECASE),
+}
+
+
+def objection(edit: Edit, declared: Declared) -> str:
+    """Return why an edit can't be about its host, if so. Raise Missing if there is no such host."""
+    host = edit.host
+    if edit.replaced and (host not in declared.nodes or edit.remove):
+        return f"{host} is not a node that stays, so it can't get a new server."
+    if not edit.new:
+        if host in declared.groups or not declared.variables(host):
+            raise Missing(f"The inventory has no VM or node {host}.")
+        return ""
+    if not NAME.fullmatch(host):
+        return f"{host!r} is not a name for a host; use letters, digits, dots, hyphens and underscores."
+    if host in declared.order or host in declared.groups or host in declared.layout.hosts:
+        return f"The inventory has {host} already; choose another name."
+    return "" if edit.group in declared.groups else f"The inventory has no group {edit.group}; choose another one."
+
+
+def check(edit: Edit, declared: Declared) -> list[Problem]:
+    """Return what is wrong with an edit before anything is read or written."""
+    host = edit.host
+    problems = [Problem(text=why, about=host)] if (why := objection(edit, declared)) else []
+    node = host in declared.nodes or (edit.new and is_of_nodes(edit.group, declared))
+    for name, value in edit.settings.items():
+        pattern = REACHED.get(name)
+        if pattern:
+            if value is not None and not pattern.fullmatch(str(value)):
+                problems.append(Problem(text=f"{host}: {name} can't be {value!r}.", about=host, field=name))
+        elif name not in declared.specs or name.startswith("vm_") == node or name == "vm_images":
+            kind = "node" if node else "VM"
+            problems.append(Problem(text=f"{host}: {name} is not a setting of a {kind}.", about=host, field=name))
+    return problems
+
+
+def is_of_nodes(group: str, declared: Declared) -> bool:
+    """Whether the hosts of a group are nodes."""
+    hosts = declared.groups.get(group, [])
+    return group == "nodes" or (bool(hosts) and all(host in declared.nodes for host in hosts))
+
+
+def check_group(edit: Edit, declared: Declared) -> Iterator[Problem]:
+    """Yield what is wrong with settings for all hosts of a group."""
+    if edit.host not in declared.groups or edit.new or edit.remove or edit.replaced:
+        yield Problem(text=f"The inventory has no group {edit.host}.", about=edit.host)
+        return
+    hosts = set(declared.groups[edit.host])
+    for name in edit.settings:
+        there = hosts & (declared.vms if name.startswith("vm_") else declared.nodes).keys()
+        # A VM is removed by its name only.
+        if name not in declared.specs or name in ("vm_state", "vm_from") or not there:
+            text = f"{edit.host}: {name} is not a setting for all of this group."
+            yield Problem(text=text, about=edit.host, field=name)
