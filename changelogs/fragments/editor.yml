@@ -5,6 +5,7 @@ minor_changes:
   - The manager's API takes up to 1,000 edits and 32 levels of nesting in a request.
   - Many edits in one request no longer take quadratic time.
   - "``cairn --version`` and ``cairn-manager --version`` exist."
+  - "``man cairn`` exists on the manager, and comes with the Python package."
   - "``cairn-manager`` says what to install if the server's packages are missing."
   - The manager's data has a format version. Data of a newer manager is refused.
 bugfixes:

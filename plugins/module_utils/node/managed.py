@@ -58,6 +58,7 @@ PATTERNS = (
     "/usr/local/lib/cairn/fence/*.py",
     "/usr/local/lib/cairn/fence/ansible_collections/cairn/hci/plugins/module_utils/node/*.py",
     "/usr/local/sbin/cairn-*",
+    "/usr/local/share/man/man?/cairn*",
     "/usr/sbin/fence_cairn_*",
     "/var/lib/cairn/.ssh/*.pub",
 )

@@ -8,6 +8,15 @@
       one in the group manager, and switch the other off.
     quiet: true
 
+- name: Fail if a file of the inventory is too large for the manager
+  ansible.builtin.assert:
+    that: manager_lacking | length == 0
+    fail_msg: >-
+      Nothing was changed. The manager can't take {{ manager_lacking | join(', ') }}: its limit for a file of the inventory is 1 MiB of text. Move
+      variables to host_vars, or split the inventory into a folder of files.
+    quiet: true
+  when: manager_compares
+
 # Whoever applies an old inventory undoes what others have changed since. If the manager doesn't answer, nobody can tell.
 - name: Find out who last changed the manager's inventory
   ansible.builtin.command: runuser -u cairn -- git --git-dir=/var/lib/cairn/inventory.git log --walk-reflogs -1 --format=%H%x20%gs main

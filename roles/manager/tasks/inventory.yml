@@ -31,6 +31,16 @@
       environment:
         PYTHONPATH: "{{ manager_collection }}/manager:{{ manager_collections }}"
       changed_when: true
+      register: _manager_committed
+
+    - name: Name the files that stay out of git
+      ansible.builtin.debug:
+        msg: "{{ (manager_unsent + _manager_committed.stdout_lines) | join('\n') }}"
+      vars:
+        manager_unsent: >-
+          {{ manager_inventory.left_out | reject('search', 'cairn-recovery[.]vault')
+             | map('regex_replace', '$', ' is larger than 1 MiB, binary or a private key, so the manager does not get it.') }}
+      when: manager_unsent + _manager_committed.stdout_lines != []
   always:
     - name: Remove the copy
       ansible.builtin.file:

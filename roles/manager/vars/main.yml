@@ -70,6 +70,11 @@ manager_person: "{{ lookup('ansible.builtin.env', 'USER') or 'somebody' }}"
 # Other files in the directory of an inventory file are only taken if it mentions them.
 manager_parts: "{{ ['.'] if manager_source is directory else [manager_source | basename, 'group_vars', 'host_vars'] }}"
 manager_inventory: "{{ lookup('cairn.hci.archive', inventory_dir, parts=manager_parts, for_git=true) }}"
+# Without these files, the manager would run with a part of the inventory.
+manager_lacking: >-
+  {{ manager_inventory.left_out | select('match', '(.*/)?(group|host)_vars/(.*/)?([^./]+|.*[.](ya?ml|json))$')
+     | union(manager_inventory.left_out | select('match', manager_source_pattern)) | sort }}
+manager_source_pattern: "{{ '(.*/)?(hosts|.*[.](ya?ml|json|ini))$' if manager_source is directory else manager_source | basename | regex_escape ~ '$' }}"
 # The latest commit, and what made it. The manager follows the runs of people until somebody changes its inventory in another way.
 manager_last: "{{ _manager_last.stdout | default('') }}"
 manager_is_ahead: "{{ manager_compares and manager_last | length > 0 and 'run of site.yml' not in manager_last }}"
@@ -122,6 +127,8 @@ manager_access_files:
   - path: /usr/local/bin/cairn
     content: "{{ lookup('ansible.builtin.template', 'cairn.j2') }}"
     mode: "0755"
+  - path: /usr/local/share/man/man1/cairn.1
+    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../manager/cairn.1', rstrip=false) }}"
 
 # VMs get the same keys from a run of the manager as from this one.
 manager_people_file:
