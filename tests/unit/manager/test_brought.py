@@ -71,10 +71,18 @@ def test_site_yml_brings_no_such_inventory(inventory: Inventory, tmp_path: Path,
     assert inventory.head() == head
 
 
+def test_values_are_read_as_by_preflight(inventory: Inventory) -> None:
+    nics = "net: lan\nvm_nics: [{network: '{{ net }}', vlan: 0100}]\n"
+    assert "0100 (host_vars/web1.yml, line 2)" in push(inventory, inventory.head(), {"host_vars/web1.yml": nics})[1]
+    commit, said = push(inventory, inventory.head(), {"host_vars/web1.yml": "vm_user_data: {zip: 0123}\n"})
+    assert said == ""
+    assert "put it in quotes" in " ".join(inventory.doubts(commit))
+
+
 ODD = "{day: 2024-02-29, at: 2024-02-29 10:00:00, raw: !!binary /w==, set: !!set {a}, n: .nan, on: 1, 16: x}"
 SHOWN = {
     "day": "2024-02-29",
-    "at": "2024-02-29T10:00:00",
+    "at": "2024-02-29 10:00:00",
     "raw": "(binary data)",
     "set": ["a"],
     "n": "(not a finite number)",

@@ -148,6 +148,10 @@ class Inventory:
         with self._reading:  # Whoever asks for the same meanwhile gets it, too.
             return self._recall(name) or self._remember(self._read(name, {}))
 
+    def doubts(self, commit: str) -> list[str]:
+        """Return preflight's warnings about a commit. Raise Refused if it can't be read."""
+        return list(self.reader.read(self._trees.get(commit), {})["warnings"])
+
     def _recall(self, commit: str) -> Declared | None:
         with self._lock:
             if commit in self._known:

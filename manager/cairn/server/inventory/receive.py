@@ -43,11 +43,14 @@ def unwanted(inventory: Inventory, new: str) -> Iterator[Problem]:
 
 
 def check(inventory: Inventory, lines: Iterable[str]) -> Iterator[str]:
-    """Yield what speaks against a push."""
+    """Yield what speaks against a push, and print what is only doubtful."""
     for line in lines:
         old, new, name = line.split()
         if name == MAIN:
-            yield from (problem.text for problem in check_push(inventory, old, new))
+            problems = check_push(inventory, old, new)
+            for text in [] if problems else inventory.doubts(new):
+                print(f"Warning: {text}")
+            yield from (problem.text for problem in problems)
         elif not name.startswith(("refs/heads/", "refs/tags/")):
             yield f"{name} belongs to the manager; push branches and tags only."
 

@@ -30,8 +30,8 @@ from ansible.parsing.vault import AnsibleVaultError, EncryptedString, is_encrypt
 from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.action.preflight import ActionModule
-from ansible_collections.cairn.hci.plugins.plugin_utils.controller import plain, schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import files_of, unread
+from ansible_collections.cairn.hci.plugins.plugin_utils.controller import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import files_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from jinja2 import Environment, TemplateError, meta
 
@@ -109,7 +109,7 @@ class Values(HostVarsVars):
         key = tuple(map(id, sources))
         if key not in self.known:
             # Together with its sources, whose IDs would be used again without them.
-            self.known[key] = (plain(super().__getitem__(name)), sources)
+            self.known[key] = (super().__getitem__(name), sources)
         return self.known[key][0]
 
     def sources(self, name: str, seen: set[str]) -> Iterator[Any]:
@@ -168,20 +168,23 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
     for file in files_of(sources):
         check_limits(file)
     found = InventoryManager(loader, sources=sources)
-    if errors := unread(found):
-        return {"errors": hide(errors, loader.secrets)}
     groups = found.get_groups_dict()
     variables = {"hostvars": Hosts(found, VariableManager(loader, found), loader), "groups": groups}
     # A node without facts is one that the checks know nothing about.
     others = [{"_preflight_other": name, "node": {}} for name in groups.get("nodes", [])]
     module = Preflight(SimpleNamespace(args={"others": others}), None, None, specs, None, None)
+    if refused := module.refused(variables):
+        return {"errors": hide(refused.split("\n"), loader.secrets)}
     problems = Findings()
     inventory = module.read(variables, problems)
     inventory.ssh_keys = inventory.ssh_keys or ["of the manager"]
     machines = {**inventory.vms, **inventory.nodes}
-    hosts = {name: {"values": dict(describe(one)), "groups": order(found, name)} for name, one in machines.items()}
+    hosts = {
+        name: {"values": for_json(dict(describe(one))), "groups": order(found, name)} for name, one in machines.items()
+    }
     module.check(inventory, problems, variables)
-    return {"groups": groups, **hide(for_json({"hosts": hosts, "problems": problems.listed()}), loader.secrets)}
+    said = {"hosts": hosts, "problems": problems.listed(), "warnings": problems.warnings()}
+    return {"groups": groups, **hide(said, loader.secrets)}
 
 
 def hide(value: Any, secrets: set[str]) -> Any:
@@ -235,7 +238,7 @@ def reply(question: Mapping[str, Any], specs: DataLoader) -> str:
             found = {
                 "errors": [f"This inventory can't be checked ({type(error).__name__}); see the manager's journal."]
             }
-        return json.dumps(for_json(found), ensure_ascii=False).replace(f"{root}/", "")
+        return json.dumps(found, ensure_ascii=False).replace(f"{root}/", "")
 
 
 def located(error: AnsibleError) -> str:
@@ -255,7 +258,7 @@ def serve() -> None:
     """Answer until the input ends. Each answer comes from a child, because Ansible remembers files that it has read."""
     specs = Loader()
     known = schema(specs)
-    output = os.fdopen(os.dup(1), "w", encoding="utf-8")
+    output = os.fdopen(os.dup(1), "w", encoding="utf-8", errors="replace")
     os.dup2(2, 1)  # Whatever Ansible prints is no answer.
     print(json.dumps({"options": known.options, "named": known.named}), file=output, flush=True)
     for line in sys.stdin:

@@ -27,7 +27,7 @@ def test_requests(visit: Visit) -> None:
         (proposal(f'"{"x" * (1 << 20)}"'), 413, "the limit is 1 MiB"),
         (json.dumps({"edits": [{"host": "web1"}] * 1001}), 422, "1,001 edits, and the limit is 1,000"),
         (proposal("[1]", "vm_power"), 201, "vm_power"),
-        (proposal("{}", "vm_power"), 201, "vm_disks"),
+        (proposal("[1, null]", "vm_disks"), 201, "vm_disks"),
     ]:
         answer = client.post("/api/v1/changes", content=body, headers={"Content-Type": "application/json"})
         assert (answer.status_code, text in answer.json()["problems"][0]["text"]) == (status, True), answer.text
