@@ -6,6 +6,7 @@ minor_changes:
   - Many edits in one request no longer take quadratic time.
   - "``cairn --version`` and ``cairn-manager --version`` exist."
   - "``man cairn`` exists on the manager, and comes with the Python package."
+  - "``man cairn-backup`` exists on the nodes."
   - "``cairn-manager`` says what to install if the server's packages are missing."
   - The manager's data has a format version. Data of a newer manager is refused.
 bugfixes:

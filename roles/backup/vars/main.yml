@@ -55,6 +55,7 @@ backup_newline: "\n"
 backup_files: >-
   {{ [{'path': '/usr/local/sbin/cairn-backup', 'mode': '0755',
        'content': '#!/usr/bin/python3' ~ backup_newline ~ lookup('ansible.builtin.file', 'cairn-backup', rstrip=false)},
+      {'path': '/usr/local/share/man/man8/cairn-backup.8', 'content': lookup('ansible.builtin.file', 'cairn-backup.8', rstrip=false)},
       {'path': '/etc/cairn/backup.json', 'secret': backup_settings | to_json(sort_keys=true) ~ backup_newline}]
      + backup_secret_files + backup_unit_files }}
 backup_secret_files: >-

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import sys
 import tomllib
 from pathlib import Path
@@ -39,6 +40,13 @@ def test_the_server_says_what_to_install(monkeypatch: pytest.MonkeyPatch) -> Non
 def test_the_man_page_is_that_of_the_command() -> None:
     assert ".SS \\&cairn vm edit VM SETTING=VALUE..." in page()
     assert (ROOT / "manager/cairn.1").read_text() == f"{page()}\n", "run python -m cairn.cli.manual > manager/cairn.1"
+
+
+def test_the_man_page_of_the_nodes_has_each_command() -> None:
+    program, manual = ((ROOT / f"roles/backup/files/cairn-backup{end}").read_text() for end in ("", ".8"))
+    commands = re.findall(r'^    "(\w+)": ', program, re.MULTILINE)
+    assert "night" in commands
+    assert sorted(re.findall(r"^\.TP\n\.BI? (\w+)", manual, re.MULTILINE)) == sorted(commands)
 
 
 def test_values_are_taken_as_typed() -> None:
