@@ -12,3 +12,9 @@ bugfixes:
   - ceph - A Ceph that cairn.hci didn't create is refused. site.yml took it over and replaced its ceph.conf, and destroy.yml erased it.
   - ceph - With all monitors stopped and every ceph.conf deleted, the cluster keeps its fsid.
   - ha - The fence agent asks for IPMI's administrator level if a BMC doesn't let operators switch the power.
+  - ceph_osd - Patterns and filters leave removable, read-only and remote disks alone, and say so. Existing OSDs stay.
+    Two paths of one disk are refused, and so is a disk that two nodes would take.
+  - bootstrap.yml - Namespaces of NVMe over Fabrics are left alone. Disks that share only a WWN are different disks.
+  - preflight - A node without KVM among nodes with it is refused; a witness may differ.
+    With libvirt_domain_type auto, existing VMs are never redefined as emulated.
+  - libvirt - VMs migrate between boards that have the same SMBIOS UUID. libvirtd restarts once for that; VMs keep running.

@@ -153,6 +153,8 @@ node:
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not.
+    - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
+      C(other_paths) has the kernel's names of the same disk.
     - C(files) and C(services) describe the configuration files and services that the collection manages. A service is
       C(ready) if it is enabled and running, systemd has read its current unit files, and no package is missing.
     - C(links) describes the network in detail. C(objects) contains the configuration, managers and pools of the
@@ -298,7 +300,7 @@ node:
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
-from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lsblk
+from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
 from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
@@ -358,15 +360,10 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
     """
     away = {name for one in pci_devices for disk in one["kept_disks"] for name in disk["aliases"]}
     try:
-        fast = block_device.matching_devices(params["osd_db_devices"], "ceph_osd_db_devices")
-        data = block_device.matching_devices(
-            [one for one in params["osd_devices"] if one not in away or block_device.kernel_name(one)]
-        )
-        return {
-            "osd_devices": [block_device.describe(path) for kernel, path in data.items() if kernel not in fast],
-            "osd_db_devices": [block_device.describe(path) for path in fast.values()],
-            "osd_error": None,
-        }
+        fast = attachment.candidates(params["osd_db_devices"], "ceph_osd_db_devices")
+        patterns = [one for one in params["osd_devices"] if one not in away or block_device.kernel_name(one)]
+        data = attachment.candidates(patterns, "ceph_osd_devices", {device["kernel"] for device in fast})
+        return {"osd_devices": data, "osd_db_devices": fast, "osd_error": None}
     except ResourceError as error:
         return {"osd_devices": [], "osd_db_devices": [], "osd_error": str(error)}
 

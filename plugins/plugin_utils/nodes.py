@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, check_once, cluster_exists
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
 
 SUPPORTED = {("debian", "12"), ("debian", "13")}
@@ -214,6 +214,31 @@ def check_keys(node: Machine, facts: Object) -> Iterator[str]:
         yield "base_ssh_keys is gone, which could lock you out; restore it, or set it to [] to remove those keys."
 
 
+def check_virtualization(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
+    """Check that no node emulates the processor while others use KVM: it could neither start nor take their VMs."""
+    types = {
+        node.name: node.facts["domain_type"] if (kind := node.get("libvirt_domain_type")) == "auto" else kind
+        for node in inventory.nodes.values()
+        if node.facts and node.name not in bad and not node.get("ha_witness")
+    }
+    if not (fast := [name for name, kind in types.items() if kind == "kvm"]):
+        return
+    together = inventory.cluster("ha_enabled")
+    for name in (name for name, kind in types.items() if kind == "qemu"):
+        if inventory.nodes[name].get("libvirt_domain_type") == "auto":
+            problems.add(
+                name,
+                f"it has no KVM (vmx or svm, and /dev/kvm), unlike {some(fast)}; enable hardware virtualization in the "
+                f"firmware, or set libvirt_domain_type: qemu for {'all nodes' if together else 'it'}.",
+            )
+        elif together:
+            problems.add(
+                name,
+                f"libvirt_domain_type is qemu, so it can't take over VMs from {some(fast)} with KVM; give all nodes "
+                "the same type, or make it a witness with ha_witness.",
+            )
+
+
 def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     """Run all checks on the nodes that answered and are not in `bad`."""
     for node in inventory.nodes.values():
@@ -224,6 +249,7 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
             problems.extend(node.name, check_links(node, node.facts))
     check_clocks(inventory, problems)
     check_macs(inventory, problems)
+    check_virtualization(inventory, problems, bad)
 
 
 def room_for_vms(node: Machine, facts: Object, osds: int, declared: set[str]) -> NodeRoom:

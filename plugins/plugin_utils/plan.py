@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Invento
 from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_pacemaker, room_for_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
@@ -54,6 +55,7 @@ def plan_osds(inventory: Inventory, fsid: str | None, problems: Problems) -> dic
         return {name: [] for name in inventory.nodes}
     wrong = Problems()
     devices = {name: _osds(node, fsid, wrong) for name, node in inventory.nodes.items()}
+    disks.check_shared(inventory, devices, wrong)
     if not wrong and (len(inventory.everyone()) > 2 or inventory.cluster("preflight_allow_few_nodes")):
         PoolPlan(inventory, devices).check(wrong)
     problems.take(wrong)
@@ -68,10 +70,8 @@ def _osds(node: Machine, fsid: str | None, problems: Problems) -> list[Object]:
         found = [device for device in found if set(device["aliases"]).isdisjoint(node.get("installer_disks"))]
     if facts["osd_error"]:
         problems.add(node.name, facts["osd_error"])
-    elif not found and node.get("ceph_osd_devices"):
-        problems.add(
-            node.name, f"ceph_osd_devices: no disk matches {', '.join(node.get('ceph_osd_devices'))}; correct it."
-        )
+    elif node.get("ceph_osd_devices") and not any(selection.allowed(device, fsid) for device in found):
+        problems.add(node.name, disks.no_match(node, "ceph_osd_devices", fsid))
     chosen, words = [], []
     layout = _layout(node)
     try:
@@ -144,9 +144,11 @@ def _check_layout(node: Machine, chosen: list[Object], fsid: str | None, problem
             )
     if facts["osd_error"] or not patterns:
         return
-    fast = facts["osd_db_devices"]
+    fast = db.select(facts["osd_db_devices"], fsid)
     if not fast:
-        raise ResourceError(f"ceph_osd_db_devices: no disk matches {', '.join(patterns)}; correct it.")
+        raise ResourceError(disks.no_match(node, "ceph_osd_db_devices", fsid))
+    paths = {device["path"] for device in chosen}
+    selection.check_paths([device for device in facts["osd_devices"] if device["path"] in paths], fast)
     for device in fast:
         db.db_verdict(device, fsid, node.get("ceph_osd_wipe") or [])
     size = parse_size(node.get("ceph_osd_db_size")) if node.get("ceph_osd_db_size") else None
@@ -224,6 +226,8 @@ def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[s
             "member": members.member(node, peers),
             "left_out": members.left_out(node, peers),
             "domain_type": facts["domain_type"] if kind == "auto" else kind,
+            # The modules' `auto` creates the same VMs as `qemu` here, but leaves existing ones as they are.
+            "vm_domain_type": "kvm" if kind == "auto" and facts["domain_type"] == "kvm" else kind,
             "witness": name in inventory.witnesses,
             "vendor": facts["boot"]["vendor"],
             "osds": devices[name],
@@ -281,6 +285,7 @@ def build(
         "fsid": ceph["fsid"],
         "secret_uuid": str(uuid.uuid5(uuid.UUID(ceph["fsid"]), "client.libvirt")),
         "ceph": ceph | PoolPlan(inventory, devices).parts(),
+        "disk_notes": disks.disk_notes(inventory, ceph["fsid"]),
         "domain_notes": domain_notes(inventory),
         "nodes": nodes,
         "absent": inventory.absent,

@@ -86,7 +86,7 @@ def plan_lines(plan: Object) -> list[str]:
     found += [] if ceph["exists"] else single_link(plan["ha"])
     if plan["unused_groups"]:
         found.append(f"network_security_groups: no VM has {some(plan['unused_groups'])}.")
-    found += [*ceph.get("notes", []), *plan["domain_notes"], ""]
+    found += [*ceph.get("notes", []), *plan["disk_notes"], *plan["domain_notes"], ""]
     found += table(
         ("NODE", "ADDRESS", "STORAGE", "MONITOR", "GUESTS", "OSDS"),
         [

@@ -13,9 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
-from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lsblk
+from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
-from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -36,6 +35,8 @@ TIME_SERVERS = re.compile(r"^\s*(?:NTP=|option ntp-servers |ntp_servers=)(.*)", 
 
 def lasting_name(links: list[str]) -> str | None:
     """The name of a disk for the inventory; None if it has only the kernel's, which changes."""
+    # Disks without a WWN take this link from each other.
+    links = [link for link in links if not re.search(r"/(wwn-0x|scsi-3|nvme-eui\.)0+$", link)]
     ranked = (sorted((link for link in links if re.search(kind, link)), key=len) for kind in LASTING)
     return next((names[0] for names in ranked if names), None)
 
@@ -53,35 +54,30 @@ def known_use(disk: Object) -> str | None:
     return "is read-only" if disk["read_only"] else None
 
 
-def doubted(disk: Object) -> str | None:
-    """Why a disk without a signature should only be used if somebody asks for it."""
-    entry = Path("/sys/class/block", Path(disk["path"]).name)
-    way = " ".join([str(entry.resolve()), *(link for link in disk["links"] if "/by-path/" in link)])
-    if sysfs_attribute(entry, "removable") == "1" or re.search(r"/usb\d|/mmc", way):
-        return "is removable"
-    if re.search(r"-iscsi-|-fc-|/nvme-fabrics/", way):
-        return "is in a storage network"
-    return None if looks_empty(Path(disk["path"])) else "has data without a signature"
+def doubted(disk: Object, disks: dict[str, Object]) -> str | None:
+    """Why a disk without a signature should only be used if somebody asks for it. Nobody has declared it."""
+    path = Path(disk["path"])
+    return attachment.doubt(path.name, disks) or (None if looks_empty(path) else "has data without a signature")
 
 
-def judge_disk(disk: Object) -> Object:
-    """Describe a disk. It is free for the cluster if it has neither a `use` nor a `doubt`."""
+def judge_disk(disk: Object, disks: dict[str, Object]) -> Object:
+    """Describe one of the `disks`. It is free for the cluster if it has neither a `use` nor a `doubt`."""
     use = known_use(disk)
     return {
         "name": lasting_name(disk["links"]) or disk["path"],
         "aliases": [*disk["links"], disk["path"]],
-        "wwn": disk["wwn"],
-        "type": disk["type"],
-        "size": disk["size"],
+        **{key: disk[key] for key in ("wwn", "serial", "type", "size")},
         "use": use or (None if lasting_name(disk["links"]) else "has no name that stays the same"),
-        "doubt": None if use else doubted(disk),
+        "doubt": None if use else doubted(disk, disks),
     }
 
 
 def judged_disks() -> list[Object]:
     """Describe all disks. A hard disk takes seconds, so they are read at the same time."""
+    disks = attachment.by_kernel()
+    real = [disk for name, disk in disks.items() if not name.startswith("zram")]
     with ThreadPoolExecutor(32) as readers:
-        return list(readers.map(judge_disk, [disk for disk in lsblk.read() if "/zram" not in disk["path"]]))
+        return list(readers.map(lambda disk: judge_disk(disk, disks), real))
 
 
 def processor_kind(root: Path = ROOT) -> Object:

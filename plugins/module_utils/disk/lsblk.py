@@ -16,7 +16,7 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
-COLUMNS = "NAME,PATH,TYPE,SIZE,ROTA,RO,FSTYPE,PTTYPE,MOUNTPOINTS,MODEL,SERIAL,WWN"
+COLUMNS = "NAME,PATH,TYPE,SIZE,ROTA,RO,FSTYPE,PTTYPE,MOUNTPOINTS,MODEL,SERIAL,WWN,TRAN"
 DISKS = {"disk", "loop"}
 
 
@@ -54,6 +54,7 @@ def disk(device: Object, by_device: dict[str, list[str]]) -> Object:
         "model": (device.get("model") or "").strip(),
         "serial": device.get("serial") or "",
         "wwn": device.get("wwn") or "",
+        "transport": device.get("tran") or "",
         "signature": device.get("fstype") or device.get("pttype"),
         "partitions": [child["path"] for child in below if child["type"] == "part"],
         "holders": [child["path"] for child in below if child["type"] != "part"],

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lvm import GROUP
 from ansible_collections.cairn.hci.plugins.module_utils.osd import selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -18,6 +19,20 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 VARIABLE = "ceph_osd_db_devices"
 # The unit in which LVM allocates space, and the space that its metadata takes on a device.
 EXTENT = 4 << 20
+
+
+def allowed(device: Object, fsid: str | None) -> bool:
+    """Whether `disk.eligibility` allows a device. One that has databases of the cluster already keeps them."""
+    return not eligibility.passed_over(device) or any(
+        ours(one, fsid) for one in (device["lvm"] or {}).get("volumes", [])
+    )
+
+
+def select(devices: list[Object], fsid: str | None) -> list[Object]:
+    """Return the devices that may have databases. Raise ResourceError for two paths of one disk."""
+    chosen = [device for device in devices if allowed(device, fsid)]
+    selection.check_paths(chosen)
+    return chosen
 
 
 def db_verdict(device: Object, fsid: str | None, wipe: list[str]) -> str:

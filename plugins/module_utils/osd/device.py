@@ -11,12 +11,13 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource, Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device
+from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
-from ansible_collections.cairn.hci.plugins.module_utils.osd import selection, volumes
+from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection, volumes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 PARALLEL = 4
@@ -97,29 +98,32 @@ class CephOsd(CephResource):
         self.fsid = self.fsid or own_fsid(self.params["conf"])
         chosen = []
         for item in items:
-            fast = self.inspect(item.get("db_devices") or [], "ceph_osd_db_devices")
-            own = item | {"db_devices": None if item.get("db_devices") is None else list(fast.values())}
-            chosen += [own | {"device": path} for path in self.choose(item, set(fast))]
+            fast = self.inspect(item.get("db_devices") or [])
+            own = item | {"db_devices": None if item.get("db_devices") is None else [one["path"] for one in fast]}
+            chosen += [own | {"device": path} for path in self.choose(item, fast)]
         return chosen
 
-    def inspect(self, patterns: list[str], variable: str) -> dict[str, str]:
-        """Find and inspect devices: kernel name -> path."""
-        names = block_device.matching_devices(patterns, variable)
-        if not names and patterns:
-            raise ResourceError(f"No disk of this node matches {', '.join(patterns)}: correct {variable}.")
-        self.found |= {path: block_device.describe(path) for path in names.values()}
-        return names
+    def inspect(self, patterns: list[str]) -> list[Object]:
+        """Find and inspect the devices for databases."""
+        fast = db.select(attachment.candidates(patterns, db.VARIABLE), self.fsid)
+        if not fast and patterns:
+            raise ResourceError(f"No disk of this node matches {', '.join(patterns)}: correct {db.VARIABLE}.")
+        self.found |= {device["path"]: device for device in fast}
+        return fast
 
-    def choose(self, item: Object, fast: set[str]) -> list[str]:
+    def choose(self, item: Object, fast: list[Object]) -> list[str]:
         """Find and inspect the devices of an item, except those for databases."""
         patterns = item["device"]
-        names = block_device.matching_devices(patterns)
-        found = [block_device.describe(path) for kernel, path in names.items() if kernel not in fast]
+        found = attachment.candidates(patterns, "ceph_osd_devices", {device["kernel"] for device in fast})
         if not found and patterns and item["state"] == "present" and not self.ids:
             raise ResourceError(f"No disk of this node matches {', '.join(patterns)}: correct ceph_osd_devices.")
         # The disk to be replaced may still be there, and match the same pattern as the new one.
         wanted = {**(item.get("filter") or {}), "count": None} if self.ids else item.get("filter")
         chosen = selection.select(found, wanted, self.fsid, item.get("wipe") or [])
+        selection.check_paths(chosen, fast)
+        for device in found:
+            if device["size"] and item["state"] == "present" and not selection.allowed(device, self.fsid):
+                warn(f"{device['path']} {device['doubt']}, so it is left alone; only its full name selects it.")
         self.found |= {device["path"]: device for device in chosen}
         return [device["path"] for device in chosen]
 
@@ -198,6 +202,11 @@ class CephOsd(CephResource):
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Keep, enrol or refuse a device; see `selection.verdict`."""
         if wanted["state"] == "absent":
+            if current and wanted.get("wipe"):
+                warn(
+                    f"{wanted['device']} keeps its data: with state=absent, wipe has no effect. Erase it with "
+                    "cairn.hci.ceph_osd_daemon."
+                )
             return super().plan(current, wanted)
         device = self.found[wanted["device"]]
         # The disk to be replaced may still be there.

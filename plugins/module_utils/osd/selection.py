@@ -9,8 +9,10 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import combinations
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.disk.block_device import matches_filter
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lvm import BLOCK, DB, GROUP
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -141,13 +143,15 @@ def _foreign(osd: Object, fsid: str | None) -> str:
 
 
 def check_use(device: Object, variable: str) -> None:
-    """Raise ResourceError for a device that is mounted or in use, whatever ceph_osd_wipe contains."""
+    """Raise ResourceError for a device that is mounted, read-only or in use, whatever ceph_osd_wipe contains."""
     path = device["path"]
     if device["mounts"]:
         raise ResourceError(
             f"{path} is mounted on {', '.join(device['mounts'])}; unmount it, or leave it out of {variable}, where "
             f"'!{path}' excludes it from a pattern."
         )
+    if device.get("read_only"):
+        raise ResourceError(f"{path} is read-only; make it writable, or leave it out of {variable}.")
     if device["lvm"]:
         # The device itself counts as in use as soon as one of its volumes is active.
         by = [volume["name"] for volume in device["lvm"]["volumes"] if volume["busy"]]
@@ -244,13 +248,44 @@ def share(device: Object, parts: int) -> int:
     return int(device["lvm"]["size"] // extent // parts * extent)
 
 
+def allowed(device: Object, fsid: str | None) -> bool:
+    """Whether `disk.eligibility` allows a device. One that is an OSD of the cluster already stays one."""
+    return not eligibility.passed_over(device) or bool(finished(device, fsid, None))
+
+
+def one_path_each(devices: list[Object], fsid: str | None) -> list[Object]:
+    """Return the devices without the further paths of OSDs that exist; a multipath device comes before its paths."""
+    kept: list[Object] = []
+    for device in sorted(devices, key=lambda one: not one.get("kernel", "").startswith("dm-")):
+        if not (any(eligibility.two_paths(device, one) for one in kept) and finished(device, fsid, None)):
+            kept.append(device)
+    return [device for device in devices if device in kept]
+
+
+def check_paths(chosen: list[Object], others: Iterable[Object] = ()) -> None:
+    """Raise ResourceError if a chosen device is a second path of another one, or of one of `others`."""
+    for one, other in [*combinations(chosen, 2), *((one, other) for one in chosen for other in others)]:
+        if eligibility.two_paths(one, other):
+            raise ResourceError(
+                f"{other['path']} is a second path of the same disk as {one['path']}; set up multipath-tools and name "
+                "the device in /dev/mapper, or name only one path."
+            )
+
+
 def select(devices: list[Object], wanted: Object | None, fsid: str | None, wipe: list[str]) -> list[Object]:
     """Return the devices that match a filter: first those that already are OSDs of the cluster, then free ones by name.
 
-    Without a filter, return all. Raise ResourceError if there are fewer than `count`.
+    Without a filter, return all that are allowed. Raise ResourceError if there are fewer than `count`, or for two paths
+    of one disk.
     """
-    if not wanted:
-        return devices
+    devices = one_path_each([device for device in devices if allowed(device, fsid)], fsid)
+    chosen = filtered(devices, wanted, fsid, wipe) if wanted else devices
+    check_paths(chosen)
+    return chosen
+
+
+def filtered(devices: list[Object], wanted: Object, fsid: str | None, wipe: list[str]) -> list[Object]:
+    """Return the devices that match a filter, and are free or OSDs of the cluster."""
     usable, used = [], []
     for device in devices:
         try:

@@ -19,6 +19,7 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run
+from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.archive import RECOVERY
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
@@ -140,7 +141,9 @@ def create_folder(folder: Path, text: str, host_keys: dict[str, list[str]]) -> N
         "ssh_key": key.read_text(encoding="ascii"),
         "host_keys": host_keys,
     }
-    laptop.write_safely(folder / RECOVERY, encrypted(json.dumps(recovery, indent=1), passphrase), 0o600)
+    laptop.write_safely(
+        folder / RECOVERY, encrypted(json.dumps(versioned("recovery", recovery), indent=1), passphrase), 0o600
+    )
     key.unlink()
     public = key.with_suffix(".pub").read_text(encoding="ascii").strip()
     keys = "".join(f"  - {flow(line)}\n" for line in (laptop.ensure_own_key(), public))

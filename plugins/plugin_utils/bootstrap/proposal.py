@@ -16,6 +16,7 @@ from pathlib import PurePath
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.discovery.neighbors import searched
+from ansible_collections.cairn.hci.plugins.module_utils.disk.eligibility import same_disk, shared
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip, nodes
@@ -46,7 +47,8 @@ def is_named(disk: Object, named: list[str]) -> bool:
 def objection(disk: Object, server: NewServer, servers: list[NewServer], smallest: int = SMALLEST_OSD) -> str | None:
     """Why a disk is left alone, unless people name it."""
     for other in servers:
-        if disk["wwn"] and any(one["wwn"] == disk["wwn"] and one is not disk for one in other.found["disks"]):
+        same = same_disk if other is server else shared
+        if any(one is not disk and same(disk, one) for one in other.found["disks"]):
             return disk["use"] or ("has a second path" if other is server else f"is also attached to {other.name}")
     return disk["use"] or disk["doubt"] or (f"has only {human(disk['size'])}" if disk["size"] < smallest else None)
 

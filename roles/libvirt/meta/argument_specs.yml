@@ -11,7 +11,8 @@ argument_specs:
         default: auto
         description:
           - How the node runs VMs. V(kvm) uses hardware virtualization. V(qemu) emulates the processor, which is slow.
-          - V(auto) uses V(kvm) if the processor supports it (C(vmx) or C(svm)) and C(/dev/kvm) exists.
+          - V(auto) uses V(kvm) if the processor supports it (C(vmx) or C(svm)) and C(/dev/kvm) exists. It never changes an existing VM to V(qemu).
+          - Nodes that take over each other's VMs must all have the same type. A witness may differ.
       libvirt_reserved_memory:
         type: str
         default: 2GiB

@@ -28,7 +28,7 @@
 - name: Define and start the storage VM
   cairn.hci.domain:
     domains: ["{{ storage_vm_own.domain }}"]
-    domain_type: "{{ cairn_plan.nodes[inventory_hostname].domain_type }}"
+    domain_type: "{{ cairn_plan.nodes[inventory_hostname].vm_domain_type }}"
     warn_of_defaults: false
   register: _storage_vm_domain
 

@@ -19,7 +19,7 @@
     # The processor of a witness must not limit the VMs'.
     members: "{{ cairn_plan.ha.members | map(attribute='name') | reject('in', cairn_plan.ha.witnesses) }}"
     pool: "{{ cairn_plan.vm_pool }}"
-    domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].domain_type }}"
+    domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].vm_domain_type }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     warn_of_defaults: false
@@ -45,7 +45,7 @@
 - name: Define, change, start and stop the VMs of each node
   cairn.hci.domain:
     domains: "{{ cairn_plan.domains[inventory_hostname] }}"
-    domain_type: "{{ cairn_plan.nodes[inventory_hostname].domain_type }}"
+    domain_type: "{{ cairn_plan.nodes[inventory_hostname].vm_domain_type }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     warn_of_defaults: false
