@@ -309,7 +309,8 @@ class Vms(Domains):
     @cached_property
     def processors(self) -> dict[str, Processor]:
         """Return what the libvirt of each node can give to guests."""
-        kind = self.params["domain_type"]
+        # Left to itself, libvirt answers for KVM even if /dev/kvm doesn't work.
+        kind = "qemu" if self.host and self.host.domain_type == "qemu" else self.params["domain_type"]
 
         def ask(connection: Any) -> Processor:
             with explained("capabilities"):
