@@ -107,6 +107,7 @@ def link_files(node: NodeNetwork, name: str) -> dict[str, str]:
     changed = [
         line.format(data[key]) for key, (usual, line) in SETTINGS.get(kind, {}).items() if data.get(key, usual) != usual
     ]
+    changed = [line.replace("DefaultPVID=0", "DefaultPVID=none") for line in changed]
     changed += [f"ForwardDelaySec={data['forward_delay']}0ms"] if data.get("stp_state") else []
     both = {
         "network": sections,
