@@ -7,6 +7,7 @@ import socket
 from collections.abc import Coroutine
 from contextlib import suppress
 
+from cairn.server.cluster.remote.serial import replayed
 from cairn.server.cluster.ssh import Ssh, end
 
 Stream = tuple[asyncio.StreamReader, asyncio.StreamWriter]
@@ -74,7 +75,7 @@ class Console:
         """Return a stream like that of a console with only one viewer."""
         ours, theirs = socket.socketpair()
         reader, writer = await asyncio.open_connection(sock=ours)
-        writer.write(self.said)
+        writer.write(replayed(self.said))
         self.viewers.add(writer)
         self.start(self.listen(reader, writer))
         return await asyncio.open_connection(sock=theirs)

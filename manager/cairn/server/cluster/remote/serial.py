@@ -11,6 +11,17 @@ from typing import Any
 
 # Bytes of what the console has said before.
 TAIL = 16384
+# A string for the terminal, any other escape sequence, and single controls that begin one or ask something (ECMA-48).
+SEQUENCE = re.compile(
+    rb"\x1b[]PX^_][^\x07\x1b\n]*(\x07|\x1b\\)?|\x1b\[[0-?]*[ -/]*[@-~]?|\x1b[ -/]*[0-~]?|\xc2[\x80-\x9f]|\x05"
+)
+# Those that only draw: cursor, erasing, colours, character sets, and the modes of programs that fill the screen.
+DRAWS = re.compile(rb"\x1b(\[[0-9;:]*[@A-HJ-MPSTXdfhlmrsu]|\[\?(1|6|7|25|47|1047|1049|2004)[hl]|[()][0AB]|[78=>DEMc])")
+
+
+def replayed(said: bytes) -> bytes:
+    """Return earlier output without its questions to the terminal, whose answers would be typed into the guest."""
+    return SEQUENCE.sub(lambda found: found[0] if DRAWS.fullmatch(found[0]) else b"", said)
 
 
 def log(definition: str) -> bytes:
@@ -18,7 +29,7 @@ def log(definition: str) -> bytes:
     found = re.search(r"<serial .*?<log file='([^']+)'", definition, re.DOTALL)
     with suppress(OSError), open(found[1] if found else "", "rb") as file:
         file.seek(max(file.seek(0, os.SEEK_END) - TAIL, 0))
-        return file.read()
+        return replayed(file.read())
     return b""
 
 
