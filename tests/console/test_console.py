@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 import httpx
 from selenium.webdriver.common.by import By
@@ -153,3 +155,50 @@ def test_a_waiting_server_is_offered_as_a_node(console: Console) -> None:
     console.see("#outcome .effects", "node4 gets Debian on ata-A and ata-B")
     console.fill("#name", "web1")
     console.see("#outcome", "The inventory has web1 already")
+
+
+def test_an_imported_vm_gets_into_the_inventory_with_one_click(console: Console) -> None:
+    console.open("/do/import")
+    console.fill("#vm", "appl")
+    console.fill("#source", "/srv/appl.ova")
+    console.press("Import", ".drawer footer")
+    console.see(".drawer footer", "Add appl to the inventory")
+    console.open("/vms/appl")
+    console.see(".lead .warn", "The inventory does not have appl")
+    console.press("Add appl to the inventory", ".actions")
+    console.see(".drawer .progress", "Done")
+    console.close()
+    console.see(".settings", r"Memory\s+2 GiB")
+
+
+def test_a_vm_to_install_from_a_cd(console: Console) -> None:
+    console.open("/new")
+    console.fill("#name", "win1")
+    console.choose("#image", "Empty disk")
+    console.choose("#vm-cdroms", "windows-2025")
+    console.choose("#vm-os", "windows")
+    console.see("#outcome .diff", r"(?s)vm_image: ''.*vm_cdroms: \[windows-2025\].*vm_os: windows")
+    console.see("#note-network", "Its own system sets the address")
+
+
+def test_the_serial_console_sends_only_what_is_typed(console: Console) -> None:
+    """The terminal would answer the questions that the guest has asked while it booted."""
+    spy = """
+        window.traffic = { sent: "", heard: "" };
+        const text = new TextDecoder();
+        window.WebSocket = class extends WebSocket {
+          constructor(address) {
+            super(address);
+            this.addEventListener("message", ({ data }) => { traffic.heard += text.decode(data); });
+          }
+          send(data) { traffic.sent += text.decode(data); super.send(data); }
+        };
+    """
+    browser: Any = console.browser
+    script = browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": spy})
+    console.open("/vms/erp1/console/serial")
+    browser.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", script)
+    for heard, typed in (("login: ", "root"), ("login: root", "!"), ("root!", "")):
+        console.wait(partial(browser.execute_script, "return traffic.heard.endsWith(arguments[0])", heard), heard)
+        console.one("#console textarea").send_keys(typed)
+    assert browser.execute_script("return traffic.sent") == "root!"

@@ -7,8 +7,10 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any
 
+import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from cairn.models import Disk, Nic, Node, NodeState, Problem, Vm, VmState
+from cairn.server.cluster.screens import Console
 from cairn.server.inventory import Inventory
 
 from tests.unit.manager.demo.parts import DemoCluster
@@ -18,6 +20,7 @@ from .screen import draw
 
 POWER = {"stopped": VmState.STOPPED, "paused": VmState.PAUSED}
 POWER |= dict.fromkeys(("running", "restarted", "from_cd"), VmState.RUNNING)
+BOOT = b"\x1b7\x1b[32766;32766H\x1b[6n\x1b8\x1b[c\x1b[>c\x1b[?1004h\x1b]11;?\x07[  \x1b[32mOK\x1b[0m  ] Started.\r\n"
 RESERVE = [problem for problem in state().problems if problem.key == "reserve"]
 
 
@@ -67,6 +70,19 @@ class PlayedCluster(DemoCluster):
         vms = [self._vm(name, settings, there.get(name)) for name, settings in declared.items()]
         self.change(vms=[vm for vm in vms if declared[vm.name]["vm_state"] == "present"])
 
+    def import_vm(self, name: str) -> str:
+        """Start a VM that the inventory lacks, and return what the playbook prints."""
+        variables = {
+            "vm_image": "",
+            "vm_vcpus": 1,
+            "vm_memory": "2GiB",
+            "vm_disks": [{"size": "8GiB"}],
+            "vm_nics": [{"network": "lan"}],
+        }
+        vm = self._vm(name, variables | {"vm_power": "running"}, None)
+        self.change(vms=[*self.now.vms, vm.model_copy(update={"declared": False})])
+        return f"To keep {name}, add this to the inventory:\n{yaml.safe_dump({'vms': {'hosts': {name: variables}}})}"
+
     def _vm(self, name: str, settings: dict[str, Any], old: Vm | None) -> Vm:
         stopped = settings["vm_power"] == "stopped"
         address = settings.get("ansible_host", "")
@@ -80,7 +96,7 @@ class PlayedCluster(DemoCluster):
             for number, bytes_ in enumerate(disks)
         ]
         if old:
-            return old.model_copy(update={**size, "disks": found})
+            return old.model_copy(update={**size, "disks": found, "declared": True})
         nics = [Nic(network=nic["network"], mac="52:54:00:12:34:56", address=address) for nic in settings["vm_nics"]]
         state, node = (VmState.STOPPED, "") if stopped else (VmState.RUNNING, self._roomiest())
         return Vm(name=name, state=state, node=node, since=datetime.now(UTC), disks=found, nics=nics, cpu=0.4, **size)
@@ -129,6 +145,12 @@ class PlayedCluster(DemoCluster):
 
     def _update(self, names: list[str], fields: Any) -> None:
         self.change(vms=[vm.model_copy(update=fields(vm)) if vm.name in names else vm for vm in self.now.vms])
+
+    async def serial(self, vm: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        """Join a console on which a boot has asked the terminal for its size and its kind."""
+        console = Console(*await super().serial(vm))
+        console.said = BOOT
+        return await console.join()
 
     async def screen(self, vm: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         """Connect with the VM's screen."""

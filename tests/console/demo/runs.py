@@ -74,6 +74,8 @@ class PlayedRuns(DemoRuns):
             self.cluster.power(run.answers["vms"], run.answers["power"])
         elif run.verb == "migrate":
             self.cluster.migrate(run.answers["vms"], run.answers.get("to", ""))
+        elif run.verb == "import":
+            self._set(run, table=self.cluster.import_vm(run.answers["vm"]))
         elif run.verb == "undrain":
             self.cluster.return_node(run.answers["node"])
 

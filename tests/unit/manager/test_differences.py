@@ -7,6 +7,8 @@ from typing import Any
 import pytest
 from cairn.server.runs.differences import differences
 
+MASK = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
+
 
 @pytest.mark.parametrize(
     ("diff", "sentences"),
@@ -29,6 +31,11 @@ from cairn.server.runs.differences import differences
         ([{"before": "a\n", "after": "b\n", "after_header": "/etc/hosts"}], ["/etc/hosts: changed"]),
         ({"before": {"x": {"vnc": False}}, "after": {"x": {"vnc": True}}}, ["x: vnc no → yes"]),
         ({"before": {"web1": {}}, "after": {"web1": {"to": "node3"}}}, ["web1: to node3"]),
+        (
+            {"before": {"vms/web1.seed": {"sha256": MASK}}, "after": {"vms/web1.seed": {"sha256": MASK}}},
+            ["vms/web1.seed: content will change at the next start"],
+        ),
+        ({"before": {"x": {"key": MASK}}, "after": {"x": {"key": MASK}}}, ["x: key changed"]),
         (None, []),
     ],
 )

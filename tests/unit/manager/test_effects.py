@@ -12,7 +12,23 @@ from cairn.server.sentences import explain
 
 ELSE = "Nothing else changes."
 FIRMWARE = "web2: firmware will change at the next start (or now, with vm_restart: allowed)."
+SEED = "vms/web1.seed: content will change at the next start"
 CASES = [
+    (
+        Edit(host="web1", settings={"ansible_host": "192.0.2.9"}),
+        [SEED],
+        ["web1: address will change at its next start.", ELSE],
+    ),
+    (
+        Edit(host="web1", settings={"vm_user": "ops"}),
+        [SEED],
+        ["web1: cloud-init gets other settings, but applies users, keys and the like only to a new VM.", ELSE],
+    ),
+    (
+        Edit(host="db1", remove=True),
+        ["db1: VM removed", "vms/db1.disk0: goes to the trash"],
+        ["db1 is shut down and removed. Its disks go to the trash.", ELSE],
+    ),
     (Edit(host="web1"), ["web1: memory 384MiB → 512MiB"], ["web1: memory 384 → 512 MiB. No restart.", ELSE]),
     (
         Edit(host="web2", settings={"vm_firmware": "uefi", "vm_priority": 3}),

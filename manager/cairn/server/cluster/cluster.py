@@ -6,10 +6,10 @@ import asyncio
 import logging
 import threading
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Any, Self
 
 from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import Capacity, Level, Load, Loss, Place, Problem, Saved, State, Vm, VmState
@@ -26,6 +26,7 @@ from cairn.server.cluster.outlook.room import Room
 from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.ledger import Ledger
 from cairn.server.cluster.picture.problems import health, problems
+from cairn.server.cluster.picture.started import Started
 from cairn.server.cluster.prometheus import Prometheus
 from cairn.server.cluster.queries import FULL
 from cairn.server.cluster.screens import Screens, Stream
@@ -67,6 +68,7 @@ class Cluster:
         self._history = History()
         self._prometheus = Prometheus(self.settings.prometheus)
         self._ledger = Ledger(self.settings.home / "acknowledged.json")
+        self._started = Started(self.settings.home / "started.json")
         self._alerts: list[Problem] = []
         work = self._watch.run(), self._losses.run(), self._publish(), self._follow_alerts()
         self._tasks = [asyncio.create_task(one) for one in work]
@@ -111,7 +113,7 @@ class Cluster:
     def _assemble(self) -> State:
         """Return the newest state."""
         known, now = self._watch.known, datetime.now(UTC)
-        state = assemble(known, now, self._state)
+        state = self._started.mark(assemble(known, now, self._state), known)
         found = problems(known, state, list(self._losses.known.values())) + self._alerts
         found = self._ledger.enter(sorted(found, key=lambda one: one.level != Level.ERROR), now)
         self._history.note(state, {name: machine.memory_used for name, machine in known.machines.items()})
@@ -161,6 +163,13 @@ class Cluster:
         """Note who takes care of a problem; nobody if the name is empty."""
         self._ledger.acknowledge(key, user)
         self._loop.call_soon_threadsafe(self._changed, True)
+
+    def definition(self, vm: str) -> Mapping[str, Any] | None:
+        """Return what a VM consists of at its next start, as the module `domain` names it."""
+        known = self._watch.known
+        domains = [machine.domains[vm] for machine in known.machines.values() if vm in machine.domains]
+        there = [known.registry.get(vm), *(one.stored or one.definition for one in domains)]
+        return next((one.options for one in there if one), None)
 
     # -- what if
 

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import written_disks
 
 from cairn.errors import Missing
 from cairn.models import Edit, Setting
@@ -121,15 +124,31 @@ class Declared:
         return ""
 
 
+def implied(values: Mapping[str, Any], given: Iterable[str]) -> dict[str, Any]:
+    """Return the variables of a VM with what vm_os chooses for those that aren't `given`."""
+    vm = Machine("", dict(values), "", None, given=frozenset(given))
+    return vm.vars | {name: guest.setting(vm, name) for name in guest.SYSTEMS.get(vm.get("vm_os"), {})}
+
+
+def disks_of(values: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the disks of a VM; vm_image alone is one, too."""
+    return written_disks(Machine("", dict(values), "", None))
+
+
+def disk_names(disks: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return the names of disks, which have their number if they have none."""
+    return [disk.get("name") or f"disk{number}" for number, disk in enumerate(disks)]
+
+
 def _lean(spec: Mapping[str, Any], value: Any) -> Any:
-    """Return a value without the suboptions that have their defaults."""
+    """Return a value without the suboptions that have their defaults, and the others in the spec's order."""
     options = spec.get("options")
     if isinstance(value, list):
         return [_lean({"options": options}, item) for item in value]
     if isinstance(value, dict) and spec.get("each"):
         return {name: _lean({"options": spec["each"]}, item) for name, item in value.items()}
     if isinstance(value, dict) and options:
-        pairs = ((name, options.get(name, {}), item) for name, item in value.items())
+        pairs = ((name, options.get(name, {}), value.get(name)) for name in {**options, **value})
         return {name: _lean(own, item) for name, own, item in pairs if item is not None and item != own.get("default")}
     return value
 
@@ -152,7 +171,7 @@ def understand(
 
     return Declared(
         commit=commit,
-        vms=complete("vms", vm=True),
+        vms={name: implied(values, hosts[name]) for name, values in complete("vms", vm=True).items()},
         nodes=complete("nodes", vm=False),
         groups=answer["groups"],
         findings=findings,

@@ -8,10 +8,12 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
 from cairn.models import Edit
-from cairn.server.inventory.declared import Declared
+from cairn.server.inventory.declared import Declared, disk_names, disks_of
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
+NAMES |= {"vm_nics": "networks", "vm_cdroms": "CDs", "vm_os": "operating system"}
 POWER = {"running": "started", "stopped": "stopped", "paused": "paused"}
+USUAL = {"bus": "virtio", "discard": True}
 
 
 def title_of(edits: Sequence[Edit], before: Declared, after: Declared) -> str:
@@ -28,6 +30,8 @@ def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], k
         return f"new {kind}" if edit.new else "new server"
     if edit.remove:
         return "removed"
+    if "vm_disks" in edit.settings and not edit.whole_group:
+        before, after = ({**values, "vm_disks": disks_of(values)} for values in (before, after))
     parts = (phrase(name, before.get(name), after.get(name)) for name in edit.settings)
     return some([part for part in parts if part]) or "unchanged"
 
@@ -47,16 +51,21 @@ def phrase(name: str, old: Any, new: Any) -> str:
 
 
 def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]]) -> Iterable[str]:
-    """Yield what happens to disks, which have their number as name if they have none."""
-    before, after = ({disk.get("name") or f"disk{n}": disk for n, disk in enumerate(disks)} for disks in (old, new))
+    """Yield what happens to disks."""
+    before, after = (dict(zip(disk_names(disks), map(_options, disks), strict=True)) for disks in (old, new))
     for name, disk in after.items():
         if name not in before:
             yield f"{name} {size(disk.get('size'))}, new"
         elif before[name].get("size") != disk.get("size"):
-            yield f"{name} {arrow(before[name].get('size'), disk.get('size'))}"
+            yield f"{name} {arrow(before[name].get('size') or 'default', disk.get('size') or 'default')}"
         elif before[name] != disk:
             yield name
     yield from (f"{name} detached" for name in before if name not in after)
+
+
+def _options(disk: Mapping[str, Any]) -> dict[str, Any]:
+    """Return what a disk is like, whether its name and its defaults are written or not."""
+    return {key: value for key, value in (USUAL | dict(disk)).items() if key != "name" and value is not None}
 
 
 def arrow(old: Any, new: Any) -> str:
@@ -70,8 +79,8 @@ def arrow(old: Any, new: Any) -> str:
 
 def size(value: Any) -> str:
     """Return a value as people write it: 16 GiB, yes, none."""
-    if value is None or isinstance(value, bool):
-        return {None: "none", True: "yes", False: "no"}[value]
+    if value is None or value == "" or isinstance(value, bool):
+        return {True: "yes", False: "no"}.get(value, "none")
     text = str(value).strip()
     number = text.rstrip("KMGTPEkBib")
     unit = text[len(number) :].strip()

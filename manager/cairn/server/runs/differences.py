@@ -5,6 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cairn.server.inventory.effects import LATER
+
+# What Ansible writes instead of a secret.
+MASKS = ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "$REDACTED$", "********")
+
 
 def differences(diff: Any, module: str) -> Iterator[str]:
     """Yield a sentence for each thing that a module changes."""
@@ -30,6 +35,8 @@ def sentences(name: str, before: Any, after: Any, kind: str) -> Iterator[str]:
     elif any(str(value) == name.rpartition("/")[2] for field, value in after.items() if field not in old):
         # Only a new object has a new name.
         yield f"{name}: new {kind}"
+    elif name.endswith(".seed") and "sha256" in after:
+        yield f"{name}: content{LATER}"
     else:
         plain = {field: value for field, value in after.items() if is_short(value) and is_short(old.get(field))}
         for field, value in plain.items():
@@ -42,6 +49,8 @@ def sentences(name: str, before: Any, after: Any, kind: str) -> Iterator[str]:
 
 def is_short(value: Any) -> bool:
     """Whether a value fits into a sentence."""
+    if any(mask in str(value) for mask in MASKS):
+        return False
     return value is None or (isinstance(value, str | int | float) and len(str(value)) <= 40 and "\n" not in str(value))
 
 

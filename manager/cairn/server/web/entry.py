@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from urllib.parse import urlencode
 
 from cairn.models import UNDER_WAY, Change, ChangeState, Problem, Run, RunState
+from cairn.server.inventory.effects import ADDRESSES, GROWS
 from cairn.words import duration
 
 # What people read instead of the state's name, if that is not clear enough.
@@ -109,6 +110,8 @@ class Entry:
         edits = self.change.edits if self.change else []
         if not self.change or len(edits) != 1 or edits[0].remove or not edits[0].settings:
             return ""
+        if not edits[0].new and "ansible_host" in edits[0].settings and edits[0].settings.keys() <= ADDRESSES:
+            return f"/vms/{edits[0].host}/items/vm_nics/0"
         place = "groups" if edits[0].whole_group else "vms"
         form = "/new" if edits[0].new else f"/{place}/{edits[0].host}/settings/{','.join(edits[0].settings)}"
         return f"{form}?again={self.change.id}"
@@ -125,6 +128,11 @@ class Entry:
     def differs(self) -> bool:
         """Whether its run has changed something, or would."""
         return self.run is not None and any(step.notes for step in self.run.steps)
+
+    @property
+    def grows(self) -> bool:
+        """Whether it enlarges a disk, which nothing takes back."""
+        return self.run is not None and any(GROWS.match(note) for step in self.run.steps for note in step.notes)
 
     @property
     def problems(self) -> list[Problem]:

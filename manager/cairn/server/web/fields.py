@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache
+from itertools import count, dropwhile, takewhile
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ import yaml
 from cairn.errors import Refused
 from cairn.models import Problem
 from cairn.server.runs.catalogue import WORDS
+from cairn.words import size_parts
 
 # Labels that the variable's name doesn't give.
 LABELS = {
@@ -22,6 +24,11 @@ LABELS = {
     "vm_memory_max": "Memory, at most",
     "vm_cpu_model": "CPU model",
     "vm_nics": "Networks",
+    "vm_cdroms": "CDs",
+    "vm_os": "Operating system",
+    "vm_from": "Copy of",
+    "vm_tpm": "TPM",
+    "vm_hyperv": "Hyper-V interfaces",
     "vm_user_data": "First-start settings (cloud-config)",
     "vm_ssh_keys": "SSH keys",
     "vm_node": "Bound to node",
@@ -49,6 +56,9 @@ LABELS = {
     "dns": "Name servers",
 }
 SIZES = {"vm_memory", "vm_memory_max", "size", "bandwidth"}
+UNITS = ("MiB", "GiB", "TiB")
+# Settings for which an empty text means none, and what that is called.
+NONE = {"vm_image": "None: an empty disk", "vm_node": "None", "vm_cdroms": "None"}
 MARKUP = re.compile(r"[A-Z]\(([^)]*)\)")
 
 
@@ -62,13 +72,21 @@ class Field:
     """A question about one variable."""
 
     name: str
-    type: str  # text, integer, size, bool, choice, list or yaml
+    type: str  # text, integer, size, bool, choice, list, yaml, or slots: a list with a choice for each place
     label: str
     help: str = ""
     default: Any = None
     choices: list[str] = field(default_factory=list)
     titles: dict[str, str] = field(default_factory=dict)  # what people read instead of a choice
     options: dict[str, Field] = field(default_factory=dict)  # of each item, if it is a list of disks or networks
+    required: bool = False
+
+    @property
+    def nothing(self) -> Any:
+        """The value that overrides a group's with nothing; None if there is no such value."""
+        if self.type in ("list", "slots", "yaml"):
+            return {} if isinstance(self.default, dict) else []
+        return "" if self.name in NONE or self.default == "" else None
 
     def text(self, value: Any) -> str:
         """Write a value as the form shows it."""
@@ -76,11 +94,44 @@ class Field:
             return ""
         if self.type == "bool":  # A form that is shown again has texts.
             return "yes" if WORDS.get(str(value).lower()) else "no"
-        if self.type == "list":
+        if self.type in ("list", "slots"):
             return ", ".join(str(item) for item in value)
         if self.type == "yaml":
             return str(yaml.safe_dump(value, allow_unicode=True, sort_keys=False)).strip()
         return str(value)
+
+    def parts(self, value: Any) -> tuple[str, str, list[str]]:
+        """Return the number and the unit of a size, and the units to choose from."""
+        text = self.text(value)
+        number, unit = (text[:-1].strip(), "B") if re.fullmatch(r"\d+\s*B", text) else size_parts(text)
+        return number, unit, [*([] if unit in UNITS else [unit]), *UNITS]
+
+    def offered(self, value: Any) -> list[tuple[str, str, bool]]:
+        """Return the choices with their titles, and which one is chosen. The present value is always among them."""
+        slot = self.type == "slots"
+        now = str(value or "") if slot else self.text(value) or self.text(self.default)
+        choices = ["yes", "no"] if self.type == "bool" else self.choices
+        empty = [""] if slot or (self.default is None and not (self.required and now)) else []
+        titles = {"": NONE.get(self.name) or ("Choose one" if self.required else "Default")} | self.titles
+        return [(one, titles.get(one, one), one == now) for one in dict.fromkeys([*empty, *choices, now])]
+
+    def shows(self, old: Any, typed: Any) -> bool:
+        """Whether a form that showed a value has come back as it was."""
+        if self.type == "size" and old:
+            return bool(typed == "".join(self.parts(old)[:2]))
+        if self.type == "slots":
+            return bool((typed or []) == _trimmed(old or []))
+        return bool(typed == self.read(self.text(old) or self.text(self.default) * (self.type in ("choice", "bool"))))
+
+    def answer(self, given: Mapping[str, str]) -> Any:
+        """Return the value that a form has sent. See `read`."""
+        text = given.get(self.name, "").strip()
+        if self.type == "slots":
+            others = takewhile(given.__contains__, (f"{self.name}.{place}" for place in count(1)))
+            return _trimmed([text, *(given[name] for name in others)]) or None
+        if self.type == "size" and text and not text[-1].isalpha():
+            text += given.get(f"{self.name}.unit", "")
+        return self.read(text)
 
     def read(self, text: str) -> Any:
         """Return the value of what was typed; None means the default. Raise Refused if it is none."""
@@ -108,6 +159,11 @@ class Field:
             raise Refused(Problem(text=f"{self.label}: this is not YAML{line}.", field=self.name)) from error
 
 
+def _trimmed(slots: list[str]) -> list[str]:
+    """Return a list without the empty places at its end."""
+    return list(reversed(list(dropwhile(lambda one: not one, reversed(slots)))))
+
+
 def field_of(name: str, spec: Mapping[str, Any]) -> Field:
     """Return the field of an option of an argument spec."""
     kinds = {"int": "integer", "bool": "bool", "dict": "yaml", "list": "list"}
@@ -125,6 +181,7 @@ def field_of(name: str, spec: Mapping[str, Any]) -> Field:
         default=spec.get("default"),
         choices=[str(choice) for choice in spec.get("choices", [])],
         options={key: field_of(key, option) for key, option in spec.get("options", {}).items()},
+        required=bool(spec.get("required")),
     )
 
 

@@ -32,11 +32,8 @@ def read(fields: dict[str, Field], given: dict[str, str]) -> dict[str, Any]:
     """Return the values of what was typed. Raise Refused with all that is wrong."""
     values, problems = {}, []
     for name, field in fields.items():
-        text = given.get(name, "").strip()
-        if text and field.type == "size":
-            text += given.get(f"{name}.unit", "")
         try:
-            values[name] = field.read(text)
+            values[name] = field.answer(given)
         except Refused as error:
             problems += error.problems
     if problems:
@@ -50,6 +47,7 @@ def changed(values: dict[str, Any], before: dict[str, Any], fields: dict[str, Fi
         name: value
         for name, value in values.items()
         if (fields[name].default if value is None else value) != before.get(name)
+        if not fields[name].shows(before.get(name), value)
     }
 
 

@@ -25,6 +25,7 @@ from . import story
 from .parts import DemoCluster, DemoNewcomers, DemoRuns
 
 ROOT = Path(__file__).parents[4]
+INVENTORY = Path(__file__).with_name("inventory")
 # "cairn"
 PASSWORD = (
     "$6$rounds=1000$stones$spKZ12BSDDZLa9m2BaURswfW2a2rTPOzPUHiB6LlmSgjs2tVZl41JDs9WtnkUmdU9A2mOwZc3A0xnq2P.05Ti/"
@@ -40,14 +41,14 @@ USERS = [
 ]
 
 
-def demo_inventory(home: Path) -> Inventory:
+def demo_inventory(home: Path, files: Path = INVENTORY) -> Inventory:
     """Return the inventory of a manager that keeps its files in a folder."""
     settings = Settings(
         home=home, users=home / "users.json", waiting=home / "waiting", collections=ROOT / "collections"
     )
     settings.users.write_text(People(users=USERS).model_dump_json())
     settings.waiting.mkdir()
-    adopt(settings, Path(__file__).parent / "inventory")
+    adopt(settings, files)
     return Inventory(settings)
 
 

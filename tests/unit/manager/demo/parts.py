@@ -43,6 +43,7 @@ class DemoCluster(_Part):
 
     def __init__(self) -> None:
         self.now = state()
+        self.definitions: dict[str, Any] = {}
         self._news = asyncio.Event()
 
     def state(self, *, watching: bool = True) -> State:
@@ -81,6 +82,9 @@ class DemoCluster(_Part):
 
     def saved(self, vm: str) -> Saved:
         return saved() if vm in SAVED else Saved()
+
+    def definition(self, vm: str) -> Any:
+        return self.definitions.get(vm)
 
     def has_remains(self, vm: str) -> bool:
         return vm == "old1"

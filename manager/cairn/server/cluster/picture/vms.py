@@ -9,6 +9,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import THROUGH_NODES, is_inside, way
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
 
@@ -59,7 +60,7 @@ class Vms:
         later = list(waits(live, definition)) if live and definition and resource else vm.waits
         nics, reached = self.nics(name, vm.nics), way(settings or {}, self.isolated)
         inner = next((nic.address for nic in nics if nic.network in self.isolated), "")
-        address = (settings or {}).get("ansible_host") or reached.get("ansible_host") or inner
+        address = reached_at(settings or {}, nics, self.isolated) or reached.get("ansible_host") or inner
         return vm.model_copy(
             update={
                 "state": self.state(name, node, domain, resource),
@@ -154,6 +155,14 @@ class Vms:
             size, used = images.get(disk.name, (0, None))
             found.append(disk.model_copy(update={"size": disk.size or size, "used": used}))
         return found
+
+
+def reached_at(settings: Mapping[str, Any], nics: list[Nic], isolated: Mapping[str, Any]) -> str:
+    """Return ansible_host; but the first interface's address if all interfaces have other ones."""
+    host = str(settings.get("ansible_host") or "")
+    fixed = [nic.address.partition("/")[0] for nic in nics if nic.network not in isolated]
+    known = bool(nics) and len(fixed) == len(nics) and all(map(ip.address, fixed))
+    return fixed[0] if known and host not in fixed and (not host or ip.address(host)) else host
 
 
 def described(name: str, definition: Definition | None, settings: Mapping[str, Any]) -> Vm:

@@ -12,6 +12,7 @@ from markupsafe import escape
 from cairn.errors import Conflict
 from cairn.models import Role, Run, RunState
 from cairn.server.access import check_change, check_run
+from cairn.server.cluster.declaration import hosts_of
 from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
@@ -54,7 +55,14 @@ def body(view: View, identity: str) -> dict[str, Any]:
 def buttons(view: View, identity: str, word: str = "") -> dict[str, Any]:
     """Offer what can be done with a change now. A form, which can still be edited, has a word for it."""
     entry = find(view, identity)
-    return {"entry": entry, "usual": usual(view, entry.run), "word": word, "allowed": allowed(view, entry)}
+    made = hosts_of(entry.run) if entry.run and view.whole and view.may(Role.CHANGE) else {}
+    return {
+        "entry": entry,
+        "usual": usual(view, entry.run),
+        "word": word,
+        "allowed": allowed(view, entry),
+        "undeclared": [one.name for one in view.state.vms if one.name in made and not one.declared],
+    }
 
 
 def allowed(view: View, entry: Entry) -> bool:

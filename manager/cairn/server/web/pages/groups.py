@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from fastapi import APIRouter
@@ -11,7 +12,7 @@ from cairn.errors import Missing
 from cairn.models import Edit, Role
 from cairn.server.web.fields import Field, field_of, label, vm_fields
 from cairn.server.web.pages.drawer import drawer
-from cairn.server.web.pages.vmform import asked
+from cairn.server.web.pages.vmform import asked, fitted
 from cairn.server.web.proposals import Answers, changed, propose, read
 from cairn.server.web.view import Look, View
 
@@ -26,7 +27,9 @@ def _known(view: View, group: str, name: str) -> tuple[dict[str, Any], dict[str,
         raise Missing(f"The inventory has no group {group} with a setting {name}.")
     known, spec = vm_fields(view.parts.settings.collection), declared.specs[name]
     values = {key: declared.lean(key, value) for key, value in (declared.find(group) or {}).items()}
-    return values, {name: known.get(name) or field_of(name, spec)}
+    field = fitted(view, {name: known.get(name) or field_of(name, spec)})[name]
+    # Without a value of its own, the group has that of another group, which need not be the default.
+    return values, {name: field if name in values else replace(field, default=None)}
 
 
 @router.get("/groups/{group}/settings/{name}")

@@ -1,7 +1,8 @@
-"""The form for a new VM: five fields, and the rest in a fold."""
+"""The form for a new VM: a few fields, and the rest in a fold."""
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
@@ -11,17 +12,20 @@ from fastapi.responses import Response
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
 from cairn.server.access.rights import FROM
-from cairn.server.web.copies import Copy, copy_of, free_name
+from cairn.server.inventory.files.edits import words_in
+from cairn.server.inventory.inherited import Inherited, inherited
+from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.web.copies import UNIQUE, Copy, copy_of, free_name
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
-from cairn.server.web.suggestions import group_of, inherited, next_address
+from cairn.server.web.suggestions import group_of, next_address
 from cairn.server.web.view import Look, View
 
 # CPUs and GiB of memory.
 SIZES = {"1": 2, "2": 4, "4": 16}
-FIRST = ["ansible_host", "vm_from", "vm_vcpus", "vm_memory", "vm_disks", "vm_nics"]
+FIRST = ["ansible_host", "vm_from", "vm_image", "vm_vcpus", "vm_memory", "vm_disks", "vm_nics"]
 MORE = [
     "vm_nodes",
     "vm_apart",
@@ -32,11 +36,16 @@ MORE = [
     "vm_vnc",
     "vm_user_data",
 ]
+DISK = Field("disk", "size", "Disk")
+# What an interface only has in its own network.
+LOCAL = (*UNIQUE, "name", "vlan", "gateway", "dns", "mtu")
 router = APIRouter()
 
 
-def _fields(view: View) -> dict[str, Field]:
-    return fitted(view, vm_fields(view.parts.settings.collection))
+def _fields(view: View, base: Inherited) -> dict[str, Field]:
+    fields = fitted(view, vm_fields(view.parts.settings.collection), base.values.get("vm_images"))
+    # The operating system chooses one.
+    return fields | {"vm_firmware": replace(fields["vm_firmware"], default=base.values.get("vm_firmware"))}
 
 
 def _copy(view: View, source: str) -> Copy | None:
@@ -50,88 +59,125 @@ def _copy(view: View, source: str) -> Copy | None:
     return copy_of(source, declared, saved, view.clock, whole=view.whole)
 
 
+def _groups(view: View, copy: Copy | None) -> list[str]:
+    """Return the groups in which the user may create VMs; the usual one first."""
+    groups = ["vms"] if view.whole else view.user.groups
+    view.check(Role.CHANGE, *groups[:1])
+    if copy and view.whole:
+        return [copy.group]
+    return sorted(groups, key=lambda group: not copy or group != copy.group)
+
+
 @router.get("/new")
 def ask(view: Look, again: str = "", source: str = "") -> Response:
     """Ask what the new VM should be like. `again` is a proposal that was refused; `source` is as in vm_from."""
-    groups = _groups(view)
-    declared, fields = view.parts.inventory.declared(), _fields(view)
-    given = inherited(declared)
-    networks = [(name, ", ".join(listed(options.get("cidr")))) for name, options in declared.networks.items()]
-    first = (given.get("vm_nics") or [{}])[0].get("network") or next(iter(declared.networks), "")
+    declared = view.parts.inventory.declared()
     before = change_of(view, again).edits[0] if again else Edit(host="")
     copy = _copy(view, source or before.settings.get("vm_from") or "")
-    if copy:
-        given |= copy.settings
-        before = before if again else Edit(host=free_name(copy.vm, declared.order))
-        first = (given.get("vm_nics") or [{}])[0].get("network") or first
-    given |= before.settings
+    groups = _groups(view, copy)
+    base = inherited(view.parts.inventory, groups[0])
+    fields = _fields(view, base)
+    values = {**base.values, **(copy.settings if copy else {}), **before.settings}
+    nic, disk = ((values.get(name) or [{}])[0] for name in ("vm_nics", "vm_disks"))
+    networks = [(name, ", ".join(listed(options.get("cidr")))) for name, options in declared.networks.items()]
+    network = nic.get("network") or ("" if copy else next(iter(declared.networks), ""))
     context = {
-        "name": before.host,
+        "name": before.host or (free_name(copy.vm, declared.order) if copy else ""),
         "copy": copy,
         "groups": groups,
-        "images": list(declared.images),
+        "fields": fields,
         "shared": group_of(declared, declared.vms, "vm_images") if view.whole else "",
-        "image": given.get("vm_image"),
+        "image": disk.get("image") or values.get("vm_image") or "",
         "sizes": SIZES,
+        "sized": bool(copy or again or values.keys() & {"vm_vcpus", "vm_memory"}),
+        "disk": (DISK, disk.get("size") or "20GiB"),
         "networks": networks if view.whole else [],
-        "network": first,
-        "address": next_address(declared, first),
+        "network": network,
+        "note": _address(base, values | {"vm_nics": [nic | {"network": network}] if network else []})[1],
         "free": max((pool.available for pool in view.state.storage.pools), default=0),
-        "more": [fields[name] for name in MORE] if view.whole else [fields["vm_user"], fields["vm_firmware"]],
-        "values": ({"vm_vnc": True} if view.whole else {}) | given,
+        "more": [fields[name] for name in (MORE if view.whole else ("vm_user", "vm_firmware"))],
+        "values": ({"vm_vnc": True} if view.whole else {}) | values,
     }
     return view.page("pages/new.html", **context)
-
-
-def _groups(view: View) -> list[str]:
-    """Return the groups in which the user may create VMs."""
-    groups = ["vms"] if view.whole else view.user.groups
-    view.check(Role.CHANGE, *groups[:1])
-    return groups
 
 
 @router.post("/new")
 def create(view: Look, given: Answers) -> Response:
     """Propose the new VM."""
-    groups = _groups(view)
     copy = _copy(view, given.get("source", ""))
-    group = given.get("group") or (copy.group if copy and (view.whole or copy.group in groups) else groups[0])
+    groups = _groups(view, copy)
+    group = given.get("group") or groups[0]
+    view.check(Role.CHANGE, group)
+    base, notes = inherited(view.parts.inventory, group), {}
 
     def make() -> list[Edit]:
+        wanted = _wanted(_fields(view, base), base, given, copy)
+        if view.whole:
+            address, notes["note-network"] = _address(base, {**base.values, **wanted})
+            wanted["ansible_host"] = address or None
         name = given.get("name", "").strip()
         if not name:
             raise Refused(Problem(text="The VM needs a name.", field="name"))
-        return [Edit(host=name, new=True, group=group, settings=_settings(view, given, copy))]
+        settings = base.own(dict(sorted(wanted.items(), key=lambda pair: (*FIRST, pair[0]).index(pair[0]))))
+        _check_secrets(settings, base)
+        return [Edit(host=name, new=True, group=group, settings=settings)]
 
-    notes = {}
-    if view.whole:
-        address = next_address(view.parts.inventory.declared(), given.get("network", ""))
-        notes["note-network"] = f"Gets {address}, the next free address." if address else "Gets an address by DHCP."
-    return propose(view, make, ["name"], word="Create", notes=notes)
+    return propose(view, make, ["name", "disk"], word="Create", notes=notes)
 
 
-def _settings(view: View, given: dict[str, str], copy: Copy | None) -> dict[str, Any]:
-    """Return the settings that differ from what the VM gets from its groups."""
-    declared = view.parts.inventory.declared()
-    fields = {name: field for name, field in _fields(view).items() if name in given}
-    wanted = ({"vm_from": copy.source} | copy.settings if copy else {}) | read(fields, given)
+def _wanted(fields: dict[str, Field], base: Inherited, given: dict[str, str], copy: Copy | None) -> dict[str, Any]:
+    """Return what the form asks for. Disks and interfaces keep what it doesn't show."""
+    wanted = {"vm_from": copy.source} | copy.settings if copy else {}
+    for name, value in read({name: field for name, field in fields.items() if name in given}, given).items():
+        old = wanted.get(name, base.values.get(name))
+        if old is None or not fields[name].shows(old, value):
+            wanted[name] = fields[name].nothing if value is None else value
+    wanted = {name: value for name, value in wanted.items() if value is not None}
     if given.get("size") in SIZES:
         wanted |= {"vm_vcpus": int(given["size"]), "vm_memory": f"{SIZES[given['size']]}GiB"}
-    if given.get("disk"):
-        wanted["vm_disks"] = [{"size": f"{given['disk']}{given.get('disk.unit', 'GiB')}"}]
-    network = given.get("network", "")
-    if network and view.whole:
-        wanted["vm_nics"] = [{"network": network}, *(wanted.get("vm_nics") or [])[1:]]
-        wanted["ansible_host"] = next_address(declared, network) or None
-    wanted = {name: wanted[name] for name in sorted(wanted, key=lambda name: FIRST.index(name) if name in FIRST else 9)}
-    old = {name: field.default for name, field in _fields(view).items()} | inherited(declared)
-    return {name: value for name, value in wanted.items() if value is not None and not same(value, old.get(name))}
+    values = {name: base.declared.lean(name, value) for name, value in {**base.values, **wanted}.items()}
+    if "disk" in given:
+        wanted["vm_disks"] = _disks(values, read({"disk": DISK}, given)["disk"])
+    if "network" in given:
+        wanted["vm_nics"] = _nics(values, given["network"])
+    return wanted
 
 
-def same(new: Any, old: Any) -> bool:
-    """Whether a value is the inherited one; an item of a list may leave out what has its default."""
-    if isinstance(new, list) and isinstance(old, list):
-        return len(new) == len(old) and all(same(one, other) for one, other in zip(new, old, strict=True))
-    if isinstance(new, dict) and isinstance(old, dict):
-        return all(old.get(name) == value for name, value in new.items())
-    return bool(new == old)
+def _disks(values: dict[str, Any], size: str | None) -> list[dict[str, Any]]:
+    """Return the disks of a VM whose first one has this size, and the chosen system."""
+    first, *others = values.get("vm_disks") or [{}]
+    first = {key: value for key, value in first.items() if key != "image" or value == values.get("vm_image")}
+    if size and not DISK.shows(first.get("size"), size):
+        first["size"] = size
+    if not first.get("size") and not values.get("vm_image"):
+        raise Refused(Problem(text="An empty disk needs a size.", field="disk"))
+    return [first, *others] if first or others else []
+
+
+def _nics(values: dict[str, Any], network: str) -> list[dict[str, Any]]:
+    """Return the interfaces of a VM whose first one is in this network."""
+    first, *others = values.get("vm_nics") or [{}]
+    if first.get("network") != network:
+        first = {key: value for key, value in first.items() if key not in LOCAL} | {"network": network}
+    return [first, *others] if network else []
+
+
+def _address(base: Inherited, values: dict[str, Any]) -> tuple[str, str]:
+    """Return the ansible_host of a new VM, and a sentence about its address."""
+    nic = (values.get("vm_nics") or [{}])[0]
+    if not nic:
+        return "", "Has no network."
+    if not values.get("vm_image"):
+        return "", "Its own system sets the address."
+    if nic.get("address") not in (None, "dhcp"):
+        return "", f"Gets {nic['address']}."
+    address = "" if nic.get("address") or nic.get("vlan") else next_address(base.declared, nic["network"])
+    return address, f"Gets {address}, the next free address." if address else "Gets an address by DHCP."
+
+
+def _check_secrets(settings: dict[str, Any], base: Inherited) -> None:
+    """Refuse to write the word that stands for a secret of the group."""
+    for name, value in settings.items():
+        if {word for word in words_in(base.values.get(name)) if HIDDEN in word} & set(words_in(value)):
+            text = f"{name} has a secret that the form doesn't show; leave it as it is, or replace the word {HIDDEN}."
+            raise Refused(Problem(text=text, field=name))

@@ -9,7 +9,7 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Missing
 from cairn.models import Edit, Role
-from cairn.server.access import diff_for
+from cairn.server.access import check_run, diff_for
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.view import Look, View
 
@@ -35,7 +35,8 @@ def ask(view: Look, name: str, power: str) -> Response:
     """Show what the button does."""
     _check(view, name, power)
     edits = [Edit(host=name, settings={"vm_power": power})]
-    diff, problems = view.parts.inventory.preview(edits) if power != "restarted" else ("", [])
+    written = power != "restarted" and name in view.parts.inventory.declared().vms
+    diff, problems = view.parts.inventory.preview(edits) if written else ("", [])
     word, text = WORDS[power]
     context = {
         "name": name,
@@ -51,11 +52,13 @@ def ask(view: Look, name: str, power: str) -> Response:
 
 @router.post("/vms/{name}/power/{power}")
 def do(view: Look, name: str, power: str, why: Annotated[str, Form()] = "") -> Response:
-    """Do it. A restart changes nothing in the inventory, and neither does what it says already."""
+    """Do it. The inventory stays as it is for a restart, for what it says already, and for a VM that it lacks."""
     _check(view, name, power)
     declared = view.parts.inventory.declared().vms.get(name, {})
-    if power == "restarted" or declared.get("vm_power") == power:
-        run = view.parts.runs.start("power", {"vms": [name], "power": power}, view.user)
+    if power == "restarted" or declared.get("vm_power", power) == power:
+        answers = {"vms": [name], "power": power}
+        check_run(view.parts, view.user, view.parts.catalogue.verb("power"), answers)
+        run = view.parts.runs.start("power", answers, view.user)
         return RedirectResponse(f"/runs/{run.id}", 303)
     change = view.parts.changes.propose([Edit(host=name, settings={"vm_power": power})], view.user)
     view.parts.changes.apply(change.id, view.user, why.strip())

@@ -34,6 +34,7 @@ def question_field(view: View, question: Question, vm: str = "") -> Field:
         default=question.default,
         choices=question.choices or list(titles) or there.get(question.type, []),
         titles=titles,
+        required=question.required,
     )
 
 

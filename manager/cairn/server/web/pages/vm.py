@@ -9,10 +9,12 @@ from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.errors import Refused
-from cairn.models import VmState
+from cairn.models import Role, VmState
 from cairn.server.access import check_console
+from cairn.server.inventory.declared import disk_names
 from cairn.server.web import charts, entries
 from cairn.server.web.fields import vm_fields
+from cairn.server.web.items import Item, items_of
 from cairn.server.web.live import part
 from cairn.server.web.pages.vmlist import status
 from cairn.server.web.view import Look, View
@@ -26,6 +28,7 @@ SETTINGS = {
     "Priority": ["vm_priority"],
     "Starts after": ["vm_start_after"],
     "Nodes": ["vm_nodes", "vm_prefer", "vm_node"],
+    "CDs": ["vm_cdroms"],
 }
 router = APIRouter()
 
@@ -84,13 +87,21 @@ def drawn(view: View, name: str, hours: str, memory: int) -> dict[str, Any]:
 @part("disks")
 def disks(view: View, name: str) -> dict[str, Any]:
     """List a VM's disks with what the inventory says about them."""
-    return _items(view, name, "vm_disks", view.vm(name).disks)
+    declared = items_of(view.parts.inventory.declared(), name, "vm_disks")
+    there = view.vm(name).disks
+    return _paired(
+        view, name, [(disk.name, disk) for disk in there], list(zip(disk_names(declared), declared, strict=True))
+    )
 
 
 @part("nics")
 def nics(view: View, name: str) -> dict[str, Any]:
     """List a VM's network interfaces."""
-    return _items(view, name, "vm_nics", view.vm(name).nics)
+    declared = items_of(view.parts.inventory.declared(), name, "vm_nics")
+    there = view.vm(name).nics
+    return _paired(
+        view, name, [(nic.network, nic) for nic in there], [(nic.get("network", ""), nic) for nic in declared]
+    )
 
 
 def spaced(text: Any) -> str:
@@ -105,11 +116,14 @@ def _most(values: dict[str, Any]) -> str:
     return re.sub(r"[\d.]+", lambda found: number(4 * float(found[0])), spaced(values["vm_memory"]))
 
 
-def _items(view: View, name: str, variable: str, there: list[Any]) -> dict[str, Any]:
-    """Pair what a VM has with what is declared, in the same order."""
-    declared = view.parts.inventory.declared().vms.get(name, {}).get(variable) or []
-    pairs = [(item, declared[place] if place < len(declared) else {}) for place, item in enumerate(there)]
-    return {"items": pairs, "name": name}
+def _paired(view: View, name: str, there: list[tuple[str, Any]], declared: list[tuple[str, Item]]) -> dict[str, Any]:
+    """Pair what a VM has with the declared item of the same key, and its place; None if there is none."""
+    left, rows = dict(enumerate(declared)), []
+    for key, item in there:
+        place = next((place for place, (other, _item) in left.items() if other == key), None)
+        rows.append((item, {} if place is None else left.pop(place)[1], place))
+    editable = name in view.parts.inventory.declared().vms and view.may(Role.CHANGE, name)
+    return {"items": rows, "name": name, "editable": editable}
 
 
 @part("screen", every=5)
@@ -135,7 +149,9 @@ def places(view: View, name: str) -> dict[str, Any]:
 def settings(view: View, name: str) -> dict[str, Any]:
     """Show the most important settings."""
     declared = view.parts.inventory.declared()
-    values, fields = declared.vms.get(name, {}), vm_fields(view.parts.settings.collection)
+    if name not in declared.vms:
+        return {"name": view.vm(name).name, "settings": []}
+    values, fields = declared.vms[name], vm_fields(view.parts.settings.collection)
     get = {key: values.get(key, field.default) for key, field in fields.items()}
     seen = {vm: other for vm, other in declared.vms.items() if view.sees(vm)}
     lower = [vm for vm, other in seen.items() if other.get("vm_priority", 0) < get["vm_priority"]]
@@ -147,11 +163,13 @@ def settings(view: View, name: str) -> dict[str, Any]:
         "Priority": (get["vm_priority"], f"kept running before {names(lower)}" if lower else ""),
         "Starts after": (names(get["vm_start_after"]) or "nothing", ""),
         "Nodes": (nodes + prefer, ""),
+        "CDs": (names([one for one in get["vm_cdroms"] if one]) or "none", ""),
     }
+    shown = [pair for pair in SETTINGS.items() if view.whole or pair[0] != "CDs"]
     places = [(each.file, each.line) for each in declared.settings(name) if each.file and not each.group]
     return {
         "name": name,
-        "settings": [(title, *texts[title], ",".join(variables)) for title, variables in SETTINGS.items()],
+        "settings": [(title, *texts[title], ",".join(variables)) for title, variables in shown],
         "place": min(places, default=None),
         "last": next(iter(view.parts.inventory.log(name, limit=1)), None),
     }

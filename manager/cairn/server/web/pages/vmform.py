@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
+from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from fastapi import APIRouter
 from fastapi.responses import Response
 
-from cairn.errors import Missing
-from cairn.models import Edit, Role
+from cairn.errors import Missing, Refused
+from cairn.models import Edit, Problem, Role
+from cairn.server.inventory.declared import disk_names
+from cairn.server.inventory.inherited import set_by_groups
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
+from cairn.server.web.items import Item, items_of, with_disk, with_nic
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.proposals import Answers, changed, propose, read
+from cairn.server.web.suggestions import kinds_of
 from cairn.server.web.view import Look, View
 
 # What the form of a disk or network shows first; the rest is one click away.
@@ -21,6 +28,7 @@ FIRST = {"vm_disks": ["size"], "vm_nics": ["network", "address", "vlan"]}
 ITEMS = {"vm_disks": "disk", "vm_nics": "network"}
 DISKS = Field("disks", "choice", "Its disks", default="keep", choices=["keep", "delete"])
 KEEP = Field("keep", "choice", "State", default="attached", choices=["attached", "detached"])
+NEW_DISK = "10GiB"
 router = APIRouter()
 
 
@@ -33,27 +41,30 @@ def check(view: View, name: str) -> dict[str, Any]:
     return declared[name]
 
 
-def fitted(view: View, fields: dict[str, Field]) -> dict[str, Field]:
+def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | None = None) -> dict[str, Field]:
     """Offer what there is: networks, images, nodes and pools."""
     declared, state = view.parts.inventory.declared(), view.state
+    systems, cds = kinds_of(declared, images or declared.images)
     there = {
         "network": list(declared.networks),
-        "image": list(declared.images),
-        "vm_image": list(declared.images),
+        "image": systems,
         "vm_node": [node.name for node in state.nodes],
         "pool": [pool.name for pool in state.storage.pools],
     }
-    return {
-        name: replace(field, type="choice", choices=there[name]) if there.get(name) else field
-        for name, field in fields.items()
-    }
+    fit = {name: replace(fields[name], type="choice", choices=there[name]) for name in fields if there.get(name)}
+    for name, kind, choices in (("vm_image", "choice", systems), ("vm_cdroms", "slots", cds)):
+        fit |= {name: replace(fields[name], type=kind, choices=choices)} if name in fields else {}
+    return fields | fit
 
 
 @router.get("/vms/{name}/settings")
 def index(view: Look, name: str) -> Response:
     """List all settings of a VM, and where each is set."""
     view.vm(name)
-    found = view.parts.inventory.declared().settings(name)
+    declared = view.parts.inventory.declared()
+    found = [
+        each.model_copy(update={"value": declared.lean(each.name, each.value)}) for each in declared.settings(name)
+    ]
     fields = vm_fields(view.parts.settings.collection)
     shown = [(fields[each.name], each) for each in found if each.name in fields]
     shown.sort(key=lambda pair: (pair[1].default, pair[0].label.lower()))
@@ -67,6 +78,11 @@ def _fields(view: View, names: str) -> dict[str, Field]:
     return fitted(view, {name: known[name] for name in names.split(",")})
 
 
+def _written(view: View, name: str) -> dict[str, Any]:
+    """Return the settings of a VM as people write them."""
+    return {key: view.parts.inventory.declared().lean(key, value) for key, value in check(view, name).items()}
+
+
 def asked(view: View, again: str) -> dict[str, Any]:
     """Return what a change that was refused had asked for, to edit it and try again."""
     return change_of(view, again).edits[0].settings if again else {}
@@ -75,7 +91,7 @@ def asked(view: View, again: str) -> dict[str, Any]:
 @router.get("/vms/{name}/settings/{names}")
 def ask(view: Look, name: str, names: str, again: str = "") -> Response:
     """Ask for new values of some settings."""
-    values, fields = check(view, name) | asked(view, again), _fields(view, names)
+    values, fields = _written(view, name) | asked(view, again), _fields(view, names)
     context = {
         "at_once": bool(again),
         "title": f"{name}: {', '.join(label(each) for each in fields).lower() if len(fields) < 3 else 'nodes'}",
@@ -88,40 +104,78 @@ def ask(view: Look, name: str, names: str, again: str = "") -> Response:
 @router.post("/vms/{name}/settings/{names}")
 def edit(view: Look, name: str, names: str, given: Answers) -> Response:
     """Propose new values."""
-    before, fields = check(view, name), _fields(view, names)
+    before, fields = _written(view, name), _fields(view, names)
 
     def make() -> list[Edit]:
-        settings = changed(read(fields, given), before, fields)
+        settings = _emptied(view, name, changed(read(fields, given), before, fields), fields)
         return [Edit(host=name, settings=settings)] if settings else []
 
     return propose(view, make, list(fields))
 
 
-def _item(
-    view: View, name: str, variable: str, place: str
-) -> tuple[list[dict[str, Any]], dict[str, Any], dict[str, Field]]:
-    """Return all disks or networks of a VM, the chosen one, and its fields."""
-    items = list(check(view, name)[variable] or []) if variable in ITEMS else []
+def _emptied(view: View, name: str, settings: dict[str, Any], fields: dict[str, Field]) -> dict[str, Any]:
+    """Return the settings with which an emptied field stays empty, although a group sets it."""
+    declared = view.parts.inventory.declared()
+    groups = set_by_groups(declared, name)
+    found = {key: fields[key].nothing if value is None and key in groups else value for key, value in settings.items()}
+    for each in declared.settings(name):
+        if each.group and each.name in found and found[each.name] is None:
+            text = f"{label(each.name)}: the group {each.group} sets it; enter a value, or change it for all of them."
+            raise Refused(Problem(text=text, field=each.name))
+    if "vm_image" in found and not found["vm_image"] and not declared.vms[name]["vm_disks"]:
+        # Its disk would go with the image.
+        found.setdefault("vm_disks", [{"name": "disk0"} | _size(view, name, "disk0")])
+    return found
+
+
+def _size(view: View, name: str, disk: str) -> dict[str, str]:
+    """Return the size that a disk has in the cluster."""
+    size = next((one.size for one in view.vm(name).disks if one.name == disk), 0)
+    return {"size": format_size(size)} if size else {}
+
+
+def _item(view: View, name: str, variable: str, place: str) -> tuple[int, Item, Item, dict[str, Field]]:
+    """Return the place of a disk or network of a VM, its options, what its form shows, and its fields."""
+    check(view, name)
+    items = items_of(view.parts.inventory.declared(), name, variable) if variable in ITEMS else []
     if variable not in ITEMS or (place != "new" and not (place.isdecimal() and int(place) < len(items))):
         raise Missing(f"{name} has nothing of this kind.")
     fields = fitted(view, vm_fields(view.parts.settings.collection)[variable].options)
-    return items, {} if place == "new" else items[int(place)], fields
+    if place == "new":
+        return len(items), {}, {}, fields
+    at = int(place)
+    return (
+        at,
+        items[at],
+        (_size(view, name, disk_names(items)[at]) if variable == "vm_disks" else {}) | items[at],
+        fields,
+    )
+
+
+def _suggested(view: View, name: str, variable: str) -> Item:
+    """Return what the form for a new disk or network begins with."""
+    if variable == "vm_disks":
+        return {"size": NEW_DISK}
+    declared = view.parts.inventory.declared()
+    used = [nic.get("network") for nic in declared.vms[name]["vm_nics"]]
+    network = min(declared.networks, key=used.count, default="")
+    return {"network": network, "address": None if used else ip.address(declared.vms[name].get("ansible_host"))}
 
 
 @router.get("/vms/{name}/items/{variable}/{place}")
 def ask_item(view: Look, name: str, variable: str, place: str) -> Response:
     """Ask for new values of a disk or network, or for a new one."""
-    _other, item, fields = _item(view, name, variable, place)
-    kind = ITEMS[variable]
-    default = f"disk{place}" if kind == "disk" else item.get("network", kind)
-    title = f"new {kind}" if place == "new" else item.get("name") or default
+    _at, _item_itself, shown, fields = _item(view, name, variable, place)
+    kind, new = ITEMS[variable], place == "new"
+    default = f"disk{place}" if kind == "disk" else shown.get("network", kind)
     first = FIRST[variable]
     more = [field for key, field in fields.items() if key not in first]
     context = {
-        "title": f"{name}: {title}",
+        "title": f"{name}: {f'new {kind}' if new else shown.get('name') or default}",
+        "at_once": new,
         "first": [fields[key] for key in first],
-        "more": more if place == "new" else [*more, KEEP],
-        "values": item,
+        "more": more if new else [*more, KEEP],
+        "values": _suggested(view, name, variable) if new else shown,
     }
     return drawer(view, "form", name, **context)
 
@@ -129,29 +183,28 @@ def ask_item(view: Look, name: str, variable: str, place: str) -> Response:
 @router.post("/vms/{name}/items/{variable}/{place}")
 def edit_item(view: Look, name: str, variable: str, place: str, given: Answers) -> Response:
     """Propose a change of one disk or network."""
-    items, item, fields = _item(view, name, variable, place)
+    at, item, shown, fields = _item(view, name, variable, place)
+    declared, change = view.parts.inventory.declared(), with_disk if variable == "vm_disks" else with_nic
 
     def make() -> list[Edit]:
-        typed = changed(read(fields, given), item, fields)
-        new = {key: value for key, value in (item | typed).items() if value is not None}
-        kept = [] if given.get("keep") == "detached" else [new]
-        at = len(items) if place == "new" else int(place)
-        after = [*items[:at], *kept, *items[at + 1 :]]
-        return [Edit(host=name, settings={variable: after})] if after != items else []
+        typed = changed(read(fields, given), shown, fields)
+        new = None if given.get("keep") == "detached" else declared.lean(variable, item | typed)
+        settings = change(declared, name, at, new)
+        return [Edit(host=name, settings=settings)] if settings else []
 
-    return propose(view, make, list(fields))
+    return propose(view, make, [*fields, *([] if place == "new" else [KEEP.name])])
 
 
 @router.get("/vms/{name}/remove")
 def ask_removal(view: Look, name: str) -> Response:
     """Show what the removal of a VM would mean."""
-    check(view, name)
-    return drawer(view, "form", name, title=f"{name}: remove", at_once=True, first=[DISKS], values={})
+    values = {"disks": "delete" if check(view, name)["vm_delete_disks"] else "keep"}
+    return drawer(view, "form", name, title=f"{name}: remove", at_once=True, first=[DISKS], values=values)
 
 
 @router.post("/vms/{name}/remove")
 def remove(view: Look, name: str, given: Answers) -> Response:
     """Propose to remove a VM."""
-    check(view, name)
-    settings = {"vm_delete_disks": True} if given.get("disks") == "delete" else {}
+    delete = given.get("disks") == "delete"
+    settings = {"vm_delete_disks": delete} if delete != check(view, name)["vm_delete_disks"] else {}
     return propose(view, lambda: [Edit(host=name, remove=True, settings=settings)], [], word="Remove")
