@@ -172,7 +172,10 @@ def read_file(path: str, wanted: str, name: str, verify: bool) -> Object:
         # A compressed one too, because nothing says how large it may become.
         if whole.length:
             refuse_other(whole.read(0, BLOCK))
-        return {"disks": [read_disk(Content([whole]), wanted)]}
+        disk = read_disk(Content([whole]), wanted)
+        is_cd = disk["format"] == "raw" and whole.read(32769, 5) == b"CD001"
+        note = "The file is a CD, but becomes a disk, from which it may not boot; to install from it, use vm_cdroms."
+        return {"disks": [disk]} | ({"notes": [note]} if is_cd else {})
     parts = packed_parts(path)
     own = only_description(parts)
     return read_described(parse_ovf(parts[own].text(), name), own, parts, ending_with(".mf", parts) if verify else None)

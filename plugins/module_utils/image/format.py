@@ -89,7 +89,7 @@ def refuse_other(head: bytes) -> None:
 def refuse_truncated(head: bytes, length: int) -> None:
     """Raise ResourceError if the partition table needs more sectors than the file has."""
     needed = 0
-    if head[512:520] == b"EFI PART":
+    if head[512:520] == b"EFI PART" and len(head) >= 2 * SECTOR:
         needed = (struct.unpack_from("<Q", head, 512 + 32)[0] + 1) * SECTOR
     elif head[510:512] == b"\x55\xaa":
         entries = [struct.unpack_from("<BxxxBxxxII", head, 446 + 16 * number) for number in range(4)]

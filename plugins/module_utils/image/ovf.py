@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image import ovf_settings
-from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_storage import CDS, DISKS, Storage
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_storage import CDS, FLOPPY, Storage, has_disk
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import (
     Fields,
     attributes,
@@ -31,7 +31,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 CPU, MEMORY, NIC = "3", "4", "10"
 # What every VM has here in some form: controllers for IDE, SCSI, SATA and USB, and a screen (26 in oVirt).
 BUILT_IN = {"5", "6", "20", "23", "24", "26"}
-FLOPPY = "14"
 DEVICES = {"14": "floppy disk", "21": "serial port", "22": "parallel port", "35": "sound card"}
 # oVirt's kinds of devices that only serve its own management.
 PLUMBING = {"balloon", "channel", "console", "controller", "graphics", "redir", "rng", "video"}
@@ -69,7 +68,7 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
 
 def name_of(system: ET.Element) -> str:
     """The name of a machine."""
-    return (system.findtext("Name") or system.get("id", "")).strip()
+    return (system.findtext("Name") or system.get("id") or "").strip()
 
 
 def chosen_system(root: ET.Element, name: str) -> ET.Element:
@@ -159,9 +158,11 @@ def other_devices(items: list[Fields]) -> Iterator[str]:
     """Name each device that isn't carried over."""
     for item in items:
         kind, subtype = item.get("ResourceType", ""), item.get("ResourceSubType", "")
-        if kind in {CPU, MEMORY, NIC, *DISKS, *CDS, *BUILT_IN} or item.get("Type") in PLUMBING:
+        if kind in {CPU, MEMORY, NIC, *CDS, *BUILT_IN} or item.get("Type") in PLUMBING:
             continue
-        if subtype == "vmware.vmci" or ovf_settings.is_tpm(item) or (kind == FLOPPY and not item.get("HostResource")):
+        if has_disk(item) or subtype == "vmware.vmci" or ovf_settings.is_tpm(item):
+            continue
+        if kind == FLOPPY and not item.get("HostResource"):
             continue
         what = DEVICES.get(kind) or subtype or item.get("Device") or f"resource type {kind}"
         label = item.get("ElementName") or item.get("Caption") or item["InstanceID"]

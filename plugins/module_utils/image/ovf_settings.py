@@ -40,6 +40,17 @@ KNOWN_SECTIONS = {
 }
 # oVirt has its settings as elements of the machine. Most concern its scheduler; these reach the guest.
 OVIRT_GUEST = ("CustomProperties", "CustomCpuName", "VmInit", "SerialNumberPolicy", "CustomSerialNumber")
+# The hardware of VirtualBox that is read, or that every VM has here in some form.
+VIRTUALBOX = {
+    *("CPU", "Memory", "Firmware", "BIOS", "Boot", "RTC", "TrustedPlatformModule", "Network", "StorageControllers"),
+    *("Chipset", "Platform", "Paravirt", "HPET", "IO", "HID", "USB", "Display", "RemoteDisplay", "AudioAdapter"),
+    *("Clipboard", "DragAndDrop", "Guest", "GuestProperties", "Frontend", "Groups", "VideoCapture", "Recording"),
+}
+
+
+def is_used(element: ET.Element) -> bool:
+    """Whether a setting of VirtualBox, or an entry of such a list, has values and isn't switched off."""
+    return any(one.attrib and not is_off(one.get("enabled")) for one in (element, *element))
 
 
 def keyed(system: ET.Element) -> Fields:
@@ -95,7 +106,7 @@ def platform(system: ET.Element, items: list[Fields]) -> Object:
     )
     chips = (one.get("type", "None") != "None" for one in attributes(system, "TrustedPlatformModule"))
     windows = bool(WINDOWS.search(words)) or any(
-        one.get("id") in WINDOWS_IDS and "osType" not in one and one.find("Description") is None
+        one.get("id") in WINDOWS_IDS and "osType" not in one.attrib and one.find("Description") is None
         for one in system.iterfind("OperatingSystemSection")
     )
     # Windows keeps local time in the hardware's clock, unless VirtualBox says otherwise.
@@ -115,7 +126,8 @@ def others(root: ET.Element, system: ET.Element) -> Iterator[str]:
     names = [key for key in keys if not KNOWN_KEYS.fullmatch(key)]
     names += [one.tag for one in system if one.tag.endswith("Section") and one.tag not in KNOWN_SECTIONS]
     names += [one.tag for one in system if one.tag in OVIRT_GUEST and ((one.text or "").strip() or one.attrib)]
-    names += [f"shared folder {one.get('name')}" for one in attributes(system, "SharedFolder")]
+    names += [one.tag for one in system.iterfind("Machine/Hardware/*") if is_used(one) and one.tag not in VIRTUALBOX]
+    names += [tag for tag in ("Forwarding", "NestedHWVirt", "DeviceFilter") if any(map(is_used, system.iter(tag)))]
     names += [one.get("name", "") for one in attributes(system, "ExtraDataItem") if "Internal" in one.get("name", "")]
     if names:
         yield f"These settings are not carried over: {', '.join(dict.fromkeys(names))}."

@@ -25,8 +25,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 # Resource types (DMTF DSP1033): a disk drive, a storage extent and a logical disk; drives for CD and DVD.
 DISKS, CDS = {"17", "19", "31"}, {"15", "16"}
+FLOPPY = "14"
 MOST_DRIVES = 100
 OVIRT_BUSES = {"virtio": "virtio", "virtio_scsi": "scsi"}
+
+
+def has_disk(item: Fields) -> bool:
+    """Whether an item is a disk drive, or another device with a disk, such as an NVDIMM."""
+    kind = item.get("ResourceType")
+    return kind in DISKS or (kind not in {*CDS, FLOPPY} and "disk/" in item.get("HostResource", "")[:10])
 
 
 class Storage:
@@ -36,12 +43,18 @@ class Storage:
         """Raise ResourceError if there are too many drives."""
         self.files = {one.get("id", ""): one for one in attributes(root, "File")}
         self.media = {one.get("diskId", ""): one for one in attributes(root, "Disk")}
+        # oVirt's export domains refer to a file by its path.
+        ids = {file.get("href"): name for name, file in self.files.items()}
+        for one in self.media.values():
+            if one.get("fileRef") and one["fileRef"] not in self.files and one["fileRef"] in ids:
+                one["fileRef"] = ids[one["fileRef"]]
+        self.by_file = {one["fileRef"]: one for one in self.media.values() if one.get("fileRef")}
         self.listed = {name: place for place, name in enumerate(self.media)}
         self.by_id = {item["InstanceID"]: item for item in items if item["InstanceID"]}
         self.boot = list(attributes(system, "BootOrderSection"))
         self.defaults = dict(properties(root)) | dict(properties(system))
         self.alone = sum(1 for _one in root.iter("VirtualSystem")) == 1
-        self.hard = [item for item in items if item.get("ResourceType") in DISKS]
+        self.hard = [item for item in items if has_disk(item)]
         self.optical = [item for item in items if item.get("ResourceType") in CDS and item.get("HostResource")]
         if (count := len(self.hard) + len(self.optical)) > MOST_DRIVES:
             raise ResourceError(f"has {count} disks and CDs, and the limit is {MOST_DRIVES}; remove some")
@@ -53,9 +66,9 @@ class Storage:
         kind, _slash, name = reference.partition("/")
         if kind == "file":
             return {"fileRef": name}
-        # oVirt writes IMAGE/VOLUME, with or without the kind.
+        # oVirt writes IMAGE/VOLUME or VOLUME, which is the ID of the disk or of its file.
         known = (self.media[one] for one in (name, reference, reference.rpartition("/")[2]) if one in self.media)
-        return next(known, None) or ({"fileRef": name} if name in self.files else None)
+        return next(known, None) or self.by_file.get(reference) or ({"fileRef": name} if name in self.files else None)
 
     def described(self, item: Fields) -> Fields:
         """The same, but raise ResourceError if there is none, or its file is unknown."""
@@ -127,6 +140,8 @@ class Storage:
             yield "It names no boot disk, so it boots from the first; choose another one with boot_disk."
         if self.boot and (first := self.boot[0].get("type", "disk")) != "disk":
             yield f"It boots from {first!r} first; here it boots from its disk, or from a CD if the disk has no system."
+        if self.hard and self.cdroms():
+            yield "It boots from its CD only if its disk has no system; vm/power.yml can start it from the CD once."
         for item in self.optical:
             if not self.cd_file(item):
                 yield f"Its CD {item['HostResource']!r} is disconnected or not included, and is not carried over."

@@ -60,7 +60,7 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
     """
     found = PLAIN | {key: value for key, value in machine.items() if value is not None}
     found |= {key: value for key, value in choices.items() if value not in (None, "")}
-    if not found["disks"]:
+    if not found["disks"] and not found.get("cdroms"):
         raise ResourceError("The old machine has no disks, so there is nothing to import; check the source.")
     several = len({nic.get("network") for nic in found["nics"]}) > 1
     bus = choices.get("bus") or ("ide" if needs_ide(found) else None)

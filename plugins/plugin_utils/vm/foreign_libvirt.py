@@ -21,7 +21,7 @@ KNOWN = {
     "on_poweroff on_reboot on_crash on_lockfailure pm devices seclabel resource iothreads iothreadids",
     "os": "type loader nvram firmware boot bootmenu bios",
     "features": "acpi apic pae hap privnet vmport smm vmcoreinfo pvspinlock",
-    "cpu": "model vendor cache",
+    "cpu": "model vendor cache feature",
     "devices": "emulator disk controller interface console input graphics video memballoon rng tpm audio hub panic",
     "disk": "driver source target address alias boot backingStore",
     "interface": "mac source target model address alias boot link vlan driver rom",
@@ -87,7 +87,7 @@ def described(root: ET.Element) -> Object:
         # The VM boots from its first disk.
         "disks": [disk(name, one, root) for one in sorted(drives, key=boot_place)],
         "nics": [interface(name, nic, element) for nic, element in nics_of(root)],
-        "notes": list(dict.fromkeys([*left_behind(root), *changed(root)])),
+        "notes": list(dict.fromkeys([*left_behind(root), *other_boot_device(root), *changed(root)])),
     }
 
 
@@ -180,7 +180,7 @@ def interface(name: str, nic: Object, element: ET.Element) -> Object:
 def is_ordinary(element: ET.Element) -> bool:
     """Whether this is a serial console, or a part of the guest agent or of a SPICE screen."""
     if element.tag == "serial":
-        return element.get("type") == "pty" and element.find("target[@port='1']") is None
+        return element.get("type") == "pty"
     agents = {"org.qemu.guest_agent.0", "com.redhat.spice.0"}
     named = any(one.get("name") in agents for one in element.iterfind("target"))
     return (element.tag == "channel" and named) or (element.tag == "redirdev" and element.get("type") == "spicevmc")
@@ -205,14 +205,18 @@ def left_behind(root: ET.Element) -> Iterator[str]:
                 yield f"The medium {medium} in its {drive.get('device')} drive is not carried over; see vm_cdroms."
 
 
-def changed(root: ET.Element) -> Iterator[str]:
-    """Name the values of known elements that are different here."""
+def other_boot_device(root: ET.Element) -> Iterator[str]:
+    """Name what it boots from, if that is no disk."""
     first = next((one.get("dev") for one in root.iterfind("os/boot")), "hd")
     for one in root.iterfind("devices/*"):
         if one.find("boot[@order='1']") is not None and one.get("device", one.tag) not in {"disk", "lun"}:
             first = one.get("device", one.tag)
     if first != "hd":
         yield f"It boots from {first} first; here it boots from its disk."
+
+
+def changed(root: ET.Element) -> Iterator[str]:
+    """Name the values of known elements that are different here."""
     for one in root.iterfind("devices/interface"):
         if one.get("type") not in {"bridge", "network", "direct"}:
             yield f"Its interface of the type {one.get('type')} becomes one on a bridge."
@@ -221,5 +225,9 @@ def changed(root: ET.Element) -> Iterator[str]:
             yield "The offset of its clock is not carried over; see vm_clock."
     if model := root.findtext("cpu/model"):
         yield f"Its CPU model {model} is not carried over; see vm_cpu_model."
+    if features := [one.get("name", "") for one in root.iterfind("cpu/feature")]:
+        yield f"Its choice of CPU features is not carried over: {', '.join(features)}."
+    if len(root.findall("devices/serial")) > 1:
+        yield "Of its serial ports, only the first is carried over, as its console."
     if root.find("devices/disk[@device='lun']") is not None:
         yield "Its passed-through LUN becomes a plain disk, without SCSI commands and reservations."

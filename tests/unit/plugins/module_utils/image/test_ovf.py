@@ -58,6 +58,8 @@ def test_the_boot_disk_comes_first(hardware, after, flag, first):
         ("", '<OperatingSystemSection vmw:osType="winXPProGuest"/>', {"clock": "localtime", "needs_ide": True}),
         ("", '<OperatingSystemSection vmw:osType="darwin19_64Guest"/>', {"clock": "utc"}),
         ("", '<Machine><RTC localOrUTC="local"/></Machine>', {"clock": "localtime"}),
+        ("", '<OperatingSystemSection o:id="103"/>', {"clock": "localtime"}),
+        ("", '<OperatingSystemSection o:id="103" vmw:osType="debian12_64Guest"/>', {"clock": "utc"}),
         (item(3, num_of_sockets=2, cpu_per_socket=3), "", {"vcpus": 6}),
     ],
 )
@@ -82,11 +84,17 @@ def test_interfaces(fields, expected):
 def test_the_older_dialect_of_ovirt():
     text = envelope(
         system(item(17, InstanceId="a", HostResource="group/a")),
-        disks=disk("a", more='o:disk-interface="VirtIO_SCSI"'),
+        disks=disk("a", more='o:disk-interface="VirtIO_SCSI"').replace('fileRef="a"', 'fileRef="a.img"'),
     )
     text = text.replace(b"<VirtualSystem ", b'<Content xsi:type="o:VirtualSystem_Type" ')
     found = parse_ovf(text.replace(b"</VirtualSystem>", b"</Content>"))
     assert found["disks"] == [{"file": "a.img", "size": MIB, "bus": "scsi"}]
+
+
+@pytest.mark.parametrize("device", [item(17, HostResource="volume"), item(32768, HostResource="ovf:/disk/a")])
+def test_a_disk_is_found_by_its_file_and_in_any_device(device):
+    found = machine(device, files=file("volume"), disks=disk("a").replace('fileRef="a"', 'fileRef="volume"'))
+    assert (found["disks"], found["notes"]) == ([{"file": "volume.img", "size": MIB}], [])
 
 
 def test_a_disk_of_xencenter_and_a_size_from_a_property():
@@ -107,6 +115,7 @@ def test_a_disk_of_xencenter_and_a_size_from_a_property():
         (item(4711), "", "resource type 4711"),
         (item(15, HostResource="ovf:/file/b", AutomaticAllocation="false"), "", "is disconnected"),
         ('<vmw:Config vmw:key="nestedHVEnabled" vmw:value="true"/>', "", "not carried over: nestedHVEnabled"),
+        ("", '<Machine><Hardware><UART><Port enabled="true"/></UART></Hardware></Machine>', "over: UART."),
         ("", "<FutureSection/>", "not carried over: FutureSection"),
         ("", '<ProductSection><Property o:key="password" o:value="secret"/></ProductSection>', "gets none: password."),
         ("", '<vmw:BootOrderSection vmw:type="net"/>', "boots from 'net' first"),

@@ -188,6 +188,11 @@ def test_a_description_reaches_no_file_outside_its_folder(tmp_path, href):
         read_machine(str(tmp_path / "box/a.ovf"))
 
 
+def test_a_cd_alone_is_named(tmp_path):
+    (tmp_path / "a.iso").write_bytes(bytes(32769) + b"CD001".ljust(2047, b"\0"))
+    assert "use vm_cdroms" in read_machine(str(tmp_path / "a.iso"))["notes"][0]
+
+
 def test_a_cd(tmp_path):
     text = envelope(system(drive("a") + item(15, HostResource="ovf:/file/b")))
     (cd,) = read(tmp_path, {"a.ovf": text, "a.img": raw(), "b.img": gzip.compress(b"cd" * 2048)})["cdroms"]

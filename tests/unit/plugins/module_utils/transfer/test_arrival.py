@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import gzip
 import json
+import shutil
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image import serve
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival
 
 DISK = {"name": "web9.disk0", "pool": "vms", "path": "/srv/old.vmdk", "offset": 0, "length": 9}
@@ -44,3 +48,21 @@ def test_a_server_that_an_interrupted_import_has_left_is_not_used(
     (tmp_path / serve.READY).write_text("{}")
     (tmp_path / serve.SETTINGS).write_text(json.dumps({"disks": {"web9.disk0": DISK}}))
     assert images.is_needed() is needed
+
+
+def test_a_disk_that_can_not_be_unpacked_leaves_nothing_behind(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(arrival, "stop_unit", lambda _name: None)
+    monkeypatch.setattr(arrival, "run", lambda *_words: "")
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(total=2**40, free=2**40))
+    (tmp_path / "a.gz").write_bytes(content := gzip.compress(b"123456789"))
+    images = Images({"conf": "", "client": "", "timeout": 1, "machine": "web9"})
+    images.folder, images.file = tmp_path / "web9", tmp_path / "unit"
+    images.folder.mkdir()
+    pieces = [{"path": str(tmp_path / "a.gz"), "offset": 0, "length": len(content)}]
+    images.wanted = [DISK | {"format": "raw", "pieces": pieces}]
+    images.unpack()
+    assert serve.unpacked_file(images.folder, "web9.disk0").read_bytes() == b"123456789"
+    images.wanted[0]["length"] = 10
+    with pytest.raises(ResourceError, match="has 9 bytes instead of 10"):
+        images.unpack()
+    assert not images.folder.exists()

@@ -8,6 +8,7 @@ import re
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign import (
+    cd_images,
     host_variables,
     measured,
     read_settings,
@@ -82,6 +83,8 @@ def test_what_is_carried_over(text, name, value):
         (domain(devices="<filesystem type='mount'/>"), "<filesystem type='mount'>"),
         (domain(devices="<disk type='file' device='cdrom'><source file='/a.iso'/></disk>"), "/a.iso in its cdrom"),
         (domain(system="<boot dev='network'/>"), "boots from network first"),
+        (domain(devices="<serial type='pty'/>" * 2), "serial ports"),
+        (domain(top="<cpu><feature name='vmx'/><feature name='ss'/></cpu>"), "not carried over: vmx, ss."),
         (conf("future-key: 1"), "setting future-key is not"),
         (conf("hostpci0: 01:00"), "see vm_pci_devices"),
         (conf("unused0: store:vm-1-disk-5"), "store:vm-1-disk-5 is not copied"),
@@ -142,6 +145,27 @@ def test_a_vm_in_the_inventory_must_be_able_to_boot():
     with pytest.raises(ResourceError, match="set vm_firmware: uefi"):
         differences(machine(text), variables(text), {"vm_image": ""})
     assert "gives it vm_tpm: false" in " ".join(differences(machine(text), variables(text), {"vm_firmware": "uefi"}))
+
+
+def test_an_appliance_that_runs_from_its_cd():
+    found = host_variables({"disks": [], "cdroms": [{"path": "/a.ova", "sha256": "ab"}]}, ["lan"], {"vm": "box"})
+    assert (found["vm_disks"], found["vm_cdroms"]) == ([], ["box-cd0"])
+    assert found["vm_images"]["box-cd0"]["checksum"] == "sha256:ab"
+
+
+@pytest.mark.parametrize(
+    "text", [conf("bios: ovmf", "efidisk0: a:b,pre-enrolled-keys=1", "tpmstate0: a:c"), conf("ostype: wxp")]
+)
+def test_preflight_takes_the_variables_and_finds_the_imported_cd(world, text):
+    old = machine(text) | {"cdroms": [{"path": "/gone/a.ova", "sha256": "ab" * 32}]}
+    found = host_variables(old, ["lan"], {"vm": "web1", "boot_disk": 1})
+    (image,) = cd_images(found, "vms")
+    world.hosts["web1"] |= found
+    for facts in world.facts.values():
+        facts["images"] = {f"vms/{image['name']}": 2048}
+    plan = world.plan()
+    assert image | {"snapshots": ["base"], "protected": ["base"]} in plan["images"]
+    assert plan["uploads"] == [one for one in plan["uploads"] if "cd0" not in one["path"]]
 
 
 def test_the_files_that_a_node_needs():
