@@ -16,3 +16,4 @@ bugfixes:
     cairn.hci.bridge - read ifupdown's files with nested includes, templates, tabs and any encoding, skip the files that
     source-directory skips, and keep their permissions. Mappings are refused by name.
   - cairn.hci.bridge - keep cloud-init from writing its stanzas for ifupdown again.
+  - base - keep cloud-init from changing the hostname, and from removing the nodes from /etc/hosts, at boot.

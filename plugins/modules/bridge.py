@@ -18,6 +18,8 @@ description:
     connected through that interface. A bridge can also take over those of its bond's ports. Interfaces that ifupdown,
     netplan or systemd-networkd configured are supported. Their stanzas in C(/etc/network/interfaces) are commented out
     with C(#cairn.hci#).
+  - A takeover also keeps the MTU, peers, metrics, next hops, other routing tables and rules, and ifupdown keeps running
+    its hooks. What can't be kept is refused by name. If something is missing afterwards, the change is rolled back.
   - All links of a task change in one transaction. Before the change, the node saves its network configuration and
     starts a timer. After the change, the action plugin of the same name confirms it over a new connection. Without this
     confirmation, the node rolls back its files and running state, even if it was rebooted in the meantime.

@@ -206,6 +206,7 @@ node:
       manager_keys: [ssh-ed25519 AAAAC3Nz... cairn-manager@console]
     hosts: {node1: 10.10.0.1, node2: 10.10.0.2, node3: 10.10.0.3}
     hosts_block: "10.10.0.1 node1\n10.10.0.2 node2\n10.10.0.3 node3"
+    cloud_init_hosts_block: null
     interfaces:
       - name: eno1
         kind: ether
@@ -398,6 +399,7 @@ def facts(params: Object) -> Object:
         "name_servers": node_system.name_servers(),
         "hosts": node_system.neighbours(),
         "hosts_block": node_system.hosts_block(),
+        "cloud_init_hosts_block": node_network.cloud_init_hosts_block(),
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,

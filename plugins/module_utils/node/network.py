@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A node's interfaces, addresses and routes, from `ip -json`. Pure, except for :func:`read`.
+"""A node's interfaces, addresses and routes, from `ip -json`. Pure, except for the last two functions.
 
 Private to the collection.
 """
@@ -9,9 +9,12 @@ Private to the collection.
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.network.guard import is_floating
+from ansible_collections.cairn.hci.plugins.module_utils.network.kernel import hops
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, own_block
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 
@@ -62,13 +65,19 @@ def parse(addresses: str, *routes: str) -> Object:
     """Return interfaces, names of bridges, and routes from the JSON output of `ip`."""
     found = [link for link in json.loads(addresses or "[]") if "ifname" in link]
     links = [parse_link(link) for link in found]
-    lines = [line for text in routes for line in json.loads(text or "[]")]
+    lines = [line | hop for text in routes for line in json.loads(text or "[]") for hop in hops(line)]
     return {
         "interfaces": [link for link in links if link["kind"] != "loopback"],
         "bridges": [link["name"] for link in links if link["kind"] == "bridge"],
         "vlan_filtering": bridges_filter_vlans(found),
         "routes": [route(line) for line in lines if line.get("type", "unicast") == "unicast" and "dev" in line],
     }
+
+
+def cloud_init_hosts_block(root: Path = ROOT) -> str | None:
+    """The part of cloud-init's template for /etc/hosts that the role base writes; None without cloud-init."""
+    template = root / "etc/cloud/templates/hosts.debian.tmpl"
+    return own_block(template) if template.is_file() else None
 
 
 def read() -> Object:
