@@ -25,6 +25,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 TIMEOUT = 5.0
 # Seconds for apt, because all facts of a node have only a minute. A source that is still sending by then works.
 PATIENCE = 25
+# The exit status of timeout(1) when the time is up.
+TIME_UP = 124
 # apt reads this after the node's configuration. It runs no hooks, and writes only to the folder.
 SETTINGS = """
 #clear APT::Update::Pre-Invoke;
@@ -39,8 +41,8 @@ APT::Update::Error-Mode "any";
 Acquire::Languages "none";
 Acquire::Retries "1";
 Acquire::Retries::Delay "false";
-Acquire::http::Timeout "10";
-Acquire::https::Timeout "10";
+Acquire::http::Timeout "8";
+Acquire::https::Timeout "8";
 quiet "1";
 """
 # For sources that the node doesn't have yet.
@@ -69,14 +71,21 @@ def copy_lists(folder: Path) -> None:
                     shutil.copy2(file, folder)
 
 
-def failures(text: str) -> list[Object]:
+def stalled(text: str) -> list[tuple[str, str, str]]:
+    """The sources that have sent nothing, and that apt was still retrying when its time was up."""
+    asked = re.findall(r"^Ign:\d+ (\S+) (\S+) InRelease$", text, re.MULTILINE)
+    answered = set(re.findall(r"^(?:Get|Hit):\d+ (\S+) (\S+) ", text, re.MULTILINE))
+    return [(*source, f"no answer within {PATIENCE} s") for source in asked if source not in answered]
+
+
+def failures(text: str, *, finished: bool) -> list[Object]:
     """The sources that the output of apt-get update complains about, each once and without a password."""
     text = re.sub(r"://[^/\s]*@", "://", text)
     errors, failed = re.findall(r"^E: (.*)", text, re.MULTILINE), FAILURE.findall(text)
-    # apt also reports files that it can do without. Its summary has only what counts, unless the time was up.
+    # apt also reports files that it can do without. Its summary has only what counts.
     fatal = [(uri, *rest) for uri, *rest in failed if any(uri in error for error in errors)]
     found: dict[tuple[str, str], str] = {}
-    for uri, suite, reason in fatal or failed:
+    for uri, suite, reason in (fatal or failed) if finished else failed + stalled(text):
         found.setdefault((uri, suite), " ".join(reason.split()).rstrip("."))
     if errors and not found:
         found["/etc/apt", ""] = errors[0].rstrip(".")
@@ -99,7 +108,7 @@ def update(instead: Object | None) -> list[Object]:
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         with start(*command, environment={"LANGUAGE": "C"}, **pipes) as process:
             text = process.communicate()[0]
-    return failures(text) if process.returncode else []
+    return failures(text, finished=process.returncode != TIME_UP) if process.returncode else []
 
 
 def unreachable(repositories: list[Object]) -> list[Object]:

@@ -67,3 +67,10 @@ def test_a_repository_that_is_still_to_be_added(root: Path) -> None:
     assert said(root, "sources.list", GOOD, good) == []
     (found,) = said(root, "sources.list", GOOD, {"URIs": "copy:/nowhere", "suites": ["trixie"]})
     assert "copy:/nowhere trixie" in found
+
+
+def test_when_the_time_is_up_only_a_silent_source_has_failed() -> None:
+    lines = ["Ign:1 http://silent a InRelease", "Ign:2 http://slow a InRelease", "Get:3 http://slow a Release [9 kB]"]
+    assert sources.failures("\n".join(lines), finished=False) == [
+        {"uri": "http://silent", "suite": "a", "reason": "no answer within 25 s"}
+    ]
