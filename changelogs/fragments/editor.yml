@@ -7,6 +7,8 @@ minor_changes:
   - "``cairn --version`` and ``cairn-manager --version`` exist."
   - "``man cairn`` exists on the manager, and comes with the Python package."
   - "``man cairn-backup`` exists on the nodes."
+  - "``cairn vm declare`` adds an imported or restored VM to the inventory. ``cairn vm stop`` and ``remove`` work for such a VM."
+  - "``cairn vm remove`` has ``--delete-disks``."
   - "``cairn-manager`` says what to install if the server's packages are missing."
   - The manager's data has a format version. Data of a newer manager is refused.
 bugfixes:

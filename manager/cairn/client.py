@@ -162,6 +162,10 @@ class Cairn:
 
     # -- The inventory
 
+    def declaration(self, vm: str) -> Offer:
+        """Return the edit that declares a VM which the inventory lacks, such as an imported one, to be proposed."""
+        return self._get(Offer, f"vms/{vm}/declaration")
+
     def settings(self, host: str) -> list[Setting]:
         """Return the variables of a VM or node, with the file and line that set them."""
         return self._get(list[Setting], f"settings/{host}")

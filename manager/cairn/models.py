@@ -344,7 +344,7 @@ class Acceptance(BaseModel, extra="forbid", strict=True):
 
 
 class Offer(BaseModel):
-    """What the inventory should say about a new server, and what the manager has seen on it."""
+    """What the inventory should say about a new server or an undeclared VM, and what the manager remarks on it."""
 
     edit: Edit
     remarks: list[str]

@@ -8,8 +8,9 @@ import typer
 from rich.live import Live
 from rich.text import Text
 
+from cairn.cli.command import ENDS
 from cairn.cli.show import change as show_change
-from cairn.cli.show import err, steps
+from cairn.cli.show import err, say, steps
 from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import Change, ChangeState, Edit, Run
@@ -47,6 +48,17 @@ def consent(cairn: Cairn, change: Change, *, yes: bool, wait: bool) -> Run:
 
 
 def power(cairn: Cairn, vms: list[str], state: str, *, wait: bool) -> Run:
-    """Start, stop or pause VMs, without questions."""
-    change = cairn.propose(*(Edit(host=vm, settings={"vm_power": state}) for vm in vms))
-    return follow(cairn, cairn.apply(change.id), wait=wait)
+    """Start, stop or pause VMs, without questions. The inventory remembers it for those that it has."""
+    loose = undeclared(cairn, vms)
+    if declared := [vm for vm in vms if vm not in loose]:
+        change = cairn.propose(*(Edit(host=vm, settings={"vm_power": state}) for vm in declared))
+        run = follow(cairn, cairn.apply(change.id), wait=wait)
+        if not loose or run.state in ENDS:
+            return run
+    say(f"Not in the inventory: {', '.join(loose)}. 'cairn vm declare {loose[0]}' adds a VM to it.", "yellow")
+    return follow(cairn, cairn.start("power", {"vms": loose, "power": state}), wait=wait)
+
+
+def undeclared(cairn: Cairn, vms: list[str]) -> list[str]:
+    """Return those of the VMs that only the cluster has."""
+    return [vm.name for vm in cairn.vms() if vm.name in vms and not vm.declared]

@@ -9,14 +9,16 @@ import typer
 from cairn.cli import console
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
-from cairn.cli.follow import consent, follow, power
+from cairn.cli.follow import consent, follow, power, undeclared
 from cairn.cli.names import VmName, VmNames, node_names
 from cairn.cli.settings import read
-from cairn.models import Edit, Run, Setting, Vm, VmDetails
+from cairn.cli.show import say
+from cairn.models import Edit, Run, RunState, Setting, Vm, VmDetails
 
 app = typer.Typer(help="Virtual machines.", no_args_is_help=True)
 Settings = Annotated[list[str], typer.Argument(metavar="SETTING=VALUE...", help="As in the inventory: vm_memory=8GiB.")]
 Group = Annotated[str, typer.Option(help="The group of the inventory that the VM belongs to.")]
+DeleteDisks = Annotated[bool, typer.Option("--delete-disks", help="Move its disks to the trash.", show_default=False)]
 Node = Annotated[str, typer.Option("--to", help="The default is Pacemaker's choice.", autocompletion=node_names)]
 
 
@@ -53,11 +55,26 @@ def edit(vm: VmName, settings: Settings, *, yes: Yes = False, wait: Wait = True)
     return consent(cairn, cairn.propose(Edit(host=vm, settings=read(settings))), yes=yes, wait=wait)
 
 
+@command(app, "declare")
+def declare(vm: VmName, *, yes: Yes = False, wait: Wait = True) -> Run:
+    """Add a VM to the inventory that only the cluster has, such as an imported or restored one."""
+    cairn = connect()
+    offer = cairn.declaration(vm)
+    for remark in offer.remarks:
+        say(remark, "yellow")
+    return consent(cairn, cairn.propose(offer.edit, title=f"{vm}: added to the inventory"), yes=yes, wait=wait)
+
+
 @command(app, "remove")
-def remove(vm: VmName, *, yes: Yes = False, wait: Wait = True) -> Run:
+def remove(vm: VmName, *, delete_disks: DeleteDisks = False, yes: Yes = False, wait: Wait = True) -> Run:
     """Remove a VM from the inventory and the cluster."""
     cairn = connect()
-    return consent(cairn, cairn.propose(Edit(host=vm, remove=True)), yes=yes, wait=wait)
+    if undeclared(cairn, [vm]):
+        say(f"Only a VM of the inventory can be removed, so {vm} is added to it first.", "yellow")
+        if (run := declare(vm, yes=yes)).state != RunState.DONE:
+            return run
+    edit = Edit(host=vm, remove=True, settings={"vm_delete_disks": True} if delete_disks else {})
+    return consent(cairn, cairn.propose(edit), yes=yes, wait=wait)
 
 
 @command(app, "start")

@@ -27,6 +27,7 @@ from cairn.models import (
 )
 from cairn.server.access import CurrentUser, check_role, check_vm, state_for
 from cairn.server.api.common import Everything, NodeName, VmName
+from cairn.server.cluster.declaration import declaration
 from cairn.server.manager import Parts
 
 router = APIRouter(tags=["cluster"])
@@ -92,6 +93,14 @@ def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
     return VmDetails(
         **dict(live or Vm(name=vm, state=VmState.UNKNOWN)), settings=settings, saved=parts.cluster.saved(vm)
     )
+
+
+@router.get("/vms/{vm}/declaration")
+def declare(vm: VmName, parts: Parts, user: CurrentUser) -> Offer:
+    """Return the edit that adds a VM to the inventory which only the cluster has. Propose that as a change."""
+    check_role(parts.users, user, Role.CHANGE)
+    found = declaration(parts, vm)
+    return Offer(edit=found.edit, remarks=found.remarks)
 
 
 @router.get("/vms/{vm}/places")
