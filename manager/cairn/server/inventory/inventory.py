@@ -7,7 +7,7 @@ import threading
 from collections import OrderedDict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -170,6 +170,7 @@ class Inventory:
         there = self.git.files(commit)
         names = {name for name, blob in there.items() if blob.is_file} | files.keys()
 
+        @cache  # An edit asks for the same file many times.
         def read(name: str) -> str:
             new = files.get(name)
             return self.git.read(there[name]).decode(errors="surrogateescape") if new is None else new

@@ -9,7 +9,7 @@ from cairn.errors import Missing
 from cairn.models import Edit, Problem
 from cairn.server.inventory.declared import Declared
 
-NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
+NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,249}", re.IGNORECASE)
 # SSH gets these on its command line, so they must not look like options.
 REACHED = {
     "ansible_host": re.compile(r"[a-z0-9:][a-z0-9.:%_-]*", re.IGNORECASE),
@@ -27,7 +27,7 @@ def objection(edit: Edit, declared: Declared) -> str:
             raise Missing(f"The inventory has no VM or node {host}.")
         return ""
     if not NAME.fullmatch(host):
-        return f"{host!r} is not a name for a host; use letters, digits, dots, hyphens and underscores."
+        return f"{host!r} is not a name for a host; use up to 250 letters, digits, dots, hyphens and underscores."
     if host in declared.order or host in declared.groups or host in declared.layout.hosts:
         return f"The inventory has {host} already; choose another name."
     return "" if edit.group in declared.groups else f"The inventory has no group {edit.group}; choose another one."
