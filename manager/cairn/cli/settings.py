@@ -26,7 +26,7 @@ def _number(loader: Loader, node: yaml.ScalarNode) -> Any:
 
 Loader.add_constructor("tag:yaml.org,2002:int", _number)
 Loader.add_constructor("tag:yaml.org,2002:float", _number)
-Loader.add_constructor("tag:yaml.org,2002:timestamp", Loader.construct_yaml_str)
+Loader.add_constructor("tag:yaml.org,2002:timestamp", lambda _loader, node: node.value)
 
 
 def read(settings: list[str]) -> dict[str, Any]:

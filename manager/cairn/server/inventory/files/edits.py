@@ -90,7 +90,7 @@ class Editor:
     def is_yaml(self, file: str) -> bool:
         """Whether a file is a dictionary in YAML or JSON, or empty."""
         document = self.layout.document(file)
-        root = document and document.root
+        root = document.root if document else None
         return bool(document) and (root is None or is_empty(root) or isinstance(root, yaml.MappingNode))
 
     def line(self, file: str) -> int:
