@@ -13,7 +13,7 @@ author: The cairn.hci authors (@cairn-hci)
 description:
   - Returns the value that M(cairn.hci.preflight) works with. It has the type of its option, however it was written in
     YAML, in INI or with C(-e), and the defaults of its suboptions. Suboptions without a value are left out.
-  - Fails with preflight's sentence if the value is wrong. The roles of this collection read all their variables with it.
+  - Fails with preflight's sentence if the value is wrong. The roles read all their variables with it.
 options:
   _terms:
     description: The names of the variables.
@@ -93,12 +93,12 @@ class LookupModule(LookupBase):
         if unknown := [name for name in terms if name not in schema_of(name).options]:
             raise AnsibleLookupError(f"{unknown[0]} is not a variable of cairn.hci; correct the name.")
 
-        def of(host: str, name: str) -> Any:
-            own = HostVariables(variables["hostvars"], host)
-            return checked(name, own.written, own.value, kwargs)
-
         if "hosts" in kwargs:
-            return [{str(host): of(host, name) for host in kwargs["hosts"]} for name in terms]
+            hosts = {str(host): HostVariables(variables["hostvars"], host) for host in kwargs["hosts"]}
+            return [
+                {host: checked(name, own.written, own.value, kwargs) for host, own in hosts.items()} for name in terms
+            ]
         if "host" in kwargs:
-            return [of(kwargs["host"], name) for name in terms]
-        return [checked(name, variables, lambda one: self._templar.template(variables[one]), kwargs) for name in terms]
+            one = HostVariables(variables["hostvars"], kwargs["host"])
+            return [checked(name, one.written, one.value, kwargs) for name in terms]
+        return [checked(name, variables, lambda key: self._templar.template(variables[key]), kwargs) for name in terms]

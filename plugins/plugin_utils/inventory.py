@@ -87,6 +87,7 @@ _TARGETS = {
     *("departing", "staying", "staying_speaker", "replaced", "replaced_speakers", "import_host"),
 }
 NAME_IT = "give it a name, and put the address in ansible_host."
+_RENAME = " If the VM exists, also run playbooks/vm/rename.yml."
 _MAC = re.compile(r"[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 
 
@@ -386,7 +387,9 @@ def check_names(inventory: Inventory, problems: Problems) -> None:
     for name in sorted(_CONTROLLER & (inventory.nodes.keys() | inventory.vms.keys())):
         problems.add(name, "this name means the machine that runs Ansible; rename it.")
     for name in sorted(_TARGETS & (inventory.nodes.keys() | inventory.vms.keys())):
-        problems.add(name, "the playbooks use this name for other hosts; rename it.")
+        problems.add(
+            name, "the playbooks use this name for other hosts; rename it." + _RENAME * (name in inventory.vms)
+        )
     for name in inventory.nodes.keys() & inventory.vms.keys():
         problems.add(name, "it is in the group nodes and in the group vms; remove it from one.")
 

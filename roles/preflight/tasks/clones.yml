@@ -3,7 +3,7 @@
   cairn.hci.rbd_image_info:
     pool: "{{ cairn_plan.vm_pool }}"
     name: "{{ cairn_plan.disks_absent | selectattr('pool', 'equalto', cairn_plan.vm_pool) | map(attribute='name') }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ _preflight_readers[0] }}"
   run_once: true
   register: _preflight_removed

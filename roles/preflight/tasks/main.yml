@@ -9,11 +9,11 @@
   cairn.hci.node_info:
     packages: "{{ _preflight_packages }}"
     release_packages: "{{ _preflight_base.base_release_packages }}"
-    repositories: "{{ [ceph_repository] if ceph_repository is defined else [] }}"
-    osd_devices: "{{ [ceph_osd_devices | default([])] | flatten or (['/dev/*'] if ceph_osd_filter | default({}) else []) }}"
-    osd_db_devices: "{{ [ceph_osd_db_devices | default([])] | flatten }}"
+    repositories: "{{ [_preflight_own.ceph_repository] | select }}"
+    osd_devices: "{{ _preflight_osd_devices }}"
+    osd_db_devices: "{{ _preflight_own.ceph_osd_db_devices }}"
     images: true
-    mirror: "{{ (mirror_sites is defined) | ternary(_preflight_mirror, omit) }}"
+    mirror: "{{ _preflight_mirror if _preflight_own.mirror_sites else omit }}"
     updates: true
     lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"
     digest_key: "{{ preflight_digest_key }}"
@@ -27,12 +27,10 @@
 
 - name: Get the state of the nodes that --limit leaves out
   cairn.hci.node_info:
-    osd_devices: >-
-      {{ [hostvars[_preflight_other].ceph_osd_devices | default([])] | flatten
-         or (['/dev/*'] if hostvars[_preflight_other].ceph_osd_filter | default({}) else []) }}
-    osd_db_devices: "{{ [hostvars[_preflight_other].ceph_osd_db_devices | default([])] | flatten }}"
+    osd_devices: "{{ _preflight_osd_devices }}"
+    osd_db_devices: "{{ _preflight_own.ceph_osd_db_devices }}"
     images: true
-    mirror: "{{ (mirror_sites is defined) | ternary(_preflight_mirror, omit) }}"
+    mirror: "{{ _preflight_mirror if _preflight_own.mirror_sites else omit }}"
     lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"
     bmc: "{{ _preflight_bmc_option }}"
   vars:
