@@ -9,7 +9,7 @@
   ansible.builtin.blockinfile:
     path: /root/.ssh/authorized_keys
     marker: "# {mark} cairn.hci"
-    block: "{{ base_ssh_keys | join('\n') }}"
+    block: "{{ lookup('cairn.hci.checked', 'base_ssh_keys') | join('\n') }}"
     # sshd takes the first line with a key, and cloud images have one that turns root away.
     insertbefore: BOF
     create: true

@@ -3,7 +3,7 @@
   ansible.builtin.include_role:
     name: cairn.hci.ceph
     tasks_from: repository
-  when: ceph_repository is defined
+  when: lookup('cairn.hci.checked', 'ceph_repository') is truthy
 
 - name: Install missing packages
   ansible.builtin.include_tasks: packages.yml
@@ -11,7 +11,7 @@
 
 - name: Authorize the SSH keys
   ansible.builtin.include_tasks: keys.yml
-  when: base_ssh_keys != cairn_node.ssh.declared_keys
+  when: lookup('cairn.hci.checked', 'base_ssh_keys') != cairn_node.ssh.declared_keys
 
 - name: Set the hostname
   ansible.builtin.hostname:
@@ -52,11 +52,11 @@
 
 - name: Set the time zone
   ansible.builtin.file:
-    src: /usr/share/zoneinfo/{{ base_timezone }}
+    src: /usr/share/zoneinfo/{{ lookup('cairn.hci.checked', 'base_timezone') }}
     dest: /etc/localtime
     state: link
     force: true
-  when: base_timezone | default('') | length > 0
+  when: lookup('cairn.hci.checked', 'base_timezone') is truthy
 
 - name: Run the pending handlers
   ansible.builtin.meta: flush_handlers

@@ -7,10 +7,10 @@ cairn_plan: >-
 cairn_node: "{{ ansible_facts.cairn_node }}"
 
 # Whether the nodes run exporters.
-cairn_monitored: "{{ monitoring_exporters | default(groups['manager'] | default([]) | length > 0, true) | bool }}"
+cairn_monitored: "{{ lookup('cairn.hci.checked', 'monitoring_exporters', default=groups['manager'] | default([]) | length > 0) }}"
 
 # Whether the Ceph cluster is somebody else's, and its keys. The clients of the guests and of fencing have other names there.
-cairn_external: "{{ ceph_external | default({}, true) | length > 0 }}"
-cairn_external_keys: "{{ ceph_external.keyring | cairn.hci.keyring_secrets }}"
+cairn_external: "{{ lookup('cairn.hci.checked', 'ceph_external') is truthy }}"
+cairn_external_keys: "{{ lookup('cairn.hci.checked', 'ceph_external').keyring | cairn.hci.keyring_secrets }}"
 cairn_guest_client: "{{ cairn_plan.ceph.external.guests if cairn_external else 'client.libvirt' }}"
 cairn_fence_client: "{{ cairn_plan.ceph.external.nodes if cairn_external else 'client.fence' }}"

@@ -3,15 +3,15 @@
   cairn.hci.ceph_key:
     client: mon.
     keyring: "{{ ceph_mon_keyring }}"
-    ceph_keys: "{{ ceph_node_keys + (ceph_guest_key | combine(ceph_keys, recursive=true) | cairn.hci.named) }}"
-    timeout: "{{ ceph_timeout }}"
+    ceph_keys: "{{ ceph_node_keys + (ceph_guest_key | combine(lookup('cairn.hci.checked', 'ceph_keys'), recursive=true) | cairn.hci.named) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   when: inventory_hostname in ceph_monitor_names
 
 - name: Get the keys for nodes without a monitor
   cairn.hci.ceph_key_info:
     name: [client.bootstrap-osd, client.crash]
     with_secret: true
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   no_log: true

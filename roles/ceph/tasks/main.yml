@@ -52,7 +52,7 @@
 - name: Put the nodes into their failure domains
   cairn.hci.ceph_location:
     locations: "{{ cairn_plan.ceph.locations }}"
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.ceph.locations | length > 0 and inventory_hostname in cairn_plan.nodes

@@ -7,5 +7,5 @@
       sitecustomize.py: "{{ lookup('ansible.builtin.file', 'mgr/sitecustomize.py', rstrip=false) }}"
     modules: "{{ cairn_monitored | ternary(['prometheus'], []) }}"
     keyring: "{{ ceph_mon_keyring }}"
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   when: inventory_hostname in ceph_monitor_names

@@ -16,7 +16,7 @@
     members: "{{ cairn_plan.ceph.exists | ternary(omit, cairn_plan.monitors) }}"
     bootstrap: "{{ not cairn_plan.ceph.exists }}"
     with_key: true
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.ceph.seed }}"
   run_once: true
   no_log: true
@@ -30,7 +30,7 @@
     members: "{{ ceph_seed.members | default(cairn_plan.monitors, true) }}"
     key: "{{ ceph_seed.key | default(omit, true) }}"
     monmap: "{{ ceph_seed.monmap | default(omit, true) }}"
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   vars:
     # Only a new monitor needs the map of the others; an existing one is compared with the inventory.
     ceph_seed: "{{ inventory_hostname in cairn_plan.ceph.new_monitors and _ceph_seed.mons | default([]) | first | default({}) or {} }}"

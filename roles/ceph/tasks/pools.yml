@@ -3,7 +3,7 @@
 - name: Create the pools
   cairn.hci.ceph_pool:
     pools: "{{ cairn_plan.ceph.pools }}"
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   # Not the seed, which may have lost its monitor by now.
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

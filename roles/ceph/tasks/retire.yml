@@ -11,10 +11,10 @@
     name: "{{ inventory_hostname }}"
     keyring: "{{ ceph_mon_keyring }}"
     state: absent
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
 
 - name: Remove the monitor
   cairn.hci.ceph_mon:
     name: "{{ inventory_hostname }}"
     state: absent
-    timeout: "{{ ceph_timeout }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"

@@ -4,7 +4,7 @@ ceph_mon_keyring: /var/lib/ceph/mon/ceph-{{ inventory_hostname }}/keyring
 
 # Only for a run with a plan: a playbook that replaces a disk has changed the node since it was asked.
 ceph_osds_unchanged: >-
-  {{ _ceph_osd_device is not defined and cairn_plan is defined and not ceph_osd_class | default('') and cairn_node.ceph.osds_run
+  {{ _ceph_osd_device is not defined and cairn_plan is defined and not lookup('cairn.hci.checked', 'ceph_osd_class') and cairn_node.ceph.osds_run
      and cairn_plan.nodes[inventory_hostname].osds | default([{'plan': 'unknown'}]) | rejectattr('plan', 'equalto', 'keep') | length == 0 }}
 
 ceph_rbd_caps: "{{ cairn_plan.ceph.rbd_pools | map('regex_replace', '^', 'profile rbd pool=') | join(', ') }}"
@@ -26,20 +26,21 @@ ceph_failover:
 # There is no check for room, because the OSDs have one that also works between runs: they only take data that leaves them less than 90 %
 # full (backfillfull_ratio), so that VMs can still write. Ceph replaces only a quarter of all OSDs by default, but a large node may have more.
 ceph_recovery:
-  mon_osd_down_out_interval: "{{ ceph_out_after }}"
+  mon_osd_down_out_interval: "{{ lookup('cairn.hci.checked', 'ceph_out_after') }}"
   mon_osd_down_out_subtree_limit: "{{ cairn_plan.ceph.replaces_nodes | ternary('rack', 'host') }}"
   mon_osd_min_in_ratio: 0.5
 # It applies to new connections. Whoever doesn't know it yet accepts both modes, so those that insist on encryption can always connect.
 ceph_connections: >-
-  {{ dict(['ms_cluster_mode', 'ms_service_mode', 'ms_client_mode'] | product([ceph_traffic_encrypted | bool | ternary('secure', none)])) }}
+  {{ dict(['ms_cluster_mode', 'ms_service_mode', 'ms_client_mode']
+          | product([lookup('cairn.hci.checked', 'ceph_traffic_encrypted') | ternary('secure', none)])) }}
 # The role monitoring passes its answers on, to clients with a certificate. By default, it would answer everybody.
 ceph_exporter: {mgr/prometheus/server_addr: 127.0.0.1}
 ceph_section_list: >-
   {{ {'global': ceph_connections,
       'mon': {'auth_allow_insecure_global_id_reclaim': false} | combine(ceph_recovery),
       'mgr': {'mgr_disabled_modules': ceph_mgr_disabled_modules} | combine(cairn_monitored | ternary(ceph_exporter, {})),
-      'osd': {'osd_memory_target': ceph_osd_memory}}
-     | combine(ceph_failover if cairn_plan.ha is not none else {}, cairn_plan.ceph.config, ceph_config, recursive=true)
+      'osd': {'osd_memory_target': lookup('cairn.hci.checked', 'ceph_osd_memory')}}
+     | combine(ceph_failover if cairn_plan.ha is not none else {}, cairn_plan.ceph.config, lookup('cairn.hci.checked', 'ceph_config'), recursive=true)
      | dict2items(key_name='name', value_name='options') }}
 
 # The keys on every node with a monitor. Other nodes get the last two.

@@ -5,11 +5,11 @@
     - name: Check the disks for the system
       cairn.hci.installation: &installation
         name: "{{ inventory_hostname }}"
-        disks: "{{ installer_disks }}"
-        wipe: "{{ installer_wipe }}"
+        disks: "{{ lookup('cairn.hci.checked', 'installer_disks') }}"
+        wipe: "{{ lookup('cairn.hci.checked', 'installer_wipe') }}"
         # A filter skips disks that are in use.
-        osd_devices: "{{ [] if ceph_osd_filter | default({}) else [ceph_osd_devices | default([])] | flatten }}"
-        osd_db_devices: "{{ [ceph_osd_db_devices | default([])] | flatten }}"
+        osd_devices: "{{ [] if lookup('cairn.hci.checked', 'ceph_osd_filter') else lookup('cairn.hci.checked', 'ceph_osd_devices') }}"
+        osd_db_devices: "{{ lookup('cairn.hci.checked', 'ceph_osd_db_devices') }}"
       check_mode: true
       diff: false
       changed_when: false
@@ -23,7 +23,7 @@
     # If the installer boots again, it has another host key, and SSH refuses it. The last task reports that.
     - name: Reboot into the installed system
       ansible.builtin.reboot:
-        reboot_timeout: "{{ installer_reboot_timeout }}"
+        reboot_timeout: "{{ lookup('cairn.hci.checked', 'installer_reboot_timeout') }}"
       failed_when: false
 
     - name: Check where the system runs from

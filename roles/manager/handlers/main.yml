@@ -15,7 +15,7 @@
 
 - name: Wait until the manager answers
   ansible.builtin.uri:
-    url: https://127.0.0.1:{{ manager_port }}/login
+    url: https://127.0.0.1:{{ lookup('cairn.hci.checked', 'manager_port') }}/login
     validate_certs: false
   listen: Restart the manager
   register: _manager_answer

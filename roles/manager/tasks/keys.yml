@@ -58,4 +58,4 @@
   delegate_to: "{{ cairn_plan.speaker }}"
   no_log: true
   register: _manager_tls
-  when: manager_certificate is not defined and manager_tls | length == 0
+  when: not lookup('cairn.hci.checked', 'manager_certificate') and manager_tls | length == 0

@@ -7,7 +7,7 @@
 
 - name: Get the state of the manager
   cairn.hci.node_info:
-    packages: "{{ manager_packages + manager_pxe | bool | ternary(['dnsmasq-base'], []) }}"
+    packages: "{{ manager_packages + lookup('cairn.hci.checked', 'manager_pxe') | ternary(['dnsmasq-base'], []) }}"
     digest_key: "{{ manager_digest_key }}"
 
 - name: Fail if the manager's Debian is too old
@@ -37,4 +37,4 @@
 
 - name: Start or stop serving the installer by PXE
   ansible.builtin.include_tasks: pxe.yml
-  when: manager_pxe | bool or manager_pxe_unit in cairn_node.files
+  when: lookup('cairn.hci.checked', 'manager_pxe') or manager_pxe_unit in cairn_node.files

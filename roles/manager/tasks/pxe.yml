@@ -1,6 +1,6 @@
 ---
 - name: Serve the installer by PXE
-  when: manager_pxe | bool
+  when: lookup('cairn.hci.checked', 'manager_pxe')
   block:
     # The manager's own runs, AWX and other people have no image, and leave the one that is there.
     - name: Copy the installer
@@ -44,7 +44,7 @@
       when: not ansible_check_mode and _manager_pxe_there.stat.exists | default(true)
 
 - name: Stop serving the installer
-  when: not manager_pxe | bool
+  when: not lookup('cairn.hci.checked', 'manager_pxe')
   block:
     - name: Stop the server for PXE
       ansible.builtin.systemd_service:

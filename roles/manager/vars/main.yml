@@ -52,12 +52,12 @@ manager_tls: >-
 # With the authority's own certificate, because programs ask for it when they first connect. While it is being replaced, there are others.
 manager_chain: "{{ manager_tls.certificate | default('') ~ manager_tls.authority | default('') | regex_search('(?s)^.*?END CERTIFICATE-----\n') }}"
 
-manager_has_users: "{{ manager_users | length > 0 or manager_oidc is defined }}"
+manager_has_users: "{{ lookup('cairn.hci.checked', 'manager_users') | length > 0 or lookup('cairn.hci.checked', 'manager_oidc') is truthy }}"
 # Only users who see everything may clone the inventory. The first user has the keys of whoever runs this.
 manager_git_users: >-
-  {{ manager_users | selectattr('ssh_keys', 'defined') | rejectattr('vms', 'defined') if manager_has_users
+  {{ lookup('cairn.hci.checked', 'manager_users') | selectattr('ssh_keys') | rejectattr('vms', 'defined') if manager_has_users
      else [{'name': 'admin', 'role': 'change', 'ssh_keys': cairn_plan.ssh_keys}] }}
-manager_url: https://{{ ansible_host | default(inventory_hostname) }}{{ (manager_port == 443) | ternary('', ':' ~ manager_port) }}
+manager_url: https://{{ ansible_host | default(inventory_hostname) }}{{ (':' ~ lookup('cairn.hci.checked', 'manager_port')) | regex_replace('^:443$', '') }}
 manager_login_hint: >-
   {{ '' if manager_has_users else ', user admin, password ' ~ _manager_password.stdout if _manager_password is defined
      else ', user admin, password in /etc/cairn/first-password on ' ~ inventory_hostname }}
@@ -93,9 +93,9 @@ manager_files:
   - path: /etc/cairn/manager.json
     content: "{{ lookup('ansible.builtin.template', 'manager.json.j2') }}"
   - path: /etc/cairn/certificate.pem
-    content: "{{ manager_certificate | default(manager_chain) }}"
+    content: "{{ lookup('cairn.hci.checked', 'manager_certificate') or manager_chain }}"
   - path: /etc/cairn/key.pem
-    secret: "{{ manager_key | default(manager_tls.key | default('')) }}"
+    secret: "{{ lookup('cairn.hci.checked', 'manager_key') or manager_tls.key | default('') }}"
     group: cairn
     mode: "0640"
   - path: /etc/systemd/system/cairn-manager.service
@@ -134,12 +134,15 @@ manager_access_files:
 manager_people_file:
   - {path: /var/lib/cairn/.ssh/id_people.pub, content: "{{ cairn_plan.ssh_keys | map('regex_replace', '$', '\n') | join }}"}
 manager_users_file:
-  - {path: /etc/cairn/users.json, secret: "{{ {'users': manager_users, 'oidc': manager_oidc | default(none)} | to_json }}", group: cairn, mode: "0640"}
+  - path: /etc/cairn/users.json
+    secret: "{{ {'users': lookup('cairn.hci.checked', 'manager_users'), 'oidc': lookup('cairn.hci.checked', 'manager_oidc')} | to_json }}"
+    group: cairn
+    mode: "0640"
   - {path: /etc/cairn/first-password, state: absent}
 # Without the variable, the manager keeps the one that it has.
 manager_vault_file: >-
-  {{ [{'path': '/etc/cairn/vault-password', 'secret': manager_vault_password, 'owner': 'cairn', 'mode': '0400'}]
-     if manager_vault_password is defined else [] }}
+  {{ [{'path': '/etc/cairn/vault-password', 'secret': lookup('cairn.hci.checked', 'manager_vault_password'), 'owner': 'cairn', 'mode': '0400'}]
+     if lookup('cairn.hci.checked', 'manager_vault_password') else [] }}
 
 manager_pxe_source: "{{ (role_path | realpath) ~ '/../../build/installer' }}"
 manager_pxe_program: "{{ lookup('ansible.builtin.file', role_path ~ '/../installer/files/cairn_pxe.py', rstrip=false) }}"
@@ -149,5 +152,6 @@ manager_pxe_members: >-
   {{ cairn_plan.nodes | map('extract', hostvars, ['cairn_node', 'interfaces']) | flatten | selectattr('kind', 'equalto', 'ether')
      | map(attribute='permanent_mac') | select('match', '[0-9a-f:]{17}$') | sort }}
 manager_pxe_link: >-
-  {{ manager_pxe_interface | default(cairn_node.routes | selectattr('to', 'equalto', 'default') | map(attribute='interface') | first)
+  {{ lookup('cairn.hci.checked', 'manager_pxe_interface')
+     or cairn_node.routes | selectattr('to', 'equalto', 'default') | map(attribute='interface') | first
      | default(undef(hint='The manager has no default route; set manager_pxe_interface.')) }}

@@ -37,7 +37,7 @@
         site: "{{ cairn_plan.mirror.site }}"
         peer: "{{ cairn_plan.mirror.peer }}"
         monitors: "{{ cairn_plan.mirror.monitors }}"
-        secret: "{{ mirror_secret }}"
+        secret: "{{ lookup('cairn.hci.checked', 'mirror_secret') }}"
       vars:
         ansible_pipelining: true
       run_once: true

@@ -5,7 +5,7 @@ mirror_user: rbd-mirror.{{ inventory_hostname }}
 mirror_services: ["ceph-rbd-mirror@{{ mirror_user }}.service", cairn-mirror.timer]
 mirror_settings: >-
   {{ cairn_plan.mirror
-     | combine({'pool': cairn_plan.vm_pool, 'interval': mirror_interval, 'secret': mirror_secret,
+     | combine({'pool': cairn_plan.vm_pool, 'interval': lookup('cairn.hci.checked', 'mirror_interval'), 'secret': lookup('cairn.hci.checked', 'mirror_secret'),
                 'vms': cairn_plan.mirror.vms | cairn.hci.with_user_data(hostvars)}) }}
 mirror_files:
   - path: /etc/cairn/mirror.json

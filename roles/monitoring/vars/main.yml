@@ -73,10 +73,10 @@ monitoring_ready: "{{ monitoring_services | map('extract', cairn_node.services, 
 monitoring_server_ready: "{{ ['prometheus.service', 'prometheus-alertmanager.service'] | map('extract', cairn_node.services, 'ready') is all }}"
 monitoring_nodes: "{{ cairn_monitored | ternary(cairn_plan.nodes | list, []) }}"
 monitoring_guests: >-
-  {{ groups['vms'] | default([]) | map('extract', hostvars) | selectattr('vm_monitoring', 'defined') | selectattr('vm_monitoring')
-     | map(attribute='inventory_hostname') }}
+  {{ lookup('cairn.hci.checked', 'vm_monitoring', hosts=groups['vms'] | default([])) | dict2items | selectattr('value') | map(attribute='key') }}
 monitoring_prometheus: >-
-  /usr/bin/prometheus --web.listen-address=127.0.0.1:9090 --storage.tsdb.retention.time={{ monitoring_retention }}d --log.level=warn
+  /usr/bin/prometheus --web.listen-address=127.0.0.1:9090
+  --storage.tsdb.retention.time={{ lookup('cairn.hci.checked', 'monitoring_retention') }}d --log.level=warn
 monitoring_alertmanager: >-
   /usr/bin/prometheus-alertmanager --web.listen-address=127.0.0.1:9093 --cluster.listen-address= --log.level=warn
 monitoring_server_units:

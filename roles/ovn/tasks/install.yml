@@ -61,4 +61,4 @@
 
 - name: Announce the networks to your own routers
   ansible.builtin.include_tasks: bgp.yml
-  when: network_bgp | default({}, true) | length > 0
+  when: lookup('cairn.hci.checked', 'network_bgp') is truthy

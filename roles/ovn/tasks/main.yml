@@ -6,5 +6,5 @@
 - name: Stop announcing networks
   ansible.builtin.include_tasks: silence.yml
   when:
-    - cairn_plan.ovn is not none and not network_bgp | default({}, true)
+    - cairn_plan.ovn is not none and not lookup('cairn.hci.checked', 'network_bgp')
     - "'/etc/systemd/system/frr.service.d/cairn.conf' in cairn_node.files | default({}, true)"

@@ -19,8 +19,8 @@
         # Not the nodes' authority: libvirt obeys whoever has a certificate from that.
         prefix: cairn/s3
         name: s3
-        dns: "{{ [services_s3_name | default('')] | select }}"
-        addresses: ["{{ services_address }}"]
+        dns: "{{ [lookup('cairn.hci.checked', 'services_s3_name')] | select }}"
+        addresses: ["{{ lookup('cairn.hci.checked', 'services_address') }}"]
         with_key: true
       no_log: true
       register: _services_tls
@@ -43,10 +43,12 @@
 
 - name: Wait until the gateways answer
   ansible.builtin.wait_for:
-    host: "{{ services_address }}"
+    host: "{{ lookup('cairn.hci.checked', 'services_address') }}"
     port: "{{ _services_ports[item] }}"
     timeout: "{{ _services_timeout }}"
-    msg: "{{ item | upper }} does not answer at {{ services_address }}; see 'crm_mon -1' and 'journalctl -u cairn-{{ item }}' on the nodes."
+    msg: >-
+      {{ item | upper }} does not answer at {{ lookup('cairn.hci.checked', 'services_address') }}; see 'crm_mon -1' and
+      'journalctl -u cairn-{{ item }}' on the nodes.
   loop: "{{ cairn_plan.services.gateways }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

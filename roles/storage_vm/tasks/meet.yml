@@ -6,12 +6,12 @@
 
 - name: Wait until the storage VM accepts logins
   ansible.builtin.wait_for_connection:
-    timeout: "{{ vm_wait | default(600) | int }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'vm_wait') }}"
     sleep: 2
 
 - name: Get the state of the storage VM
   cairn.hci.node_info:
-    packages: "{{ _storage_vm_base.base_osd_packages + base_packages | default([]) }}"
+    packages: "{{ _storage_vm_base.base_osd_packages + lookup('cairn.hci.checked', 'base_packages') }}"
     release_packages: "{{ _storage_vm_base.base_osd_release_packages }}"
     updates: true
-    repositories: "{{ [ceph_repository] if ceph_repository is defined else [] }}"
+    repositories: "{{ [lookup('cairn.hci.checked', 'ceph_repository')] if lookup('cairn.hci.checked', 'ceph_repository') else [] }}"

@@ -5,7 +5,7 @@
   block:
     - name: Get the state of Ceph
       cairn.hci.ceph_info:
-        wait: "{{ verify_timeout }}"
+        wait: "{{ lookup('cairn.hci.checked', 'verify_timeout') }}"
         # A drained node has flags. On any other node, they are reported below.
         ignore: "{{ _verify_plan.expected_checks + ['OSD_FLAGS'] }}"
       delegate_to: "{{ cairn_plan.speaker }}"
@@ -18,7 +18,7 @@
 
     - name: Get the state of Pacemaker
       cairn.hci.ha_info:
-        wait: "{{ verify_timeout }}"
+        wait: "{{ lookup('cairn.hci.checked', 'verify_timeout') }}"
         pool: "{{ cairn_plan.vm_pool }}"
         disks: "{{ cairn_plan.ha_disks }}"
         addresses: "{{ dict(_verify_members | map(attribute='name') | zip(_verify_members | map(attribute='addresses') | map('first'))) }}"
@@ -29,7 +29,7 @@
 
     - name: Get the state of OVN
       cairn.hci.ovn_info:
-        wait: "{{ verify_timeout }}"
+        wait: "{{ lookup('cairn.hci.checked', 'verify_timeout') }}"
         ignore: "{{ _verify_later }}"
       delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true

@@ -37,13 +37,15 @@ _verify_risky: >-
 # Nobody can log in while a VM is being installed, nor to Windows with this user, nor to a VM that only others like it reach.
 # A VM that ran all along has no start to wait for, and only gets a changed address at its next one.
 _verify_wait: >-
-  {{ 0 if _verify_ran and vm_restart | default('never') != 'allowed' else
-     vm_wait | default(0 if vm_cdroms | default([]) or vm_os | default('linux') == 'windows' or _verify_foreign
-                       or vm_nics | default([{}]) | map(attribute='network', default='') is subset(_verify_alone)
-                          and vm_nics | default([{}]) | selectattr('floating', 'defined') | length == 0 else 600) }}
+  {{ 0 if _verify_ran and lookup('cairn.hci.checked', 'vm_restart') != 'allowed' else
+     lookup('cairn.hci.checked', 'vm_wait', default=0 if _verify_closed else 600) }}
+_verify_closed: >-
+  {{ lookup('cairn.hci.checked', 'vm_cdroms') is truthy or lookup('cairn.hci.checked', 'vm_os') == 'windows' or _verify_foreign
+     or _verify_nics | map(attribute='network', default='') is subset(_verify_alone) and _verify_nics | selectattr('floating', 'defined') | length == 0 }}
+_verify_nics: "{{ lookup('cairn.hci.checked', 'vm_nics', default=[{}]) }}"
 _verify_ran: "{{ hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].runs | default(false) }}"
 # Neither cloud-init nor the inventory says how to reach it, as with an empty disk or an imported VM.
-_verify_foreign: "{{ not vm_image | default('') and 'ansible_host' not in hostvars[inventory_hostname] }}"
+_verify_foreign: "{{ not lookup('cairn.hci.checked', 'vm_image') and 'ansible_host' not in hostvars[inventory_hostname] }}"
 _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}

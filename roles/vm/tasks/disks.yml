@@ -6,7 +6,7 @@
 - name: Restore disks from backups
   cairn.hci.restored_vm:
     vms: "{{ cairn_plan.restores }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.restores | length > 0
@@ -18,7 +18,7 @@
     nodes: "{{ cairn_plan.nodes.keys() | list }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.moves | length > 0
@@ -28,7 +28,7 @@
     clones: "{{ cairn_plan.clones }}"
     pool: "{{ cairn_plan.vm_pool }}"
     nodes: "{{ cairn_plan.nodes | list }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.clones | length > 0
@@ -36,7 +36,7 @@
 - name: Import images, clone and grow disks
   cairn.hci.rbd_image:
     images: "{{ cairn_plan.images + cairn_plan.disks }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
 

@@ -2,7 +2,7 @@
 - name: Move the disks of removed VMs to the trash
   cairn.hci.rbd_image:
     images: "{{ cairn_plan.disks_absent | reject('in', _vm_open_disks) }}"
-    timeout: "{{ ceph_timeout | default(60) }}"
+    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   when: cairn_plan.disks_absent | length > _vm_open_disks | length
