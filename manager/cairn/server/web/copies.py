@@ -12,7 +12,7 @@ from cairn.errors import Missing
 from cairn.models import Backup, Saved, Setting, Snapshot
 from cairn.server.access.rights import FROM, TENANTS, VITAL
 from cairn.server.inventory import Declared
-from cairn.server.inventory.files.edits import words_in
+from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.secrets import HIDDEN
 from cairn.server.web.fields import label
 from cairn.server.web.suggestions import next_address

@@ -10,7 +10,7 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
-from cairn.server.inventory.files.edits import is_of_nodes
+from cairn.server.inventory.files.rules import is_of_nodes
 from cairn.server.web.entries import under_way
 from cairn.server.web.fields import Field, field_of
 from cairn.server.web.live import part

@@ -12,7 +12,7 @@ from fastapi.responses import Response
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
 from cairn.server.access.rights import FROM
-from cairn.server.inventory.files.edits import words_in
+from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.inherited import Inherited, inherited
 from cairn.server.inventory.secrets import HIDDEN
 from cairn.server.web.copies import UNIQUE, Copy, copy_of, free_name
