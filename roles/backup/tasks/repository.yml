@@ -35,7 +35,8 @@
       ansible.builtin.assert:
         that: backup_ids | length < 2
         fail_msg: >-
-          backup_repository: {{ backup_repository }} is another folder on each node; mount the same file system there on all of them, or use
+          backup_repository: {{ lookup('cairn.hci.checked', 'backup_repository') }} is another folder on each node;
+          mount the same file system there on all of them, or use
           nfs:HOST:/PATH.
         quiet: true
 

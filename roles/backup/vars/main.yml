@@ -8,9 +8,9 @@ backup_services: >-
      + backup_wanted | ternary(['cairn-backup.service', 'cairn-restore.service', 'cairn-restore-fetch.service',
                                                    'cairn-restore-proof.service'], []) }}
 # A witness is too small to copy disks or to boot backups.
-backup_jobs: "{{ [] if ha_witness | default(false) | bool else ['cairn-restore-fetch.timer', 'cairn-backup.timer', 'cairn-restore-proof.timer'] }}"
+backup_jobs: "{{ [] if lookup('cairn.hci.checked', 'ha_witness') else ['cairn-restore-fetch.timer', 'cairn-backup.timer', 'cairn-restore-proof.timer'] }}"
 # Whether there is a repository. Somebody may have emptied the variable.
-backup_wanted: "{{ backup_repository | default('', true) | length > 0 }}"
+backup_wanted: "{{ lookup('cairn.hci.checked', 'backup_repository') is truthy }}"
 # Whether a VM has vm_snapshots.
 backup_scheduled: "{{ (cairn_plan.backup or {'vms': {}}).vms.values() | selectattr('snapshots') | length > 0 }}"
 
@@ -30,7 +30,8 @@ backup_inventory_there: >-
      or backup_digests['/usr/local/lib/cairn/inventory.sha256'] | default('') == (backup_digest_key ~ backup_inventory.sha256) | hash('sha256') }}
 # What it takes to open the repository, and whether this node has done so.
 backup_access: >-
-  {{ [backup_repository, backup_password, backup_environment, backup_ssh_key | default(''), backup_certificate | default('')] | to_json
+  {{ [lookup('cairn.hci.checked', 'backup_repository'), lookup('cairn.hci.checked', 'backup_password'), lookup('cairn.hci.checked', 'backup_environment'),
+      lookup('cairn.hci.checked', 'backup_ssh_key', default=''), lookup('cairn.hci.checked', 'backup_certificate', default='')] | to_json
      | hash('sha256') }}
 backup_opened: "{{ backup_digests['/etc/cairn/backup.opened'] | default('') == (backup_digest_key ~ backup_access) | hash('sha256') }}"
 backup_ids: >-
@@ -40,13 +41,13 @@ backup_ids: >-
 backup_settings:
   pool: "{{ cairn_plan.vm_pool }}"
   nodes: "{{ cairn_plan.nodes | list }}"
-  repository: "{{ backup_repository | default(none, true) }}"
-  password: "{{ backup_password | default(none) }}"
-  environment: "{{ backup_environment }}"
-  append_only: "{{ backup_append_only | bool }}"
-  replaces: "{{ backup_replaces | default(none) }}"
-  window: "{{ backup_window }}"
-  rate: "{{ backup_rate | string }}"
+  repository: "{{ lookup('cairn.hci.checked', 'backup_repository') or none }}"
+  password: "{{ lookup('cairn.hci.checked', 'backup_password') }}"
+  environment: "{{ lookup('cairn.hci.checked', 'backup_environment') }}"
+  append_only: "{{ lookup('cairn.hci.checked', 'backup_append_only') }}"
+  replaces: "{{ lookup('cairn.hci.checked', 'backup_replaces') }}"
+  window: "{{ lookup('cairn.hci.checked', 'backup_window') }}"
+  rate: "{{ lookup('cairn.hci.checked', 'backup_rate') }}"
   vms: "{{ cairn_plan.backup.vms | cairn.hci.with_user_data(hostvars) }}"
 
 # Between apostrophes, Ansible takes it for a backslash and an n.
@@ -59,8 +60,8 @@ backup_files: >-
       {'path': '/etc/cairn/backup.json', 'secret': backup_settings | to_json(sort_keys=true) ~ backup_newline}]
      + backup_secret_files + backup_unit_files }}
 backup_secret_files: >-
-  {{ [{'path': '/etc/cairn/backup.key', 'secret': backup_ssh_key | default('') | trim ~ backup_newline},
-      {'path': '/etc/cairn/backup.pem', 'secret': backup_certificate | default('') | trim ~ backup_newline}]
+  {{ [{'path': '/etc/cairn/backup.key', 'secret': lookup('cairn.hci.checked', 'backup_ssh_key', default='') | trim ~ backup_newline},
+      {'path': '/etc/cairn/backup.pem', 'secret': lookup('cairn.hci.checked', 'backup_certificate', default='') | trim ~ backup_newline}]
      | rejectattr('secret', 'equalto', backup_newline) }}
 backup_unit_files: >-
   {% set files = [] %}{% for name in backup_timers + backup_services %}{{
