@@ -10,10 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from functools import cached_property
+from itertools import islice
 
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, Rooms, VmNeeds
+
+# Each further sentence would say the same, and cost another search.
+MOST_SENTENCES = 5
 
 
 @dataclass(frozen=True)
@@ -33,12 +38,12 @@ class Inseparable:
     vms: list[VmNeeds]
     able: set[str] = field(default_factory=set)
 
-    @property
+    @cached_property
     def names(self) -> set[str]:
         """The names of the VMs."""
         return {vm.name for vm in self.vms}
 
-    @property
+    @cached_property
     def whole(self) -> VmNeeds:
         """Their total needs."""
         memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
@@ -52,19 +57,27 @@ def inseparable(vms: list[VmNeeds], bonds: list[Affinity], names: list[str]) -> 
         if not bond.apart:
             together = set().union(*(groups[name] for name in bond.vms if name in groups))
             groups |= dict.fromkeys(together, together)
-    found = []
+    first = {id(group): min(group) for group in {id(group): group for group in groups.values()}.values()}
+    members: dict[str, list[VmNeeds]] = {vm.name: [] for vm in vms if first[id(groups[vm.name])] == vm.name}
     for vm in vms:
-        if min(groups[vm.name]) == vm.name:
-            members = [one for one in vms if one.name in groups[vm.name]]
-            able = set(names).intersection(*(one.among or names for one in members))
-            found.append(Inseparable(members, able))
-    return found
+        members[first[id(groups[vm.name])]].append(vm)
+    # Most VMs can run on the same nodes, and share one set of them.
+    limits = {name: frozenset(vm.among for vm in unit if vm.among) for name, unit in members.items()}
+    able = {limit: set(names).intersection(*limit) for limit in set(limits.values())}
+    return [Inseparable(unit, able[limits[name]]) for name, unit in members.items()]
+
+
+def _bound(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[tuple[Affinity, list[Inseparable]]]:
+    """Each label of VMs that must run apart, with the groups that have one of them."""
+    numbers = {name: number for number, unit in enumerate(found) for name in unit.names}
+    for bond in (bond for bond in bonds if bond.apart):
+        yield bond, [found[number] for number in sorted({numbers[name] for name in bond.vms if name in numbers})]
 
 
 def contradictions(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[str]:
     """VMs that must run both together and apart, or together without a common node."""
-    for bond in (bond for bond in bonds if bond.apart):
-        for unit in found:
+    for bond, units in _bound(found, bonds):
+        for unit in units:
             both = sorted(unit.names & bond.vms)
             if len(both) > 1:
                 yield (
@@ -81,8 +94,8 @@ def contradictions(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[
 
 def too_many(found: list[Inseparable], bonds: list[Affinity], domains: dict[str, str]) -> Iterator[str]:
     """Labels with more VMs that must run apart than nodes or failure domains for them."""
-    for bond in (bond for bond in bonds if bond.apart):
-        able = set().union(*(unit.able for unit in found if unit.names & bond.vms))
+    for bond, units in _bound(found, bonds):
+        able = set().union(*(unit.able for unit in units))
         places = {domains[name] for name in able} if bond.by_domain else able
         if len(bond.vms) > len(places):
             kind = "in different failure domains (ha_failure_domain)" if bond.by_domain else "on different nodes"
@@ -96,39 +109,81 @@ def homeless(
     found: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str]
 ) -> list[str]:
     """The VMs that don't fit on these nodes: the better of two ways to fill them, the hardest VMs first."""
-    there = {node.name for node in nodes}
-    order = sorted(
-        found, key=lambda unit: (len(unit.able & there), -unit.whole.memory, -unit.whole.vcpus, unit.whole.name)
-    )
-    answers = [_fill(order, nodes, bonds, domains, spread) for spread in (True, False)]
+    order, packer = _hardest_first(found, nodes), Packer(bonds, domains)
+    answers = []
+    for spread in (True, False):
+        placed = packer.fill(order, nodes, {}, spread=spread)
+        answers.append([name for unit in order if unit.whole.name not in placed for name in sorted(unit.names)])
+        if not answers[-1]:
+            break
     return min(answers, key=len)
 
 
-def _fill(
-    order: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str], spread: bool
-) -> list[str]:
-    """Place each group on the node with the most free memory (`spread`), or where it fits most tightly."""
-    left = [NodeRoom(node.name, node.memory, node.vcpus) for node in nodes]
-    apart = [bond for bond in bonds if bond.apart]
-    taken: dict[str, set[str]] = {bond.label: set() for bond in apart}
-    without: list[str] = []
-    for unit in order:
-        own, whole = [bond for bond in apart if bond.vms & unit.names], unit.whole
-        able = [
-            node
-            for node in left
-            if node.name in unit.able
-            and node.holds(whole)
-            and not any(_place(bond, node.name, domains) in taken[bond.label] for bond in own)
-        ]
-        if not able:
-            without += sorted(unit.names)
+def _hardest_first(found: list[Inseparable], nodes: list[NodeRoom]) -> list[Inseparable]:
+    """Those with the fewest nodes, then the largest."""
+    there = {node.name for node in nodes}
+    counts = {key: len(able & there) for key, able in {id(unit.able): unit.able for unit in found}.items()}
+    return sorted(
+        found, key=lambda unit: (counts[id(unit.able)], -unit.whole.memory, -unit.whole.vcpus, unit.whole.name)
+    )
+
+
+class Packer:
+    """Places groups of VMs on nodes, and keeps those apart that must be."""
+
+    def __init__(self, bonds: list[Affinity], domains: dict[str, str]) -> None:
+        """Note the labels of each VM."""
+        self.domains = domains
+        self.labels: dict[str, list[Affinity]] = {}
+        for bond in (bond for bond in bonds if bond.apart):
+            for name in bond.vms:
+                self.labels.setdefault(name, []).append(bond)
+
+    def fill(
+        self, order: list[Inseparable], nodes: list[NodeRoom], staying: dict[str, str], *, spread: bool
+    ) -> dict[str, str]:
+        """Return the node of each VM that fits. `staying` has those of other VMs, whose room is already taken."""
+        rooms, placed = Rooms(nodes), {}
+        taken: dict[str, set[str]] = {}
+        for unit in order:
+            able, own = unit.able, [bond for name in unit.names for bond in self.labels.get(name, ())]
+            for bond in own:
+                if bond.label not in taken:
+                    taken[bond.label] = {_place(bond, staying[vm], self.domains) for vm in bond.vms if vm in staying}
+                able = {name for name in able if _place(bond, name, self.domains) not in taken[bond.label]}
+            if node := rooms.take(unit.whole, able, spread=spread):
+                placed |= dict.fromkeys(unit.names, node)
+                for bond in own:
+                    taken[bond.label].add(_place(bond, node, self.domains))
+        return placed
+
+
+def without_nodes(
+    found: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str]
+) -> Iterator[str]:
+    """The nodes whose VMs the others have no room for.
+
+    All VMs are placed once. Usually those of a lost node fit into what is left, and no others need a look.
+    """
+    order, packer = _hardest_first(found, nodes), Packer(bonds, domains)
+    placed = packer.fill(order, nodes, {}, spread=True)
+    left = {node.name: replace(node) for node in nodes}
+    guests: dict[str, list[Inseparable]] = {name: [] for name in left}
+    for unit in (unit for unit in order if unit.whole.name in placed):
+        left[placed[unit.whole.name]].take(unit.whole)
+        guests[placed[unit.whole.name]].append(unit)
+    all_placed = sum(map(len, guests.values())) == len(found)
+    for lost, units in guests.items():
+        own = {name: placed.pop(name) for unit in units for name in unit.names}
+        moved = packer.fill(units, [room for name, room in left.items() if name != lost], placed, spread=True)
+        placed |= own
+        if all_placed and len(moved) == len(own):
             continue
-        node = (max if spread else min)(able, key=lambda node: (node.memory, node.vcpus))
-        node.take(whole)
-        for bond in own:
-            taken[bond.label].add(_place(bond, node.name, domains))
-    return without
+        if without := homeless(found, [node for node in nodes if node.name != lost], bonds, domains):
+            yield (
+                f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
+                "add a node, or accept the risk with ha_spare: false."
+            )
 
 
 def _place(bond: Affinity, node: str, domains: dict[str, str]) -> str:
@@ -139,12 +194,11 @@ def _place(bond: Affinity, node: str, domains: dict[str, str]) -> str:
 def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str, str]]:
     """The VMs that only one node can run, and why."""
     for unit in found:
-        able = [node for node in nodes if node.name in unit.able]
-        fits = [node for node in able if node.holds(unit.whole)]
+        fits = list(islice((node for node in nodes if node.name in unit.able and node.holds(unit.whole)), 2))
         if len(fits) > 1:
             continue
         names, where = sorted(unit.names), fits[0].name if fits else "its node"
-        if len(able) < 2:
+        if len(unit.able) < 2:
             why = "can run it (see vm_nodes and vm_nics)"
         else:
             memory = human(unit.whole.memory)
@@ -184,8 +238,9 @@ def without_domains(
     for lost in dict.fromkeys(domains.values()):
         left = [node for node in nodes if domains[node.name] != lost]
         names = {node.name for node in left}
-        movable = [Inseparable(unit.vms, unit.able & names) for unit in found if unit.able & names]
-        possible = [bond for bond in bonds if not any(too_many(movable, [bond], domains))]
+        able = {key: one & names for key, one in {id(unit.able): unit.able for unit in found}.items()}
+        movable = [Inseparable(unit.vms, able[id(unit.able)]) for unit in found if able[id(unit.able)]]
+        possible = [bond for bond, units in _bound(movable, bonds) if not any(too_many(units, [bond], domains))]
         if without := homeless(movable, left, possible, domains):
             yield (
                 f"If all of {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
@@ -210,15 +265,5 @@ def check(
         return [("", text)]
     if not spare:
         return []
-    wrong = list(alone(found, nodes))
-    if wrong:
-        return wrong
-    for lost in names:
-        without = homeless(found, [node for node in nodes if node.name != lost], bonds, domains)
-        if without:
-            text = (
-                f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                "add a node, or accept the risk with ha_spare: false."
-            )
-            wrong.append(("", text))
-    return wrong
+    lost = islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES)
+    return list(alone(found, nodes)) or [("", text) for text in lost]

@@ -8,6 +8,8 @@ Private to the collection.
 
 from __future__ import annotations
 
+from bisect import bisect_left, insort
+from collections.abc import Container, Iterable
 from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -47,6 +49,29 @@ class NodeRoom:
         """Reserve the room for the VM."""
         self.memory -= vm.memory
         self.vcpus -= vm.vcpus
+
+
+class Rooms:
+    """Nodes in the order of their free memory, so that a VM is seldom compared with more than one."""
+
+    def __init__(self, nodes: Iterable[NodeRoom]) -> None:
+        """Copy the room of the nodes. Of two with the same room, the first is chosen."""
+        self.free = sorted((node.memory, node.vcpus, number, node.name) for number, node in enumerate(nodes))
+
+    def take(self, vm: VmNeeds, among: Container[str] | None, *, spread: bool) -> str | None:
+        """Reserve room on the node with the most free memory (`spread`), or where it fits most tightly."""
+        free, chosen = self.free, None
+        places = range(bisect_left(free, (vm.memory,)), len(free))
+        for place in reversed(places) if spread else places:
+            if chosen is not None and (not spread or free[place][:2] != free[chosen][:2]):
+                break
+            if vm.vcpus <= free[place][1] and (among is None or free[place][3] in among):
+                chosen = place
+        if chosen is None:
+            return None
+        memory, vcpus, number, name = free.pop(chosen)
+        insort(free, (memory - vm.memory, vcpus - vm.vcpus, number, name))
+        return name
 
 
 def check_sizes(nodes: list[NodeRoom], vms: list[VmNeeds]) -> list[str]:
@@ -92,7 +117,9 @@ def place(nodes: list[NodeRoom], vms: list[VmNeeds]) -> dict[str, str]:
             continue
         node.take(vm)
         placed[vm.name] = node.name
-    rest = sorted((vm for vm in vms if vm not in fixed), key=lambda vm: (-vm.memory, -vm.vcpus, vm.name))
+    rest = sorted(
+        (vm for vm in vms if not (vm.node or vm.home in left)), key=lambda vm: (-vm.memory, -vm.vcpus, vm.name)
+    )
     for spread in (True, False):
         attempt = {name: NodeRoom(node.name, node.memory, node.vcpus) for name, node in left.items()}
         found, homeless = _fill(attempt, rest, spread)
@@ -112,16 +139,12 @@ def _fill(left: dict[str, NodeRoom], vms: list[VmNeeds], spread: bool) -> tuple[
     """Place each VM on the node with the most free memory (`spread`), or where it fits most tightly."""
     placed: dict[str, str] = {}
     homeless = []
-    order = list(left)
+    rooms = Rooms(left.values())
     for vm in vms:
-        able = [node for node in left.values() if node.holds(vm) and (vm.among is None or node.name in vm.among)]
-        if not able:
+        if node := rooms.take(vm, vm.among, spread=spread):
+            placed[vm.name] = node
+        else:
             homeless.append(vm)
-            continue
-        sign = -1 if spread else 1
-        node = min(able, key=lambda node: (sign * node.memory, sign * node.vcpus, order.index(node.name)))
-        node.take(vm)
-        placed[vm.name] = node.name
     return placed, homeless
 
 
