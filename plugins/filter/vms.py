@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import through
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 
@@ -36,11 +37,17 @@ def with_user_data(parts: Any, hostvars: Mapping[str, Object]) -> Any:
     return with_secrets(parts, hostvars) if isinstance(parts, Mapping) else complete_seeds(parts, hostvars)
 
 
+def private(vm: str, hostvars: Mapping[str, Object]) -> Object:
+    """Return the variables of a VM that may be secret, templated as preflight does."""
+    own = HostVariables(hostvars, vm)
+    return {name: own.value(name) for name in PRIVATE if name in own.written}
+
+
 def complete_seeds(seeds: Iterable[Object], hostvars: Mapping[str, Object]) -> list[Object]:
     """Return the seeds, each with the vm_user_data of its VM, or with its vm_answer_files."""
     found = []
     for seed in seeds:
-        vm = hostvars[seed["name"].removesuffix(f".{SEED}")]
+        vm = private(seed["name"].removesuffix(f".{SEED}"), hostvars)
         if "user_data" in seed:
             found.append({**seed, "user_data": merge_documents(dict(seed["user_data"]), vm.get("vm_user_data") or {})})
         else:
@@ -52,7 +59,7 @@ def with_secrets(vms: Mapping[str, Object | None], hostvars: Mapping[str, Object
     """Return the variables of VMs, or settings that have them as `inventory`, with those that may be secret."""
     found: dict[str, Object | None] = {}
     for name, one in vms.items():
-        secret = {key: hostvars[name][key] for key in PRIVATE if hostvars[name].get(key)}
+        secret = {key: value for key, value in private(name, hostvars).items() if value}
         if one is None:
             found[name] = None
         else:

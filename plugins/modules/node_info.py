@@ -152,7 +152,8 @@ node:
       to an isolated network are C(isolated).
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
-      is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not.
+      is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
+      and C(vm_macs), the MAC addresses of each of Pacemaker's VMs.
     - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
       C(other_paths) has the kernel's names of the same disk.
     - C(files) and C(services) describe the configuration files and services that the collection manages. A service is
@@ -257,6 +258,7 @@ node:
     osd_error: null
     images: null
     isolated_vms: null
+    vm_macs: null
     mirror: null
     libvirt_version: 11.3.0
     libvirt_error: null
@@ -315,7 +317,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import system as no
 from ansible_collections.cairn.hci.plugins.module_utils.node import updates as node_updates
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import report as pacemaker_report
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import isolated_vms
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -371,7 +373,7 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
 
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
-    found = rbd_report.report(isolated_vms, objects=thorough) if params["images"] else rbd_report.NOTHING
+    found = rbd_report.report(interfaces, objects=thorough) if params["images"] else rbd_report.NOTHING
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 

@@ -135,7 +135,7 @@ class Inventory:
     inventory did not have them. `managers` is the group `manager`, whose hosts may be VMs, too. `mirror` has the
     names of this and the second cluster, `away` the VMs that belong to that one now. `limited`: this run leaves out
     some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
-    dot in the disk's name that may stay.
+    dot in the disk's name that may stay. `spare_macs` are those of `vm.macs`, once they are needed.
     """
 
     nodes: dict[str, Machine]
@@ -155,6 +155,7 @@ class Inventory:
     limited: bool = False
     moving: frozenset[str] = frozenset()
     dotted_disks: set[str] = field(default_factory=set)
+    spare_macs: dict[tuple[str, str], str] | None = None
 
     def cluster(self, variable: str) -> Any:
         """The value of a variable that is the same on all nodes."""

@@ -93,6 +93,11 @@ def derive_mac(domain: str, nic: str) -> str:
     return f"52:54:00:{digest[0:2]}:{digest[2:4]}:{digest[4:6]}"
 
 
+def spare_mac(domain: str, nic: str) -> str:
+    """The MAC address of a NIC whose derived one is taken. It is locally administered, too."""
+    return "56:" + hashlib.sha256(f"{domain}/{nic}".encode()).digest()[:5].hex(":")
+
+
 def head_room_vcpus(vcpus: int, socket: int = 1) -> int:
     """The default maximum of vcpus: twice as many, at least 4, in whole sockets. An unused one costs about 100 KiB."""
     return -(-max(vcpus, min(max(2 * vcpus, 4), 240)) // socket) * socket

@@ -73,6 +73,7 @@ def secret_digests(connection: Any) -> Iterator[tuple[str, str]]:
 def domain(found: Any) -> Object:
     """One domain, with its memory in bytes. While it moves, two nodes have it, and it is paused on one of them."""
     state, maximum, _memory, vcpus, _time = found.info()
+    tree = ElementTree.fromstring(found.XMLDesc())
     return {
         "name": found.name(),
         "uuid": found.UUIDString(),
@@ -81,8 +82,14 @@ def domain(found: Any) -> Object:
         "active": bool(found.isActive()),
         "transient": not found.isPersistent(),
         "paused": state == libvirt_connection.binding().VIR_DOMAIN_PAUSED,
-        "isolated": is_isolated(ElementTree.fromstring(found.XMLDesc())),
+        "isolated": is_isolated(tree),
+        "macs": macs(tree),
     }
+
+
+def macs(tree: ElementTree.Element) -> list[str]:
+    """The MAC addresses of a domain."""
+    return [mac.get("address", "").lower() for mac in tree.iterfind("devices/interface/mac")]
 
 
 def is_isolated(tree: ElementTree.Element) -> bool:
@@ -111,6 +118,7 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "active": (root / "run/libvirt/qemu" / file).exists(),
                 "transient": not (root / "etc/libvirt/qemu" / file).exists(),
                 "isolated": is_isolated(tree),
+                "macs": macs(tree),
             }
         )
     return found

@@ -11,6 +11,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree
 
@@ -20,8 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     read_omap,
     write_omap,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import is_isolated
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import is_isolated, macs
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 OBJECT = "cairn.vms"
@@ -36,14 +36,19 @@ def read(ioctx: Any) -> tuple[dict[str, str], dict[str, str]]:
     return texts, cpus
 
 
-def isolated_vms(cluster: Cluster, pools: set[str]) -> list[str]:
-    """Return Pacemaker's VMs in isolated networks. While they are off, no node has a domain of them."""
-    found = []
+def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
+    """Return which VMs are in isolated networks, and their MAC addresses. While they are off, no node has them."""
+    isolated, addresses = [], {}
     for pool in pools:
         with cluster.ioctx(pool) as context:
-            texts = {name: text for name, text in read(context)[0].items() if BRIDGE in text}
-        found += [name for name, text in texts.items() if is_isolated(ElementTree.fromstring(text))]
-    return sorted(found)
+            texts = read(context)[0]
+        for name, text in texts.items():
+            # The module that manages a VM reports a damaged definition.
+            with suppress(ElementTree.ParseError):
+                tree = ElementTree.fromstring(text)
+                addresses[name] = macs(tree)
+                isolated += [name] if is_isolated(tree) else []
+    return {"isolated_vms": sorted(isolated), "vm_macs": addresses}
 
 
 def write_definitions(cluster: Cluster, pool: str, put: dict[str, str], remove: list[str]) -> None:

@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPoo
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import number_in, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
-NOTHING: Object = {"images": None, "objects": None, "isolated_vms": None}
+NOTHING: Object = {"images": None, "objects": None, "isolated_vms": None, "vm_macs": None}
 ADMIN = Path("/etc/ceph/ceph.client.admin.keyring")
 # Seconds to wait for the cluster, which this run may be about to repair.
 PATIENCE = 5
@@ -46,10 +46,10 @@ def client_here() -> str:
     return "client.admin" if is_admin() else "client.libvirt"
 
 
-def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: bool) -> Object:
+def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> Object:
     """The size of every RBD image by `pool/name` and, with `objects`, what the roles compare with the inventory.
 
-    Also what `isolated_vms` finds in their pools. All are None if no cluster answers.
+    Also what `of_vms` finds in their pools. All are None if no cluster answers.
     """
     if not is_admin():
         return NOTHING
@@ -63,7 +63,7 @@ def report(isolated_vms: Callable[[Cluster, set[str]], list[str]], *, objects: b
             return {
                 "images": images,
                 "objects": managed_objects(cluster) if objects and not cluster.external else None,
-                "isolated_vms": isolated_vms(cluster, {image.partition("/")[0] for image in images}),
+                **of_vms(cluster, {image.partition("/")[0] for image in images}),
             }
     except (ResourceError, rados.Error):
         return NOTHING

@@ -17,7 +17,7 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import nics_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap, spare_mac
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
@@ -68,7 +68,7 @@ def renamed_definition(text: str, old: str, new: str) -> str:
             if slash and last.startswith((f"{old}.", f"{old}-console.")):
                 element.set(key, folder + slash + new + last.removeprefix(old))
     for nic, element in nics_of(root):
-        if nic["mac"] == derive_mac(old, nic["name"]):
+        if nic["mac"] in (derive_mac(old, nic["name"]), spare_mac(old, nic["name"])):
             for mac in element.iterfind("mac"):
                 mac.set("address", derive_mac(new, nic["name"]))
             if nic["tap"] == own_tap(nic["mac"]):

@@ -29,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import VmNeeds
 
@@ -71,7 +71,8 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
         lease, address = (address, None) if isolated else (None, address)
         first = not any(one["gateways"] for one in found)
         gateways = [nic["gateway"]] if nic.get("gateway") else seen.gateways if first and address else []
-        mac = mac_address(nic["mac"]) if nic.get("mac") else derive_mac(vm.name, names[number])
+        given = nic.get("mac") or _spare_macs(networks.inventory).get((vm.name, names[number]))
+        mac = mac_address(given) if given else derive_mac(vm.name, names[number])
         found.append(
             {
                 "name": names[number],
@@ -79,7 +80,7 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
                 "groups": nic.get("groups") or [],
                 "mac": mac,
                 # Firewall rules know a protected interface by its address, so it must have that one.
-                "mac_given": bool(nic.get("mac") or nic.get("groups")),
+                "mac_given": bool(given or nic.get("groups")),
                 "tap": own_tap(mac) if not isolated and is_bound(nic, networks.inventory) else None,
                 "mtu": nic.get("mtu") or seen.mtu,
                 "address": str(address) if address else None,
@@ -90,6 +91,16 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
             }
         )
     return found
+
+
+def _spare_macs(inventory: Inventory) -> dict[tuple[str, str], str]:
+    """The MAC addresses of the interfaces whose derived one is taken. Cached."""
+    if inventory.spare_macs is None:
+        written = {vm.name: [nic for nic in vm.get("vm_nics") if nic.get("network")] for vm in inventory.present()}
+        named = ((vm, *one) for vm, nics in written.items() for one in zip(nic_names(nics), nics, strict=True))
+        derived = [(vm, name) for vm, name, nic in named if not nic.get("mac")]
+        inventory.spare_macs = macs.spare_macs(derived, macs.holders(inventory))
+    return inventory.spare_macs
 
 
 def _check_mtu(nic: Object, seen: VmNetwork, where: str) -> None:
@@ -454,5 +465,5 @@ def _check_addresses(
     addresses += outside
     check_once(addresses, "address", problems, taken)
     links = [(node, link) for node in inventory.nodes.values() for link in node.interfaces]
-    macs = {link["mac"]: node.name for node, link in links if link["kind"] == "ether"}
-    check_once(((name, nic["mac"]) for name, nic in used), "MAC address", problems, macs)
+    of_nodes = {link["mac"]: node.name for node, link in links if link["kind"] == "ether"}
+    check_once(((name, nic["mac"]) for name, nic in used), "MAC address", problems, of_nodes)
