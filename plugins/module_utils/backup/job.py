@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import rest
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -112,7 +113,7 @@ class VmBackup:
         """Write the backup into the repository."""
         own = self.settings.vms.get(vm.name, {}).get("inventory", {})
         files = {
-            "manifest.json": json.dumps(manifest),
+            "manifest.json": json.dumps(versioned("backup", manifest)),
             "domain.xml": vm.text,
             "inventory.yml": json.dumps({"vms": {"hosts": {vm.name: own}}}, indent=2),
             "RESTORE.txt": restore_text(manifest, self.restic.repository),

@@ -19,6 +19,7 @@ from urllib.parse import quote, urlsplit
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, require_repository
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
+from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 CACHE = "/var/cache/cairn-backup"
@@ -204,7 +205,7 @@ class Restic:
     def manifest(self, point: str) -> Object:
         """Return the manifest of a backup."""
         found: Object = json.loads(self.run("dump", point, "/manifest.json", seconds=INDEX_SECONDS))
-        return found
+        return understood("backup", found, f"The backup {point[:8]}")
 
 
 def to_point(snapshot: Object) -> Object | None:

@@ -26,6 +26,7 @@ from stat import S_ISREG
 from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
+from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat, understood
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -180,9 +181,11 @@ class BackupDisk:
 
 
 def read_manifest(folder: Path) -> Object:
-    """Return the manifest of the backup in a folder."""
-    found: Object = json.loads(plain_file(folder, "manifest.json").read_bytes())
-    return found
+    """Return the manifest of the backup in a folder. Raise NoBackup for a newer format, so that nobody tries again."""
+    try:
+        return understood("backup", json.loads(plain_file(folder, "manifest.json").read_bytes()), "The backup")
+    except UnknownFormat as error:
+        raise NoBackup(str(error)) from None
 
 
 def open_disk(folder: Path, name: str) -> BackupDisk:

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 from contextlib import nullcontext
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import guard
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import held, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import NoBackup, open_disk
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import records
 
 
@@ -46,3 +49,12 @@ def test_a_newer_snapshot_concerns_only_its_vm(monkeypatch: pytest.MonkeyPatch) 
     assert [one["name"] for one in records.list_snapshots(pools, ["web1"])["web1"]] == ["monday"]
     with pytest.raises(UnknownFormat, match="The snapshot monday of db1 has format 99"):
         records.list_snapshots(pools, ["db1"])
+
+
+def test_a_newer_backup_is_not_restored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "manifest.json").write_text('{"format": 99}')
+    with pytest.raises(NoBackup, match="has format 99"):
+        open_disk(tmp_path, "disk0")
+    monkeypatch.setattr(Restic, "run", lambda *_words, seconds: '{"format": 99}')
+    with pytest.raises(UnknownFormat, match="The backup 621d7c33 has format 99"):
+        Restic.__new__(Restic).manifest("621d7c33" * 8)
