@@ -97,7 +97,8 @@ def restore_rules(node: NodeNetwork, change: NetworkChange) -> list[str]:
     """The commands that remove the rules in the new files, and restore the former ones."""
     sections = [one for text in change.files.values() for one in network_networkd.parse(text or "")]
     added = [dict(lines) for title, lines in sections if title == "RoutingPolicyRule"]
-    ours = [{"family": one["Family"][-1], "priority": one["Priority"], "protocol": "static"} for one in added]
+    known = [one for one in added if {"Family", "Priority"} <= one.keys()]
+    ours = [{"family": one["Family"][-1], "priority": one["Priority"], "protocol": "static"} for one in known]
     return [quote(*kernel.rule_command("delete", rule)) for rule in ours] + [
         quote(*kernel.rule_command("add", rule)) for rule in node.rules if not details.unknown_in_rule(rule)
     ]

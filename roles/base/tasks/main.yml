@@ -28,6 +28,10 @@
     ansible_remote_tmp: /tmp # A new node has no ~/.ansible/tmp yet, about which the module would warn.
   when: cairn_node.hosts_block != __base_hosts | trim
 
+- name: Keep cloud-init from undoing both at boot
+  ansible.builtin.include_tasks: cloud_init.yml
+  when: cairn_node.cloud_init_hosts_block is string and cairn_node.cloud_init_hosts_block != __base_hosts | trim
+
 - name: Configure the time servers, sysctl and automatic updates
   cairn.hci.config_file:
     files:
