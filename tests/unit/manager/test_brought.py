@@ -157,3 +157,10 @@ def test_a_file_outside_git_is_not_hidden_by_a_new_one(bring: Bring) -> None:
 def test_an_edit_keeps_a_file_below_the_limit(bring: Bring) -> None:
     inventory = bring({"hosts": HOSTS.ljust((1 << 20) - 5, "#")})
     assert "hosts is larger than 1 MiB" in refusal(inventory, web1(vm_vcpus=4))
+
+
+def test_a_new_vm_may_bring_an_image_of_its_own(inventory: Inventory) -> None:
+    images = {"cd": {"path": "/srv/cd.iso"}}
+    draft = inventory.draft([Edit(host="web9", new=True, settings={"vm_images": images})])
+    assert draft.after.vms["web9"]["vm_images"]["cd"]["path"] == "/srv/cd.iso"
+    assert "vm_images is not a setting" in refusal(inventory, web1(vm_images=images))

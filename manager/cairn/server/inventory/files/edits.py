@@ -18,12 +18,9 @@ from cairn.server.inventory.files import ini, losses
 from cairn.server.inventory.files.compare import same_but
 from cairn.server.inventory.files.document import Path, is_empty, pairs
 from cairn.server.inventory.files.layout import EXTENSIONS, Place, is_source
-from cairn.server.inventory.files.losses import words_in
-from cairn.server.inventory.files.rules import check, check_group, is_of_nodes
+from cairn.server.inventory.files.rules import check, check_group
 from cairn.server.inventory.files.steps import Step, Stuck, patch, take
 from cairn.server.inventory.secrets import VAULT
-
-__all__ = ["Editor", "is_of_nodes", "words_in"]
 
 BY_HAND = "so it can't be changed here; edit the file."
 

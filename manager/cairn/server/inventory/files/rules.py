@@ -43,7 +43,7 @@ def check(edit: Edit, declared: Declared) -> list[Problem]:
         if pattern:
             if value is not None and not pattern.fullmatch(str(value)):
                 problems.append(Problem(text=f"{host}: {name} can't be {value!r}.", about=host, field=name))
-        elif name not in declared.specs or name.startswith("vm_") == node or name == "vm_images":
+        elif name not in declared.specs or name.startswith("vm_") == node or (name == "vm_images" and not edit.new):
             kind = "node" if node else "VM"
             problems.append(Problem(text=f"{host}: {name} is not a setting of a {kind}.", about=host, field=name))
     return problems
