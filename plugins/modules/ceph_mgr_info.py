@@ -52,12 +52,24 @@ mgrs:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.mon import STORES
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import mon_store
 from ansible_collections.cairn.hci.plugins.module_utils.deprecated import run_deprecated
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+
+class Managers(CephMgr):
+    """The managers of this node."""
+
+    def __init__(self, params: Object) -> None:
+        """Use the key of this node's monitor, unless the task names another."""
+        store = mon_store() if params["client"] == "mon." and not params["keyring"] else None
+        super().__init__(params | ({"keyring": str(STORES / f"ceph-{store}" / "keyring")} if store else {}))
 
 
 def main() -> None:
     """Entry point."""
-    run_deprecated("ceph_mgr_info", "ceph_info", CephMgr, CONNECTION | {"client": {"type": "str", "default": "mon."}})
+    run_deprecated("ceph_mgr_info", "ceph_info", Managers, CONNECTION | {"client": {"type": "str", "default": "mon."}})
 
 
 if __name__ == "__main__":
