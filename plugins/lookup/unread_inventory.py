@@ -14,7 +14,7 @@ description:
   - After a mistake in an inventory, Ansible warns and runs with what it has read so far. This lookup returns a sentence
     with file and line for each such mistake, and for hosts and variables that Ansible skips because of their place.
   - A job of AWX only gets what AWX has imported. If the variable C(awx_inventory_source) has the path of the inventory
-    in the project, those files are checked, too.
+    in the project, those files are checked, too, and also for hosts that are defined twice and numbers such as 0100.
   - If the inventory is whole and the collection is installed, it warns of the settings that C(ansible.cfg) lacks.
 """
 
@@ -34,8 +34,9 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.cairn.hci.plugins.plugin_utils import awx_project
 from ansible_collections.cairn.hci.plugins.plugin_utils.ansible_settings import advise
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import unread, unread_in_project
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import unread
 
 
 class LookupModule(LookupBase):
@@ -45,7 +46,7 @@ class LookupModule(LookupBase):
         """Return the sentences."""
         found = unread(variables["hostvars"]._inventory)
         if source := self._templar.template(variables.get("awx_inventory_source")):
-            found += unread_in_project(str(source), self._loader)
+            found += awx_project.check(str(source), self._loader)
         if not found:
             advise(variables)
         return found

@@ -19,7 +19,6 @@ from typing import Any
 
 import yaml
 from ansible._internal._datatag._tags import Origin
-from ansible.errors import AnsibleError
 from ansible.inventory.data import InventoryData
 from ansible.inventory.manager import IGNORED, InventoryManager
 from ansible.parsing.dataloader import DataLoader
@@ -238,12 +237,3 @@ def why_unread(file: str, loader: DataLoader) -> str:
         f"{file}{f', line {line}' if line else ''}: Ansible can't parse this inventory ({reason}), and would run "
         "with only a part of it; correct it."
     )
-
-
-def unread_in_project(source: str, loader: DataLoader) -> list[str]:
-    """Like `unread`, for the files from which AWX has imported a job's inventory. Scripts and plugins are not run."""
-    files = [file for file in files_of([source]) if is_static(file) and is_inventory(file)]
-    try:
-        return unread(InventoryManager(loader, sources=files)) if files else []
-    except AnsibleError as error:
-        return [f"{source}: {' '.join(str(error).split())}"]
