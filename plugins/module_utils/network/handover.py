@@ -75,7 +75,7 @@ def options(node: NodeNetwork, stanza: Stanza, items: list[Object]) -> list[str]
         return []
     link = str(stanza.link)
     # Without an item, the link leaves its bridge or bond, or is removed.
-    alone = {
+    alone: Object = {
         "name": link,
         "type": "interface",
         "master": None,

@@ -2,5 +2,5 @@
 - name: Change the network of this node
   cairn.hci.bridge:
     bridges: "{{ __network_links }}"
-    rollback_timeout: "{{ network_rollback_timeout }}"
+    rollback_timeout: "{{ lookup('cairn.hci.checked', 'network_rollback_timeout') }}"
   any_errors_fatal: true

@@ -14,7 +14,7 @@
     key: network_waiting
   changed_when: false
   when:
-    - network_one_by_one | bool and not ansible_check_mode
+    - lookup('cairn.hci.checked', 'network_one_by_one') and not ansible_check_mode
     - __network_node.in_use
     - __network_node.left_out or __network_compared.bridges | selectattr('interrupts', 'defined') | selectattr('interrupts') | length > 0
 
