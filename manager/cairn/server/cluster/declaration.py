@@ -6,13 +6,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
 
 from cairn.errors import Conflict, Missing, Refused
 from cairn.models import Edit, Run, RunState, Vm, VmState
+from cairn.server.inventory.files.compare import load
+from cairn.server.inventory.files.document import CannotEdit
+from cairn.server.inventory.files.layout import plain
 from cairn.server.inventory.inherited import inherited
 from cairn.words import names
 
@@ -27,13 +29,6 @@ SAME = (
 )
 DISK, NIC = ("name", "pool", "bus", "discard", "iops", "boot_order"), ("name", "mac", "vlan", "model")
 UNKNOWN = "add the lines that its import, restore or clone has printed to the inventory, and push them."
-
-
-class Loader(yaml.SafeLoader):
-    """Reads what the filter inventory_lines writes."""
-
-
-Loader.add_constructor("!unsafe", yaml.SafeLoader.construct_yaml_str)
 
 
 @dataclass(frozen=True)
@@ -70,8 +65,8 @@ def hosts_of(run: Run) -> dict[str, dict[str, Any]]:
         return {}
     _before, found, lines = run.table.partition("\nvms:\n")
     try:
-        return dict(yaml.load(found + lines, Loader)["vms"]["hosts"]) if found else {}
-    except (yaml.YAMLError, KeyError, TypeError, ValueError):
+        return dict(plain(load(found + lines))["vms"]["hosts"]) if found else {}
+    except (CannotEdit, KeyError, TypeError, ValueError):
         return {}
 
 
@@ -108,11 +103,11 @@ def described(vm: Vm, options: Mapping[str, Any] | None) -> dict[str, Any]:
     ]
     bound = {} if vm.available else {"vm_ha": False}
     machine = "q35" if "q35" in options["machine"] else "pc"
-    plain = {f"vm_{key}": options[key] for key in SAME}
+    same = {f"vm_{key}": options[key] for key in SAME}
     return {
         "vm_image": "",
         "vm_cdroms": [],
-        **plain,
+        **same,
         "vm_machine": machine,
         "vm_disks": disks,
         "vm_nics": nics,

@@ -57,6 +57,13 @@ def test_one_click_declares_an_imported_vm(desk: Desk) -> None:
     assert desk.settings(desk.change("/new?source=new9"), "new10")["vm_image"] == ""
 
 
+def test_an_appliance_brings_its_cd(desk: Desk) -> None:
+    images = {"new9-cd0": {"path": "/srv/a.ova#0", "checksum": f"sha256:{'b' * 64}"}}
+    desk.imported("new9", IMPORTED | {"vm_images": images, "vm_cdroms": list(images)})
+    change = declare(desk, "new9")
+    assert (change.state, desk.settings(change, "new9")["vm_images"]) == (ChangeState.APPLIED, images)
+
+
 def test_what_a_restore_has_not_shown_is_named(desk: Desk) -> None:
     saved = {"ansible_host": "192.0.2.101", "vm_user": "{{ user }}", "vm_user_data": {"password": "hunter2"}}
     desk.imported("copy", restored_variables(saved, "plain", "copy") | {"vm_from": "backup:plain"})
