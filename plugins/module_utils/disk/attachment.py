@@ -13,7 +13,7 @@ from collections.abc import Container
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lsblk
-from ansible_collections.cairn.hci.plugins.module_utils.disk.eligibility import same_disk
+from ansible_collections.cairn.hci.plugins.module_utils.disk.eligibility import identifier, same_disk
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -46,6 +46,16 @@ def neighbours(entry: Path, kind: str) -> list[str]:
     return sorted(one.name for one in entry.glob(f"{kind}/*"))
 
 
+def in_a_bay(entry: Path, disk: Object) -> bool:
+    """Whether a disk is built in, even if the kernel calls it removable. RDX drives have cartridges.
+
+    The kernel does so for SATA ports that are set to hot plug, and for all volumes of Adaptec's controllers.
+    """
+    drivers = {(one / "driver").resolve().name for one in entry.parents}
+    fixed = disk.get("transport") in {"sata", "sas", "nvme"} or "aacraid" in drivers
+    return fixed and "RDX" not in disk.get("model", "")
+
+
 def way_doubt(kernel: str, disks: dict[str, Object]) -> str | None:
     """Whether a device, or one that it is made of, is removable or remote."""
     entry = disk_of(kernel)
@@ -54,7 +64,7 @@ def way_doubt(kernel: str, disks: dict[str, Object]) -> str | None:
     controllers = (entry / "device", *entry.glob("device/nvme*"))
     transports = {disk.get("transport"), *(sysfs_attribute(one, "transport") for one in controllers)}
     way = " ".join([str(entry), *(link for link in disk.get("links", []) if "/by-path/" in link)])
-    if sysfs_attribute(entry, "removable") == "1":
+    if sysfs_attribute(entry, "removable") == "1" and not in_a_bay(entry, disk):
         return "is removable"
     found = [text for text, (kinds, pattern) in WAYS.items() if kinds & transports or re.search(pattern, way)]
     found += [text for below in neighbours(entry, "slaves") if (text := way_doubt(below, disks))]
@@ -92,7 +102,7 @@ def traits(kernel: str, disks: dict[str, Object]) -> Object:
         "serial": disk.get("serial", ""),
         "other_paths": others if whole else [name + kernel.removeprefix(entry.name) for name in others],
         # Without a WWN, it may be another disk after all.
-        "mounts": [mount for name in others for mount in disks[name]["mounts"] if whole and disk["wwn"]],
+        "mounts": [mount for name in others for mount in disks[name]["mounts"] if whole and identifier(disk, "wwn")],
     }
 
 

@@ -253,11 +253,19 @@ def allowed(device: Object, fsid: str | None) -> bool:
     return not eligibility.passed_over(device) or bool(finished(device, fsid, None))
 
 
+def two_paths(one: Object, other: Object) -> bool:
+    """Whether two devices are paths of one disk. With different OSDs they aren't, whatever their firmware says."""
+    if not eligibility.two_paths(one, other):
+        return False
+    mine, theirs = ({osd["osd_uuid"] for osd in osds_on(device)} for device in (one, other))
+    return not (mine and theirs and mine.isdisjoint(theirs))
+
+
 def one_path_each(devices: list[Object], fsid: str | None) -> list[Object]:
     """Return the devices without the further paths of OSDs that exist; a multipath device comes before its paths."""
     kept: list[Object] = []
     for device in sorted(devices, key=lambda one: not one.get("kernel", "").startswith("dm-")):
-        if not (any(eligibility.two_paths(device, one) for one in kept) and finished(device, fsid, None)):
+        if not (any(two_paths(device, one) for one in kept) and finished(device, fsid, None)):
             kept.append(device)
     return [device for device in devices if device in kept]
 
@@ -265,10 +273,11 @@ def one_path_each(devices: list[Object], fsid: str | None) -> list[Object]:
 def check_paths(chosen: list[Object], others: Iterable[Object] = ()) -> None:
     """Raise ResourceError if a chosen device is a second path of another one, or of one of `others`."""
     for one, other in [*combinations(chosen, 2), *((one, other) for one in chosen for other in others)]:
-        if eligibility.two_paths(one, other):
+        if two_paths(one, other):
+            twins = "" if eligibility.identifier(one, "wwn") else " If they only share a serial, name both in full."
             raise ResourceError(
                 f"{other['path']} is a second path of the same disk as {one['path']}; set up multipath-tools and name "
-                "the device in /dev/mapper, or name only one path."
+                f"the device in /dev/mapper, or name only one path.{twins}"
             )
 
 

@@ -66,6 +66,10 @@ SUBSYSTEM = "virtual/nvme-subsystem/nvme-subsys1"
         ("drbd0", {"below": "virtual/block"}, REMOTE),
         ("sda", {"below": "pci0000:00/0000:00:14.0/usb2/2-1/block"}, REMOVABLE),
         ("sda", {"files": {"removable": 1}}, REMOVABLE),
+        ("sda", {"files": {"removable": 1}, "transport": "sata"}, None),
+        ("sda", {"files": {"removable": 1}, "transport": "sas"}, None),
+        ("sda", {"files": {"removable": 1}, "transport": "sata", "model": "RDX"}, REMOVABLE),
+        ("sda", {"files": {"removable": 1}, "transport": "usb", "wwn": WWN}, REMOVABLE),
         ("sda", {"files": {"size": 0}}, "has no medium"),
         ("zd16", {"below": "virtual/block"}, "is a volume of ZFS"),
     ],
@@ -76,6 +80,13 @@ def test_only_a_full_name_takes_a_doubtful_disk(server: Server, name: str, disk:
     assert server.takes(name) == server.takes(name, wanted={"type": "ssd"}) == ([] if doubt else [name])
     assert server.takes(name, named=True) == [name]
     assert server.takes(name, label=label()) == [name], "an OSD stays"
+
+
+@pytest.mark.parametrize(("driver", "taken"), [("aacraid", ["sda"]), ("sym53c8xx", [])])
+def test_adaptec_calls_all_volumes_removable(server: Server, driver: str, taken: list[str]) -> None:
+    server.add("sda", "pci0000:00/0000:03:00.0/host4/target4:0:0/4:0:0:0/block", {"removable": 1})
+    (server.root / "devices/pci0000:00/0000:03:00.0/driver").symlink_to(f"../../../bus/pci/drivers/{driver}")
+    assert server.takes("sda") == taken
 
 
 def test_a_read_only_disk_is_never_taken(server: Server) -> None:
@@ -116,9 +127,27 @@ def test_two_paths(server: Server) -> None:
 def test_full_names_outweigh_a_serial_number(server: Server) -> None:
     for name in ("vda", "vdb"):
         server.add(name, serial="A")
-    with pytest.raises(ResourceError, match="second path"):
+    with pytest.raises(ResourceError, match=r"second path.*name both in full"):
         server.takes("vda", "vdb")
     assert server.takes("vda", "vdb", named=True) == ["vda", "vdb"]
+
+
+@pytest.mark.parametrize("wwn", ["", WWN])
+def test_different_osds_are_on_different_disks(server: Server, wwn: str) -> None:
+    for name in ("sda", "sdb"):
+        server.add(name, serial="0123456789ABCDEF", wwn=wwn)
+    found = [
+        device(f"/dev/{name}", kernel=name, named=False, label=label() | {"osd_uuid": name})
+        | attachment.traits(name, server.disks)
+        for name in ("sda", "sdb")
+    ]
+    assert selection.select(found, None, FSID, []) == found
+
+
+def test_a_twin_of_the_system_disk_is_not_mounted(server: Server) -> None:
+    server.add("sda", serial="AA000001", wwn="0x0000000000000000", mounts=["/"])
+    server.add("sdb", serial="AA000001", wwn="0x0000000000000000")
+    assert server.takes("sdb", named=True) == ["sdb"]
 
 
 @pytest.mark.parametrize(("transport", "taken"), [("sas", ["dm-0"]), ("fc", [])])
