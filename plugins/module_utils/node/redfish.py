@@ -15,6 +15,7 @@ import base64
 import json
 import ssl
 import time
+from contextlib import suppress
 from http.client import HTTPException, HTTPSConnection
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -154,8 +155,10 @@ class Redfish:
             raise BmcError("offers no way to switch the power")
         allowed = listed(action, "ResetType@Redfish.AllowableValues")
         if not allowed and isinstance(more := field(action, "@Redfish.ActionInfo"), str):
-            parameters = [one for one in listed(self.get(more), "Parameters") if field(one, "Name") == "ResetType"]
-            allowed = [kind for one in parameters for kind in listed(one, "AllowableValues")]
+            # The list only helps to choose. A BMC that doesn't hand it out can still fence.
+            with suppress(BmcError):
+                parameters = [one for one in listed(self.get(more), "Parameters") if field(one, "Name") == "ResetType"]
+                allowed = [kind for one in parameters for kind in listed(one, "AllowableValues")]
         for kind in RESETS[state]:
             if kind in allowed or not allowed:
                 return target, kind

@@ -59,6 +59,8 @@ class Handler(BaseHTTPRequestHandler):
             first, *rest = list(bmc.power)[int(page or 0) :]
             more = {"Members@odata.nextLink": f"{SYSTEMS}?$skip={int(page or 0) + 1}"} if rest else {}
             self.answer(200, {"Members": [{"@odata.id": f"{SYSTEMS}/{first}"}], **more})
+        elif name == "Info" and bmc.allowed is None:
+            self.answer(404)
         elif name == "Info":
             self.answer(200, {"Parameters": [{"Name": "ResetType", "AllowableValues": bmc.allowed}]})
         else:
@@ -133,6 +135,7 @@ THREE = {"power": {"A": "On", "B": "On", "C": "On"}}
         (THREE, {"system": f"{SYSTEMS}/C/"}, ["ForceOff C", "On C"]),
         ({"allowed": ["ForceOn", "ForceOff"]}, {}, ["ForceOff 1", "ForceOn 1"]),
         ({"allowed": ["PushPowerButton", "ForceOff"], "in_action_info": True}, {}, ["ForceOff 1", "PushPowerButton 1"]),
+        ({"allowed": None, "in_action_info": True}, {}, ["ForceOff 1", "On 1"]),
         ({"power": {"1": "PoweringOff"}}, {}, ["ForceOff 1", "On 1"]),
         ({"slashes": True, "hangs_up": True}, {}, ["ForceOff 1", "On 1"]),
     ],
