@@ -40,7 +40,7 @@ print(record_text("web.1", "east", 3, ["web.1.disk0", "web.1.data"]))
 """
 
 
-def having(kind: str) -> Any:
+def having(kind: str) -> pytest.MarkDecorator:
     """Run a test for each release that has stored this."""
     return pytest.mark.parametrize("release", [one for one in RELEASES if kind in one.formats], ids=str)
 
