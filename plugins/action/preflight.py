@@ -69,7 +69,7 @@ class ActionModule(ActionBase):
         problems = Problems()
         inventory = self.read(variables, problems)
         plan = self.check(inventory, problems, variables)
-        reader.show_warnings(problems)
+        reader.show_warnings(problems.warnings())
         if problems or plan is None:
             return result | {
                 "failed": True,
@@ -133,8 +133,7 @@ class ActionModule(ActionBase):
 
     def check(self, inventory: Inventory, problems: Problems, variables: dict[str, Any]) -> Object | None:
         """Check everything that the available data allows. Return the plan if there are no errors."""
-        for sentence in inherited.check(inventory, problems, variables.get("groups", {})):
-            Display().warning(as_called(sentence))
+        reader.show_warnings(inherited.check(inventory, problems, variables.get("groups", {})))
         bad = problems.hosts()
         storage_vms.complete_storage_vms(inventory, problems, bad)
         check_inventory(inventory, problems, bad)

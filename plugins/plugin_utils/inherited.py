@@ -97,6 +97,9 @@ def unconfigured_manager(inventory: Inventory) -> Iterator[str]:
     """Warn before a host becomes the manager only because of its group."""
     if any((facts.get("ssh") or {}).get("manager_keys") for facts in answers(inventory)):
         return
+    # Whoever decides on the exporters means our manager.
+    if is_set(inventory, "monitoring_exporters"):
+        return
     for name, host in inventory.managers.items():
         if not any(variable.startswith("manager_") for variable in host.given):
             yield (

@@ -133,9 +133,9 @@ def _empty(name: str, spec: Object, value: Any) -> Iterator[str]:
         yield f"{name} {'is empty' if value is None else 'has an empty option'}; give it a value, or remove it."
 
 
-def show_warnings(problems: Problems) -> None:
+def show_warnings(sentences: Iterable[str]) -> None:
     """Show what is doubtful."""
-    for sentence in problems.warnings():
+    for sentence in sentences:
         Display().warning(as_called(sentence))
 
 

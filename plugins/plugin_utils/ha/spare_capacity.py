@@ -143,7 +143,8 @@ class Packer:
         self, order: list[Inseparable], nodes: list[NodeRoom], staying: dict[str, str], *, spread: bool
     ) -> dict[str, str]:
         """Return the node of each VM that fits. `staying` has those of other VMs, whose room is already taken."""
-        rooms, placed = Rooms(nodes), {}
+        rooms = Rooms(nodes)
+        placed: dict[str, str] = {}
         taken: dict[str, set[str]] = {}
         for unit in order:
             able, own = unit.able, [bond for name in unit.names for bond in self.labels.get(name, ())]
