@@ -110,8 +110,9 @@ class Console:
         self.one(css).send_keys(text)
 
     def choose(self, css: str, text: str) -> None:
-        """Choose from a list."""
-        Select(self.one(css)).select_by_visible_text(text)
+        """Choose from a list, by keyboard: the driver's click sends no event `input`, as a person's does."""
+        self.one(css).send_keys(text)
+        assert Select(self.one(css)).first_selected_option.text == text
 
     # -- what people do
 

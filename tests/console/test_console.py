@@ -177,7 +177,7 @@ def test_a_vm_to_install_from_a_cd(console: Console) -> None:
     console.choose("#image", "Empty disk")
     console.choose("#vm-cdroms", "windows-2025")
     console.choose("#vm-os", "windows")
-    console.see("#outcome .diff", r"(?s)vm_image: ''.*vm_cdroms: \[windows-2025\].*vm_os: windows")
+    console.see("#outcome .diff", r"(?s)vm_image: ''.*vm_os: windows.*vm_cdroms: \[windows-2025\]")
     console.see("#note-network", "Its own system sets the address")
 
 

@@ -30,6 +30,7 @@ class PlayedCluster(DemoCluster):
     def __init__(self, inventory: Inventory) -> None:
         super().__init__()
         self.inventory = inventory
+        self.consoles: dict[str, Console] = {}  # The event loop doesn't keep their tasks alive.
         self.loop: asyncio.AbstractEventLoop | None = None
 
     async def __aenter__(self) -> PlayedCluster:
@@ -148,7 +149,7 @@ class PlayedCluster(DemoCluster):
 
     async def serial(self, vm: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         """Join a console on which a boot has asked the terminal for its size and its kind."""
-        console = Console(*await super().serial(vm))
+        console = self.consoles[vm] = Console(*await super().serial(vm))
         console.said = BOOT
         return await console.join()
 
