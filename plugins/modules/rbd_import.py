@@ -69,6 +69,12 @@ options:
         description: The number of bytes that the piece has in the file.
         type: int
         required: true
+  data: &data
+    description:
+      - The bytes of the disk that hold data, if known. Check mode fails if they don't fit into O(pool).
+      - A real run measures the disk itself.
+    type: int
+    version_added: 1.1.0
   host: &host
     description: The host whose C(qemu-nbd) shows the disk, instead of O(path).
     type: str
@@ -100,6 +106,7 @@ options:
       length: *length
       format: *format
       pieces: *pieces
+      data: *data
       host: *host
       port: *port
       export: *export
@@ -159,6 +166,7 @@ OPTIONS = {
     "length": {"type": "int", "default": 0},
     "format": {"type": "str", "choices": list(FORMATS), "default": "raw"},
     "pieces": {"type": "list", "elements": "dict", "options": PIECE},
+    "data": {"type": "int"},
     "host": {"type": "str"},
     "port": {"type": "int"},
     "export": {"type": "str", "default": ""},

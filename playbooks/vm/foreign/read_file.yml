@@ -6,6 +6,25 @@
     mode: "0700"
   when: import_from.kind != 'node'
 
+# Some servers refuse this request, or don't tell the size.
+- name: Get the size of the download
+  ansible.builtin.uri:
+    url: "{{ import_from.path }}"
+    method: HEAD
+    url_username: "{{ url_username | default(omit, true) }}"
+    url_password: "{{ url_password | default(omit, true) }}"
+    validate_certs: "{{ validate_certs | default(true) }}"
+  when: import_from.kind == 'url'
+  check_mode: false
+  register: import_head
+  failed_when: false
+
+- name: Check the free space on the node
+  ansible.builtin.include_tasks: room.yml
+  vars:
+    import_bytes: "{{ import_head.content_length | default(0) }}"
+  when: import_head.status | default(0) == 200
+
 - name: Download the old machine
   ansible.builtin.get_url:
     url: "{{ import_from.path }}"
@@ -13,6 +32,7 @@
     url_username: "{{ url_username | default(omit, true) }}"
     url_password: "{{ url_password | default(omit, true) }}"
     validate_certs: "{{ validate_certs | default(true) }}"
+    tmp_dest: "{{ omit if ansible_check_mode else import_folder }}"
     mode: "0600"
     # An earlier attempt may have left another file of this name.
     force: true

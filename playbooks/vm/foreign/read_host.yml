@@ -44,6 +44,8 @@
     {% endif %}
     echo "$f $p"
     qemu-img info --force-share --output=json -f "$f" "$p"
+    # Without this answer, the room in the pool is checked after the shutdown.
+    qemu-img measure --force-share --output=json -f "$f" -O qcow2 "$p" 2>/dev/null || :
   loop: "{{ (import_settings.stdout | cairn.hci.foreign_machine(import_from.kind)).disks }}"
   loop_control:
     label: "{{ item.name }}"

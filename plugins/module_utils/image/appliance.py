@@ -77,7 +77,7 @@ def pieces_of(parts: dict[str, Part], folder: str, file: Fields) -> tuple[str, l
         return name, [parts[name]]
     first = find_part(parts, folder, f"{reference}.{0:09}")
     if not first or not chunk:
-        raise ResourceError(f"lacks the disk {reference!r}; copy or export it again, with all its files")
+        raise ResourceError(f"lacks the disk {reference!r}; copy or export it again, with all its files and no links")
     name = first.rpartition(".")[0]
     number = next(one for one in count() if f"{name}.{one:09}" not in parts)
     pieces = [parts[f"{name}.{one:09}"] for one in range(number)]
@@ -88,14 +88,19 @@ def pieces_of(parts: dict[str, Part], folder: str, file: Fields) -> tuple[str, l
     return name, pieces
 
 
-def described_disk(disk: Object, file: Fields, pieces: list[Part]) -> Object:
-    """Return a disk of a description, with its place."""
+def described_disk(disk: Object, file: Fields, pieces: list[Part], notes: list[str]) -> Object:
+    """Return a disk of a description, with its place. Add to the notes what is doubtful."""
     content = Content(pieces)
     found = read_disk(content, size=disk["size"])
     # Nothing in a raw image says where it ends. For a piece, the description may not say it either.
     expected = position(file.get("size")) or (disk["size"] if len(pieces) > 1 or file.get("chunkSize") else 0)
     if found["format"] == "raw" and not content.compressed and content.length < (expected or 0):
         raise ResourceError(f"is truncated: it has {content.length} of {expected} bytes; copy the file again")
+    if found["format"] == "raw" and found["size"] < (disk["size"] or 0) and not file.get("size"):
+        notes.append(
+            f"Its raw disk {file['href']!r} has {human(found['size'])} of the {human(disk['size'])} in the "
+            "description, and the rest is empty; if the file is truncated, copy it again."
+        )
     return disk | found | {"size": max(found["size"], in_sectors(disk["size"] or 0))}
 
 
@@ -119,7 +124,10 @@ def read_media(machine: Object, files: dict[str, Fields], found: dict[str, list[
                 continue
             file, pieces = files[reference], found[reference]
             try:
-                medium.update(described_disk(medium, file, pieces) if kind == "disks" else described_cd(file, pieces))
+                if kind == "disks":
+                    medium.update(described_disk(medium, file, pieces, machine["notes"]))
+                else:
+                    medium.update(described_cd(file, pieces))
             except ResourceError as error:
                 raise ResourceError(f"has {reference!r}, which {error}") from error
 
@@ -146,6 +154,8 @@ def only_description(parts: dict[str, Part]) -> str:
     """Return the name of the description among these files."""
     names = ending_with(".ovf", parts)
     if len(names) != 1:
+        if "ova.xml" in parts:
+            raise ResourceError("is an XVA of XenServer or XCP-ng; export the machine as OVA instead")
         raise ResourceError(f"has {len(names)} OVF descriptions instead of one; give the path of an unpacked .ovf file")
     return names[0]
 
@@ -154,6 +164,8 @@ def read_ovf(path: str, name: str, verify: bool) -> Object:
     """Return the machine of a description in a folder, where other appliances may have their manifests, too."""
     machine = parse_ovf(Part(path, 0, os.path.getsize(path)).text(), name)
     parts, own = parts_beside(os.path.dirname(path) or ".", machine["files"]), plain(os.path.basename(path))
+    if verify and os.path.islink(link := f"{path[:-4]}.mf"):
+        machine["notes"].append(f"Its manifest {link} is a symbolic link, so its checksums are not verified.")
     others = {one.lower()[:-4] for one in ending_with(".ovf", parts) + ending_with(".ova", parts)} - {own.lower()[:-4]}
     manifests = [one for one in ending_with(".mf", parts) if one.lower()[:-3] not in others]
     manifests = [one for one in manifests if one.lower()[:-3] == own.lower()[:-4]] or manifests

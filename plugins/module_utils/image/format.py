@@ -43,6 +43,15 @@ OTHERS = [
         "qemu-img convert -O qcow2",
     ),
     (b"COWD", "a snapshot of a VMDK disk; remove the VM's snapshots first, which merges them into the disk"),
+    (b"7z\xbc\xaf\x27\x1c", "a 7-Zip archive; unpack it first"),
+    (b"Rar!\x1a\x07", "a RAR archive; unpack it first"),
+    (b"\x89LZO\0", "compressed with lzop; unpack it first"),
+    (b"\x04\x22\x4d\x18", "compressed with lz4; unpack it first"),
+    (b"VMA\0", "a backup of Proxmox; get its disks with 'vma extract', or restore it there and import the VM"),
+    (b"QED\0", "a QED image; convert it with qemu-img convert -O qcow2"),
+    (b"WithoutFreeSpace", "a Parallels image; convert it with qemu-img convert -O qcow2"),
+    (b"WithouFreSpacExt", "a Parallels image; convert it with qemu-img convert -O qcow2"),
+    (b"\xbe\xba\xfe\xca\0\0\0\0", "a snapshot of a VMDK disk; remove the VM's snapshots first"),
     (b"\x7fELF", "a program"),
 ]
 # The formats by QEMU's names.
@@ -82,7 +91,7 @@ def refuse_other(head: bytes) -> None:
     for mark, what in OTHERS:
         if head.startswith(mark):
             raise ResourceError(f"is {what}")
-    if b"\0" not in start and start.isascii() and start.decode("ascii").replace("\n", "").isprintable():
+    if b"\0" not in start and start.isascii() and "".join(start.decode("ascii").split()).isprintable():
         raise ResourceError("is a text file, not a disk image")
 
 

@@ -13,7 +13,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.parts import Part, find_part, plain
+from ansible_collections.cairn.hci.plugins.module_utils.image.parts import Part, find_part, in_utf8, plain
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 # A line as OVF tools and OpenSSL write it, and as sha256sum does.
@@ -26,7 +26,7 @@ LONGEST_LINE = 2000
 
 def checksums(name: str, manifest: Part) -> Iterator[tuple[str, str, str]]:
     """Yield algorithm, file and digest of each line. Raise ResourceError for a line that is none."""
-    for line in map(str.strip, manifest.text().decode("utf-8-sig", "replace").splitlines()):
+    for line in map(str.strip, in_utf8(manifest.text()).decode("utf-8", "replace").splitlines()):
         if not line or line.startswith("#"):
             continue
         short = line if len(line) <= LONGEST_LINE else ""
@@ -72,8 +72,9 @@ def verify(manifests: Collection[str], parts: dict[str, Part], used: dict[str, l
             if (name, algorithm) not in digests:
                 digests[name, algorithm] = digest_of(files[name], algorithm)
             if digests[name, algorithm] != digest:
+                edited = f", or if you have edited it, remove its line from {manifest!r}" * name.endswith(".ovf")
                 raise ResourceError(
-                    f"has a damaged {name!r}: its checksum is not that of the manifest; export it again"
+                    f"has a damaged {name!r}: its checksum is not that of the manifest; export it again{edited}"
                 )
     good = {piece for name, _algorithm in digests for piece in files[name]}
     lacking = [name for name, pieces in used.items() if manifests and not good.issuperset(pieces)]

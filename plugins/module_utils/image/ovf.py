@@ -47,7 +47,8 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
     size = default_size(root)
     items = default_items(system, size)
     storage = Storage(root, system, items)
-    nics = list(described_nics(system, items))
+    platform = ovf_settings.platform(system, items)
+    nics = list(described_nics(system, items, old_windows=platform["needs_ide"]))
     if len(nics) > MOST_NICS:
         raise ResourceError(f"has {len(nics)} network interfaces, and the limit is {MOST_NICS}; remove some")
     memory = amount(items, MEMORY)
@@ -55,7 +56,7 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
         "name": name_of(system),
         "vcpus": processors(amount(items, CPU)),
         "memory": number(memory.get("VirtualQuantity"), "memory") * factor(memory.get("AllocationUnits") or "MB"),
-        **ovf_settings.platform(system, items),
+        **platform,
         "disks": storage.disks(),
         "cdroms": storage.cdroms(),
         "nics": nics,
@@ -129,7 +130,7 @@ def processors(item: Fields) -> int:
     return sockets * cores * threads
 
 
-def described_nics(system: ET.Element, items: list[Fields]) -> Iterator[Object]:
+def described_nics(system: ET.Element, items: list[Fields], *, old_windows: bool) -> Iterator[Object]:
     """Yield the interfaces. VirtualBox has more about them in a section of its own, in the same order."""
     adapters = (one for one in attributes(system, "Adapter") if is_on(one.get("enabled")))
     for item in items:
@@ -142,6 +143,8 @@ def described_nics(system: ET.Element, items: list[Fields]) -> Iterator[Object]:
         # 3 is oVirt's number for it.
         if "virtio" in model or model == "3":
             nic["model"] = "virtio"
+        elif old_windows and model == "e1000":
+            nic["model"] = model
         switches = (item.get("AutomaticAllocation"), item.get("Linked"), item.get("IsPlugged"), adapter.get("cable"))
         yield nic | ({"link": False} if any(map(is_off, switches)) else {})
 

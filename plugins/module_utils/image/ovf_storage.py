@@ -74,7 +74,8 @@ class Storage:
         """The same, but raise ResourceError if there is none, or its file is unknown."""
         found = self.medium(item)
         if found is None or (found.get("fileRef") and not self.files.get(found["fileRef"], {}).get("href")):
-            raise ResourceError(f"has a disk {item.get('HostResource')!r} that it doesn't describe; export it again")
+            name = item.get("HostResource") or item.get("ElementName") or item["InstanceID"]
+            raise ResourceError(f"has a disk {name!r} that it doesn't describe; export it again")
         return found
 
     def boot_place(self, item: Fields) -> tuple[int, int] | None:
@@ -99,7 +100,7 @@ class Storage:
 
         def place(item: Fields) -> tuple[object, ...]:
             address = self.by_id.get(item.get("Parent", ""), {}).get("Address")
-            stated = self.boot_place(item) or (3, 0)
+            stated = self.boot_place(item) or (3 if item.get("ResourceType") in DISKS else 4, 0)
             return stated, kinds.index(controller(item)), position(address), position(item.get("AddressOnParent"))
 
         listed = sorted(self.hard, key=lambda item: self.listed.get(self.described(item).get("diskId", ""), 0))
@@ -115,7 +116,8 @@ class Storage:
                 f"has a disk {name!r} with only the changes to another one; remove the machine's snapshots, and export "
                 "it again"
             )
-        size = disk.get("capacity")
+        # Some tools write 0 for a size that only the image knows.
+        size = "" if disk.get("capacity") == "0" else disk.get("capacity")
         if size and (variable := re.fullmatch(r"\$\{(.*)\}", size)):
             size = self.defaults.get(variable[1])
         if not size and not file.get("href"):
@@ -142,6 +144,13 @@ class Storage:
             yield f"It boots from {first!r} first; here it boots from its disk, or from a CD if the disk has no system."
         if self.hard and self.cdroms():
             yield "It boots from its CD only if its disk has no system; vm/power.yml can start it from the CD once."
+        yield from self.media_notes()
+
+    def media_notes(self) -> Iterator[str]:
+        """Name each disk, CD and file that doesn't stay what it is."""
+        for item in self.hard:
+            if item.get("ResourceType") not in DISKS:
+                yield f"Its device {item.get('ElementName') or item['HostResource']!r} becomes a plain disk."
         for item in self.optical:
             if not self.cd_file(item):
                 yield f"Its CD {item['HostResource']!r} is disconnected or not included, and is not carried over."

@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.image.parts import in_utf8
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 # An element's attributes, and perhaps the texts of its children, by name.
@@ -24,6 +25,8 @@ SHORT = {"b": 0, "kb": 10, "mb": 20, "gb": 30, "tb": 40, "kib": 10, "mib": 20, "
 
 def read_envelope(data: bytes) -> ET.Element:
     """Return the root; all elements and attributes are without namespace. Raise ResourceError for other files."""
+    # The declaration stays when an editor saves a file in the other encoding.
+    data = re.sub(rb"""^(<\?xml[^>]{,99}encoding=["'])(?i:utf-?16)""", rb"\1utf-8", in_utf8(data))
     if b"\0" in data:
         raise ResourceError("is not an OVF description in UTF-8")
     if b"<!DOCTYPE" in data or b"<!ENTITY" in data:
@@ -83,6 +86,8 @@ def factor(unit: str) -> int:
 
 def number(text: str | None, what: str) -> int:
     """A positive number. Raise ResourceError for anything else."""
-    if not re.fullmatch(r"\s*\d{1,19}\s*", text or "") or not int(text or 0):
+    if text is None:
+        raise ResourceError(f"doesn't state the {what}; export it again")
+    if not re.fullmatch(r"\s*\d{1,19}\s*", text) or not int(text):
         raise ResourceError(f"has {text!r} as {what}, which is not a positive number")
-    return int(text or 0)
+    return int(text)

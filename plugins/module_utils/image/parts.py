@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import codecs
 import os
 import posixpath
 import tarfile
@@ -48,6 +49,13 @@ class Part:
         if self.length > LONGEST_TEXT:
             raise ResourceError(f"has a description or manifest of {self.length} bytes, and the limit is 4 MiB")
         return self.read(0, self.length)
+
+
+def in_utf8(data: bytes) -> bytes:
+    """A text without a byte order mark and padding. PowerShell and Notepad write UTF-16."""
+    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        data = data.decode("utf-16", "replace").encode()
+    return data.removeprefix(codecs.BOM_UTF8).rstrip(b"\0")
 
 
 def plain(name: str) -> str:

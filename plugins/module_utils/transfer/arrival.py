@@ -125,6 +125,13 @@ class ArrivingImages(RbdResource):
             )
         return [Change("copied", False, True, "copy")] if wanted["copied"] and not current["copied"] else []
 
+    def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
+        """Raise ResourceError if the `data` of the new images wouldn't fit. A real run measures it instead."""
+        if current is None and wanted.get("data") and hasattr(self, "pools"):
+            new = [item for item in self.wanted if self.look(item) is None]
+            self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
+        return super().predict(current, wanted, changes)
+
     # -- acting
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
@@ -176,7 +183,7 @@ class ArrivingImages(RbdResource):
 
     def sources(self) -> dict[str, Object]:
         """Return where the data of each disk is, without the key."""
-        aside = {"key", "copied"}
+        aside = {"key", "copied", "data"}
         return {
             item["name"]: {key: item[key] for key in item if key not in aside and (item[key] or key != "pieces")}
             for item in self.wanted
@@ -231,12 +238,16 @@ class ArrivingImages(RbdResource):
             raise ResourceError(f"Ceph's client has the unknown address {self.cluster.rados.get_addrs()}.")
         return match[1]
 
+    def refuse_overfill(self, new: list[Object], data: dict[str, int]) -> None:
+        """Raise ResourceError if the disks, with these bytes of data, wouldn't fit into their pools."""
+        for pool in {item["pool"] for item in new}:
+            need = sum(data[item["name"]] for item in new if item["pool"] == pool)
+            refuse_overfill(self.cluster, pool, need, f"Importing {self.params['machine']}")
+
     def check_room(self, new: list[Object], sizes: dict[str, Object]) -> None:
-        """Raise ResourceError if the disks wouldn't fit into their pools."""
+        """The same for what the server has measured; it is stopped if they don't fit."""
         try:
-            for pool in {item["pool"] for item in new}:
-                need = sum(sizes[item["name"]]["data"] for item in new if item["pool"] == pool)
-                refuse_overfill(self.cluster, pool, need, f"Importing {self.params['machine']}")
+            self.refuse_overfill(new, {name: size["data"] for name, size in sizes.items()})
         except ResourceError:
             self.hide()
             raise

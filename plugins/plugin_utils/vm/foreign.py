@@ -16,7 +16,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_libvirt import from_libvirt
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_proxmox import from_proxmox
@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name
 
 REMOTE = re.compile(r"(libvirt|proxmox)://(?:([\w.-]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d+))?/([\w.+ -]+)")
 NIC_MODELS = ("virtio", "e1000e", "e1000", "rtl8139")
+OLD_MODELS = ("virtio", "e1000", "rtl8139")
 # A machine from a disk image alone.
 PLAIN: Object = {"vcpus": 1, "memory": 1024 * MIB, "firmware": "bios", "nics": [{}]}
 
@@ -58,7 +59,10 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
     `choices` are those of the operator: memory, vcpus, firmware, bus, boot_disk, network and networks (old name -> new
     name), and the name of the new vm.
     """
+    check_choices(choices)
     found = PLAIN | {key: value for key, value in machine.items() if value is not None}
+    # libvirt and OVF may count in KiB or in powers of ten.
+    found["memory"] += -found["memory"] % MIB
     found |= {key: value for key, value in choices.items() if value not in (None, "")}
     if not found["disks"] and not found.get("cdroms"):
         raise ResourceError("The old machine has no disks, so there is nothing to import; check the source.")
@@ -77,8 +81,27 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
         **({"vm_machine": "pc"} if bus == "ide" else {}),
         "vm_disks": with_boot_disk([disk_variables(disk, bus) for disk in found["disks"]], choices.get("boot_disk")),
         **cd_variables(found.get("cdroms", []), choices.get("vm") or "imported"),
-        "vm_nics": [nic_variables(nic, networks, choices, several=several) for nic in found["nics"]],
+        "vm_nics": [nic_variables(nic, networks, choices, several=several) for nic in interfaces(found)],
     }
+
+
+def check_choices(choices: Mapping[str, Any]) -> None:
+    """Raise ResourceError for a choice of the operator that has the wrong form."""
+    if not re.fullmatch(r"[0-9]{0,9}", str(choices.get("vcpus") or "").strip()):
+        raise ResourceError(f"vcpus: {choices['vcpus']!r} is not a number; give one such as -e vcpus=4.")
+    if not isinstance(chosen := choices.get("networks") or {}, Mapping):
+        raise ResourceError(
+            f"networks: {chosen!r} is not a dictionary; give it as JSON, such as "
+            """-e '{"networks": {"VM Network": "lan"}}', or one bridge for all with -e network=lan."""
+        )
+
+
+def interfaces(machine: Object) -> list[Object]:
+    """The interfaces of a machine. A Windows without a driver for SATA has none for e1000e either."""
+    nics: list[Object] = machine["nics"]
+    if not machine.get("needs_ide"):
+        return nics
+    return [nic if nic.get("model") in OLD_MODELS else nic | {"model": "rtl8139"} for nic in nics]
 
 
 def needs_ide(machine: Object) -> bool:
@@ -158,18 +181,18 @@ def import_tasks(
             place = moved(place, folder)
         if shown:
             place = {"host": disk["host"], "port": int(shown[number + 1]), "export": disk["name"], "key": shown[0]}
-            place["length"] = disk["size"]
+            place |= {"length": disk["size"]} | given(data=disk.get("data"))
         if place:
             found.append({"name": image["name"], "pool": image["pool"]} | place)
     return found
 
 
 def measured(disk: Object, answer: str, host: str) -> Object:
-    """Return a disk of another host with what the host says: format and path, then the output of qemu-img."""
+    """Return a disk of another host with what the host says: format and path, then qemu-img info and measure."""
     first, _newline, report = answer.partition("\n")
     kind, _space, path = first.strip().partition(" ")
     try:
-        image = json.loads(report)
+        image, end = json.JSONDecoder().raw_decode(report := report.strip())
         size = int(image["virtual-size"])
     except (ValueError, KeyError, TypeError) as error:
         raise ResourceError(
@@ -181,7 +204,10 @@ def measured(disk: Object, answer: str, host: str) -> Object:
         )
     if image.get("format-specific", {}).get("data", {}).get("corrupt"):
         raise ResourceError(f"The disk {disk['name']} on {host} is marked as corrupt; repair it with qemu-img check.")
-    return disk | {"host": host, "format": kind, "place": path, "size": size}
+    # That includes the tables of a qcow2 file.
+    required = re.search(r'"required": *([0-9]+)', report[end:])
+    data = min(int(required[1]), size) if required else None
+    return disk | {"host": host, "format": kind, "place": path, "size": size} | given(data=data)
 
 
 def disk_variables(disk: Object, bus: str | None) -> Object:

@@ -52,10 +52,10 @@ REFUSED = {
 }
 REFUSED_DISKS = {
     ".//encryption": "is encrypted by its host (LUKS); decrypt it with qemu-img convert, and attach the result",
-    "shareable": "is shared with other machines, which could write while it is copied; stop them, and remove "
-    "<shareable/> with virsh edit",
     "source/slices": "is only a part of a file; copy it to a file of its own, and attach that",
 }
+# These have no driver for SATA. virt-manager notes the system, by its ID in libosinfo.
+OLD_WINDOWS = re.compile(r"microsoft\.com/win/(?:xp|2k|2k3|2k3r2)$")
 # QEMU's formats that hold the whole disk of a guest.
 FORMATS = {"raw", "qcow2", "qcow", "qed", "vmdk", "vdi", "vpc", "vhdx"}
 
@@ -84,6 +84,7 @@ def described(root: ET.Element) -> Object:
         **firmware(root),
         "tpm": root.find("devices/tpm") is not None,
         "clock": "localtime" if "localtime" in (offset.get("offset"), offset.get("basis")) else "utc",
+        "needs_ide": any(OLD_WINDOWS.search(one.get("id", "")) for one in root.iterfind("metadata//{*}os")),
         # The VM boots from its first disk.
         "disks": [disk(name, one, root) for one in sorted(drives, key=boot_place)],
         "nics": [interface(name, nic, element) for nic, element in nics_of(root)],
@@ -143,6 +144,11 @@ def disk(name: str, element: ET.Element, root: ET.Element) -> Object:
     place = source.get("volume") if pool else found.get("file") or found.get("device")
     sectors = next((one.get("logical_block_size", "512") for one in element.iterfind("blockio")), "512")
     faults = [fault for path, fault in REFUSED_DISKS.items() if element.find(path) is not None]
+    if element.find("shareable") is not None and not found["readonly"]:
+        faults.append(
+            "is shared with other machines, which could write while it is copied; stop them, and remove <shareable/> "
+            "with virsh edit"
+        )
     if not place:
         faults.append("is neither a file nor a block device; export the disk to a file and import that")
     if found["format"] not in FORMATS:
@@ -215,11 +221,20 @@ def other_boot_device(root: ET.Element) -> Iterator[str]:
         yield f"It boots from {first} first; here it boots from its disk."
 
 
-def changed(root: ET.Element) -> Iterator[str]:
-    """Name the values of known elements that are different here."""
+def changed_interfaces(root: ET.Element) -> Iterator[str]:
+    """Name what is different about its interfaces."""
     for one in root.iterfind("devices/interface"):
         if one.get("type") not in {"bridge", "network", "direct"}:
             yield f"Its interface of the type {one.get('type')} becomes one on a bridge."
+    for one in root.iterfind("devices/interface/source[@portgroup]"):
+        yield f"The VLAN of its port group {one.get('portgroup')} is not carried over; see vlan in vm_nics."
+
+
+def changed(root: ET.Element) -> Iterator[str]:
+    """Name the values of known elements that are different here."""
+    yield from changed_interfaces(root)
+    if root.find("uuid") is not None:
+        yield "Its SMBIOS UUID is not carried over; software that is licensed to it may ask again."
     for one in root.iterfind("clock"):
         if one.get("offset") == "timezone" or one.get("adjustment", "0") not in {"0", "reset"}:
             yield "The offset of its clock is not carried over; see vm_clock."

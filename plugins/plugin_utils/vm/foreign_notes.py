@@ -44,7 +44,7 @@ def differences(machine: Values, variables: Values, declared: Values) -> list[st
 
 def of_inventory(variables: Values, declared: Values) -> Iterator[str]:
     """Name the settings that the inventory overrides."""
-    implied = DEFAULTS | SYSTEMS.get(declared.get("vm_os", ""), {})
+    implied = DEFAULTS | SYSTEMS.get(str(declared.get("vm_os")), {})
     for name, default in DEFAULTS.items():
         old, new = variables.get(name, default), declared.get(name, implied[name])
         if str(old).lower() == str(new).lower():
@@ -55,16 +55,28 @@ def of_inventory(variables: Values, declared: Values) -> Iterator[str]:
                 f"it boots with both, add -e firmware={new}."
             )
         yield f"The inventory gives it {name}: {str(new).lower()}, but the old machine has {str(old).lower()}."
+    for name in ("vm_memory", "vm_vcpus", "vm_machine"):
+        if name in variables and not declared.get(name):
+            yield f"The inventory has no {name} for it, so it gets the default; the old machine has {variables[name]}."
     if variables.get("vm_cdroms") and not declared.get("vm_cdroms"):
         yield "Its CDs are not imported, because the VM is in the inventory already; see vm_cdroms."
 
 
+def devices(variables: Values, name: str) -> list[Values]:
+    """The disks or interfaces of a VM; by default it has one. Preflight refuses what has another shape."""
+    found = variables.get(name)
+    return [one for one in found if isinstance(one, Mapping)] if isinstance(found, list) else [{}]
+
+
 def of_devices(machine: Values, variables: Values) -> Iterator[str]:
     """Name the disks and interfaces that the guest sees as other hardware."""
-    for old, new in zip(machine["disks"], variables.get("vm_disks") or [], strict=False):
+    for old, new in zip(machine["disks"], devices(variables, "vm_disks"), strict=False):
         if (bus := new.get("bus", "virtio")) != (old.get("controller") or old.get("bus")):
             yield f"Disks move to a {bus} controller; the guest needs its driver at boot. Choose another one with bus."
-    for old, new in zip(machine.get("nics", []), variables.get("vm_nics") or [], strict=False):
+    before, after = machine.get("nics", []), devices(variables, "vm_nics")
+    if len(after) < len(before):
+        yield f"The inventory gives it {len(after)} of its {len(before)} interfaces; see vm_nics."
+    for old, new in zip(before, after, strict=False):
         if not old.get("mac") or old["mac"] != str(new.get("mac", "")).lower():
             yield "Interfaces get new MAC addresses, so DHCP reservations and rules for the old ones don't apply."
         if old.get("link") is False and new.get("link") is False:

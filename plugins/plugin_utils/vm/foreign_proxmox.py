@@ -160,7 +160,11 @@ def left_behind(settings: Settings) -> Iterator[str]:
             yield f"Its detached disk {volume(value)} is not copied."
         elif key == "smbios1":
             yield "Its SMBIOS UUID (smbios1) is not carried over; software that is licensed to it may ask again."
-        elif not (KNOWN.fullmatch(key) or DRIVE.fullmatch(key) or NIC.fullmatch(key) or value in {"0", "socket"}):
+        elif key == "acpi" and value in OFF:
+            yield "It has ACPI switched off, but VMs here have it."
+        elif (key, value) == ("serial0", "socket"):
+            continue
+        elif not (KNOWN.fullmatch(key) or DRIVE.fullmatch(key) or NIC.fullmatch(key) or value == "0"):
             yield f"Its setting {key} is not carried over" + (f"; see {VARIABLES[kind]}." if kind in VARIABLES else ".")
     if "parent" in settings:
         yield "Its snapshots are not copied."

@@ -6,7 +6,10 @@ import gzip
 import hashlib
 import json
 import os
+from functools import partial
+from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
+from threading import Thread
 
 import pytest
 
@@ -25,10 +28,10 @@ def run(play, tmp_path):
         (plugins / f"action/{name}.py").unlink()
         (plugins / f"action/{name}.py").symlink_to(Path(__file__).with_name("fake_import.py"))
 
-    def playbook(source, *options):
+    def playbook(source, *options, status=0):
         given = json.dumps({"vm": "box", "source": source, "import_folder": str(tmp_path / "upload")})
         done = play("playbooks/vm/import.yml", INVENTORY, {}, "--skip-tags", "vm", "-e", given, *options)
-        assert done.status == 0, done.text
+        assert done.status == status, done.text
         return done
 
     return playbook
@@ -61,7 +64,8 @@ PROGRAMS = {
     "qm": r"printf 'scsi0: store:vm-1-disk-0\nscsi1: /dev/disk/by-id/ata-1\nwatchdog: i6300esb\n'",
     "pvesm": "case $2 in store:*) echo /srv/1.qcow2 ;; *) exit 255 ;; esac",
     "virsh": f"""case "$*" in dumpxml*) echo "{DOMAIN}" ;; 'vol-path --pool p --vol v') echo /srv/v ;; esac""",
-    "qemu-img": """case "$*" in *'-f qcow2 /srv/1.qcow2' | *'-f raw /srv/v' | *'-f raw /dev/disk/by-id/ata-1')
+    "qemu-img": """case "$*" in measure*) echo '{"required": 4096}' ;;
+        *'-f qcow2 /srv/1.qcow2' | *'-f raw /srv/v' | *'-f raw /dev/disk/by-id/ata-1')
         echo '{"virtual-size": 1048576}' ;; esac""",
     "qemu-nbd": "exit 1",
     "lvchange": "exit 5",
@@ -78,4 +82,24 @@ def test_the_disks_of_an_old_host_are_found_before_it_is_shut_down(run, tmp_path
     done = run(f"{kind}://127.0.0.1/1", "--check")
     (vm,) = (options for name, _mode, options, *_rest in done.calls if name == "preflight")
     assert [one["size"] for one in vm["vm_disks"]] == ["1MiB"] * disks
+    first = next(options for name, _mode, options, *_rest in done.calls if name == "rbd_import")
+    assert [one["data"] for one in first["disks"]] == [4096] * disks
     assert "see vm_watchdog" in done.words
+
+
+@pytest.mark.parametrize("download", [False, True])
+def test_files_that_would_fill_the_node_are_not_copied(run, tmp_path, monkeypatch, download):
+    (tmp_path / "bin").mkdir()
+    # Of 100 MiB, 11 are free.
+    (tmp_path / "bin/stat").write_text(f"#!/bin/sh\necho {MIB} 100 11\n")
+    (tmp_path / "bin/stat").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    (tmp_path / "a.img").write_bytes(raw(2 * MIB))
+    with HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
+        Thread(target=server.serve_forever, daemon=True).start()
+        done = run(f"http://127.0.0.1:{server.server_port}/a.img" if download else str(tmp_path / "a.img"), status=2)
+        server.shutdown()
+    assert "take 2.00 MB, but" in done.words
+    assert "has room for 1.00 MB" in done.words
+    assert not list((tmp_path / "upload").iterdir())

@@ -71,7 +71,8 @@ def test_what_we_export_can_be_imported(tmp_path: Path) -> None:
         (parts() | {"z.ovf": b""}, "has 2 OVF descriptions instead of one"),
         (parts() | {"b.vmdk": b'# Disk DescriptorFile\nRW 1 FLAT "/etc/shadow" 0'}, "has 'b.vmdk', which is only the"),
         (parts() | {"a.ovf": b"<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>"}, "it has a DTD"),
-        (parts() | {"a.ovf": "<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>".encode("utf-16")}, "in UTF-8"),
+        (parts() | {"a.ovf": "<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>".encode("utf-16")}, "it has a DTD"),
+        (parts() | {"a.ovf": "<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>".encode("utf-16-le")}, "in UTF-8"),
         (parts() | {"a.ovf": b"<Envelope/>"}, "describes 0 machines instead of one"),
     ],
 )

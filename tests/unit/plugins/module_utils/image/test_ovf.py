@@ -94,7 +94,8 @@ def test_the_older_dialect_of_ovirt():
 @pytest.mark.parametrize("device", [item(17, HostResource="volume"), item(32768, HostResource="ovf:/disk/a")])
 def test_a_disk_is_found_by_its_file_and_in_any_device(device):
     found = machine(device, files=file("volume"), disks=disk("a").replace('fileRef="a"', 'fileRef="volume"'))
-    assert (found["disks"], found["notes"]) == ([{"file": "volume.img", "size": MIB}], [])
+    assert found["disks"] == [{"file": "volume.img", "size": MIB}]
+    assert found["notes"] == (["Its device 'ovf:/disk/a' becomes a plain disk."] if "32768" in device else [])
 
 
 def test_a_disk_of_xencenter_and_a_size_from_a_property():

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image import serve
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival
 
 DISK = {"name": "web9.disk0", "pool": "vms", "path": "/srv/old.vmdk", "offset": 0, "length": 9}
@@ -66,3 +66,16 @@ def test_a_disk_that_can_not_be_unpacked_leaves_nothing_behind(tmp_path: Path, m
     with pytest.raises(ResourceError, match="has 9 bytes instead of 10"):
         images.unpack()
     assert not images.folder.exists()
+
+
+@pytest.mark.parametrize(("there", "asked"), [(None, {("vms", 7)}), ({"copied": False, "source": ""}, set())])
+def test_check_mode_asks_for_room_for_all_new_disks_of_a_pool(monkeypatch, there, asked):
+    found = set()
+    monkeypatch.setattr(arrival, "refuse_overfill", lambda _cluster, pool, need, _what: found.add((pool, need)))
+    monkeypatch.setattr(Images, "open", lambda self: setattr(self, "pools", None))
+    images = Images({"conf": "", "client": "", "timeout": 1, "machine": "web9"})
+    images.there = there
+    converge(images, [DISK | {"name": f"d{data}", "data": data, "copied": False} for data in (3, 4, None)], True)
+    assert found == asked
+    # A running machine has more data each time, but is the same source.
+    assert "data" not in images.sources()["d3"]

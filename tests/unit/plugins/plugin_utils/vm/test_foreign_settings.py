@@ -40,6 +40,7 @@ def variables(text, **choices):
     return host_variables(machine(text), ["lan"], {"network": "lan"} | choices)
 
 
+SYSTEM = "<metadata><l:libosinfo xmlns:l='urn:l'><l:os id='http://microsoft.com/win/{}'/></l:libosinfo></metadata>"
 SECURE = "<loader secure='yes' type='pflash'>/c</loader><nvram template='/OVMF_VARS{}.fd'/>"
 
 
@@ -65,6 +66,12 @@ SECURE = "<loader secure='yes' type='pflash'>/c</loader><nvram template='/OVMF_V
         (conf("cores: 8", "vcpus: 2"), "vm_vcpus", 2),
         (conf("memory: current=2048", "[before]", "memory: 512"), "vm_memory", "2GiB"),
         (conf("ostype: wxp"), "vm_machine", "pc"),
+        (conf("ostype: wxp", "net0: vmxnet3"), "vm_nics", [{"network": "lan", "model": "rtl8139"}]),
+        (conf("ostype: w2k3", "net0: e1000"), "vm_nics", [{"network": "lan", "model": "e1000"}]),
+        (domain(top=SYSTEM.format("xp"), bus="ide"), "vm_machine", "pc"),
+        (domain(top=SYSTEM.format("2k22"), bus="ide"), "vm_machine", None),
+        (domain().replace("4194304", "1000000"), "vm_memory", "977MiB"),
+        (domain(disk="<shareable/><readonly/>"), "vm_disks", [{"size": "1GiB"}]),
         (conf("ostype: wxp"), "vm_disks", [{"size": "1GiB", "bus": "ide"}]),
         (conf(f"net0: bridge=lan,model=virtio,macaddr={MAC}"), "vm_nics", [{"network": "lan", "mac": MAC}]),
     ],
@@ -85,6 +92,10 @@ def test_what_is_carried_over(text, name, value):
         (domain(system="<boot dev='network'/>"), "boots from network first"),
         (domain(devices="<serial type='pty'/>" * 2), "serial ports"),
         (domain(top="<cpu><feature name='vmx'/><feature name='ss'/></cpu>"), "not carried over: vmx, ss."),
+        (domain(devices="<interface type='network'><source network='n' portgroup='p'/></interface>"), "port group p"),
+        (domain(top="<uuid>1</uuid>"), "SMBIOS UUID"),
+        (conf("serial1: socket"), "setting serial1 is not"),
+        (conf("acpi: 0"), "ACPI switched off"),
         (conf("future-key: 1"), "setting future-key is not"),
         (conf("hostpci0: 01:00"), "see vm_pci_devices"),
         (conf("unused0: store:vm-1-disk-5"), "store:vm-1-disk-5 is not copied"),
@@ -196,3 +207,29 @@ def test_each_configuration_of_proxmox_gives_a_machine_or_a_sentence(seed):
             sentences.append(str(error))
     assert all(sentence.endswith(".") and ";" in sentence for sentence in sentences)
     assert 40 < read < 400
+
+
+@pytest.mark.parametrize(("measure", "data"), [('{"required": 5}', 5), ('{"required": 99}', 10), ("", None)])
+def test_the_data_of_a_disk_is_known_if_its_host_can_measure_it(measure, data):
+    assert measured({"name": "a"}, f'raw /a\r\n{{"virtual-size": 10}}\r\n{measure}', "old1").get("data") == data
+
+
+@pytest.mark.parametrize(
+    ("declared", "named"),
+    [
+        ({}, "new MAC addresses"),
+        ({}, "1 of its 2 interfaces"),
+        ({}, "Disks move to a virtio controller"),
+        ({}, "no vm_memory for it, so it gets the default; the old machine has 8GiB"),
+        ({"vm_nics": ["lan"], "vm_disks": [None], "vm_os": []}, "0 of its 2 interfaces"),
+    ],
+)
+def test_what_the_defaults_of_the_inventory_change_is_named(declared, named):
+    text = conf("memory: 8192", f"net0: virtio={MAC}", "net1: virtio")
+    assert named in " ".join(differences(machine(text), variables(text), {"vm_image": ""} | declared))
+
+
+@pytest.mark.parametrize("choice", [{"vcpus": "two"}, {"networks": "lan"}, {"networks": ["lan"]}])
+def test_a_choice_of_the_wrong_form(choice):
+    with pytest.raises(ResourceError, match=f"^{next(iter(choice))}: .* is not a"):
+        variables(conf("net0: virtio"), **choice)
