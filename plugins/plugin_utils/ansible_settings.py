@@ -119,5 +119,6 @@ def advise(variables: Mapping[str, Any]) -> None:
     """Say which lines ansible.cfg lacks. AWX and the manager bring their own settings and show results themselves."""
     if called_by_name() and "awx_job_id" not in variables and (settings := missing()):
         file = constants.CONFIG_FILE or os.path.abspath("ansible.cfg")
-        Display().warning(f"cairn.hci works best with these settings; add them to {file}:")
-        Display().display(f"\n{as_file(settings)}\n\n", stderr=True)
+        # Ansible would wrap the lines of a warning, and show it later.
+        text = f"cairn.hci works best with these settings; add them to {file}:\n\n{as_file(settings)}\n\n"
+        Display().display(text, color=constants.config.get_config_value("COLOR_WARN"), stderr=True)

@@ -87,3 +87,21 @@ def test_each_python_gets_its_newest_ansible(python, core):
     lines = [line for line in (ROOT / "requirements.txt").read_text().splitlines() if line.startswith("ansible-core")]
     (chosen,) = (one for one in map(Requirement, lines) if one.marker.evaluate({"python_version": python}))
     assert str(chosen.specifier).startswith(f"=={core}.")
+
+
+def test_the_first_run_names_the_missing_settings_until_they_are_there(play, tmp_path):
+    (tmp_path / "hosts").write_text("nodes:\n")
+    (tmp_path / "ansible.cfg").write_text("[defaults]\nforks = 3\n")
+    asked = re.search(r"(?s)add them to \S+/ansible\.cfg:\n\n(.*?\n)\n", play("-i", "hosts", "cairn.hci.status"))[1]
+    assert [one.key for one in SETTINGS if f"{one.key} = {one.value}" not in asked] == ["forks"]
+    (tmp_path / "ansible.cfg").write_text(asked.replace("[defaults]", "[defaults]\nforks = 3"))
+    output = play("-i", "hosts", "cairn.hci.status")
+    assert "no host in the group nodes" in output
+    assert "add them to" not in output
+
+
+def test_a_half_read_inventory_is_refused_without_any_setting(play, tmp_path):
+    (tmp_path / "hosts").write_text("nodes:\n  hosts:\n    node1:\nvms:\n  hosts:\n    web1: ansible_host=192.0.2.1\n")
+    output = play("-i", "hosts", "cairn.hci.site")
+    assert re.search(r"hosts\W+line 6.*Nothing was changed", output)
+    assert "Check the inventory and the nodes" not in output
