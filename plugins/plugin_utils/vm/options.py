@@ -69,8 +69,7 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
         wanted = nic.get("address") or (str(vm.address) if own else "dhcp")
         address = _address(wanted, seen, f"vm_nics[{number}]", nic["network"], unknown=unknown)
         lease, address = (address, None) if isolated else (None, address)
-        first = not any(one["gateways"] for one in found)
-        gateways = [nic["gateway"]] if nic.get("gateway") else seen.gateways if first and address else []
+        usual = seen.gateways if address and not any(one["gateways"] for one in found) else []
         given = nic.get("mac") or _spare_macs(networks.inventory).get((vm.name, names[number]))
         mac = mac_address(given) if given else derive_mac(vm.name, names[number])
         found.append(
@@ -84,7 +83,7 @@ def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:
                 "tap": own_tap(mac) if not isolated and is_bound(nic, networks.inventory) else None,
                 "mtu": nic.get("mtu") or seen.mtu,
                 "address": str(address) if address else None,
-                "gateways": gateways,
+                "gateways": [nic["gateway"]] if nic.get("gateway") else usual,
                 "dns": nic.get("dns") or seen.dns,
                 "isolated": isolated,
                 "lease": str(lease.ip) if lease else None,

@@ -172,7 +172,7 @@ argument_specs:
             description: The addresses of the name servers. The default is those of the network.
           mac:
             type: str
-            description: The MAC address. The default is derived from the names of the VM and the interface, differs from that of every other VM, and never changes.
+            description: The MAC address. The default is derived from the names of the VM and the interface, is unique, and never changes.
           mtu:
             type: int
             description: The MTU in bytes. The default is that of the network.
