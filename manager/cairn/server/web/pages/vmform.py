@@ -29,6 +29,7 @@ ITEMS = {"vm_disks": "disk", "vm_nics": "network"}
 DISKS = Field("disks", "choice", "Its disks", default="keep", choices=["keep", "delete"])
 KEEP = Field("keep", "choice", "State", default="attached", choices=["attached", "detached"])
 NEW_DISK = "10GiB"
+ADDRESS = "Such as 192.0.2.21 or 192.0.2.21/24; empty means DHCP. The VM gets it at its next start."
 router = APIRouter()
 
 
@@ -141,6 +142,7 @@ def _item(view: View, name: str, variable: str, place: str) -> tuple[int, Item, 
     if variable not in ITEMS or (place != "new" and not (place.isdecimal() and int(place) < len(items))):
         raise Missing(f"{name} has nothing of this kind.")
     fields = fitted(view, vm_fields(view.parts.settings.collection)[variable].options)
+    fields |= {"address": replace(fields["address"], help=ADDRESS)} if "address" in fields else {}
     if place == "new":
         return len(items), {}, {}, fields
     at = int(place)
