@@ -21,7 +21,7 @@ Changes = dict[str, Any]
 def wrapped(text: str, first: str = "", rest: str = "") -> str:
     """An entry in reStructuredText as Markdown in short lines; its paragraphs and numbered steps stay."""
     text = re.sub(r"`([^`<]+) <(\S+)>`__?", r"[\1](\2)", text).replace("``", "`")
-    blocks = []
+    blocks: list[str] = []
     for block in re.split(r"\n\s*\n|\n(?=\d+\. )", text.strip()):
         indent = rest + "   " * bool(re.match(r"\d+\. ", block))
         wrapper = textwrap.TextWrapper(WIDTH, rest if blocks else first, indent)

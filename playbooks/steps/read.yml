@@ -1,7 +1,7 @@
 ---
 # After a mistake in an inventory, Ansible only warns, and runs with the hosts and variables that it has read so far.
 # If it has given up on its only file, the group all is empty.
-- name: Fail if Ansible has read only a part of the inventory
+- name: Read the inventory
   hosts: "{{ groups | list + ['localhost'] if ansible_limit is defined else groups['nodes'] | default([]) | ternary('nodes', 'localhost') }}"
   gather_facts: false
   tags: always

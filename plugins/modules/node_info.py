@@ -377,12 +377,18 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
-def facts(params: Object) -> Object:
-    """Return all information about the node."""
-    system, processor = node_system.system(), node_system.processor()
+def network_facts() -> Object:
+    """Return the node's network, and what cloud-init would write into /etc/hosts."""
     network = node_network.read()
     if network["vlan_filtering"] is None:
         network["vlan_filtering"] = node_system.kernel_filters_vlans()
+    return network | {"cloud_init_hosts_block": node_network.cloud_init_hosts_block()}
+
+
+def facts(params: Object) -> Object:
+    """Return all information about the node."""
+    system, processor = node_system.system(), node_system.processor()
+    network = network_facts()
     ceph = ceph_report.report()
     installed = packages(params, system["release"])
     pending = bool(installed["missing_packages"]) or installed["packages_interrupted"]
@@ -401,7 +407,6 @@ def facts(params: Object) -> Object:
         "name_servers": node_system.name_servers(),
         "hosts": node_system.neighbours(),
         "hosts_block": node_system.hosts_block(),
-        "cloud_init_hosts_block": node_network.cloud_init_hosts_block(),
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
