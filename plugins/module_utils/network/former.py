@@ -15,13 +15,18 @@ import shutil
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, output, run
-from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, keepalived, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 INTERFACES = "/etc/network/interfaces"
 NETWORKD = ("/usr/lib/systemd/network", "/run/systemd/network", networkd.DIRECTORY)
 UP_SCRIPTS = ("/etc/network/if-pre-up.d", "/etc/network/if-up.d")
 DISPATCHER = "/etc/networkd-dispatcher"
+# Files with settings that take effect only on the link that has the addresses.
+SETTINGS = [
+    *("/etc/sysctl.conf", "/etc/sysctl.d/*.conf", "/etc/frr/*.conf", "/etc/bird/*.conf", "/etc/radvd.conf"),
+    *("/etc/dnsmasq.conf", "/etc/dnsmasq.d/*", "/etc/default/isc-dhcp-server", "/etc/kea/*.conf"),
+]
 LARGEST_SCRIPT = 1 << 20
 
 
@@ -70,6 +75,14 @@ def networkd_files(link: Object) -> dict[str, str]:
     return {path: text_of(path) for path in (used[1], *(by_name[name] for name in sorted(by_name)))}
 
 
+def dormant_files() -> dict[str, str]:
+    """The .network files of others that take effect only once a takeover has started networkd."""
+    if output("systemctl", "is-active", "systemd-networkd.service").strip() == "active":
+        return {}
+    found = text_files([f"{folder}/*.network" for folder in NETWORKD[1:]])
+    return {path: text for path, text in found.items() if text and not text.startswith(networkd.HEADER)}
+
+
 def own_up_scripts() -> list[str]:
     """The scripts that ifupdown runs for every link, except those of packages."""
     paths = [path for folder in UP_SCRIPTS for path in parts(folder) if os.access(path, os.X_OK)]
@@ -110,8 +123,12 @@ def read(links: dict[str, Object], texts: dict[str, str], taken: list[str]) -> O
     """What only the takeover of the links `taken` needs to know; `texts` are ifupdown's files."""
     return {
         "taken": taken,
-        "sysctl": text_files(["/etc/sysctl.conf", "/etc/sysctl.d/*.conf"]),
+        "settings": text_files(SETTINGS),
+        "keepalived": text_files(keepalived.FILES),
+        "filters_bridges": "docker0" in links
+        and text_of("/proc/sys/net/bridge/bridge-nf-call-iptables").strip() == "1",
         "networkd": {name: found for name, link in links.items() if (found := networkd_files(link))},
+        "dormant": dormant_files(),
         "scripts": scripts(texts),
         "up_scripts": {path: text_of(path) for path in own_up_scripts()},
         "dispatcher": text_files([f"{DISPATCHER}/*.d/*"]),

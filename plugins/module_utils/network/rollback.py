@@ -29,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     NodeNetwork,
     info,
     link_kind,
+    own_addresses,
 )
 
 
@@ -86,7 +87,7 @@ def live_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
 def layer3_batch(node: NodeNetwork, change: NetworkChange) -> list[str]:
     """The lines of `ip -batch` that restore the addresses and routes of a change. They can be repeated."""
     known = [node.links[name] for name in sorted(change.links) if name in node.links]
-    entries = [(link, entry) for link in known for entry in kernel.in_order(link.get("addr_info", []))]
+    entries = [(link, entry) for link in known for entry in own_addresses(node, link["ifname"])]
     lines = [kernel.address_line(link["ifname"], entry) for link, entry in entries if not entry.get("temporary")]
     lines += kernel.route_lines(node.routes, change.links)
     gone = [(link, entry) for link, entry in entries if kernel.lacks_prefix_route(node.routes, link, entry)]

@@ -13,7 +13,7 @@ import re
 from collections.abc import Container
 from dataclasses import dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, kernel, networkd
+from ansible_collections.cairn.hci.plugins.module_utils.network import hooks, ifupdown, keepalived, kernel, networkd
 from ansible_collections.cairn.hci.plugins.module_utils.network.networkd import WORDS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -136,6 +136,13 @@ def is_written(node: NodeNetwork, address: str) -> bool:
     return any(re.search(rf"(?<![\w.:]){re.escape(address)}(?![\w.:])", text, re.IGNORECASE) for text in texts)
 
 
+def own_addresses(node: NodeNetwork, name: str) -> list[Object]:
+    """The addresses of a link in their order, without those of keepalived: two servers must never have one."""
+    virtual = keepalived.addresses(node.former.get("keepalived", {}))
+    entries = kernel.in_order(node.links.get(name, {}).get("addr_info", []))
+    return [one for one in entries if one["local"] not in virtual or is_written(node, one["local"])]
+
+
 def marks(node: NodeNetwork, names: Container[str]) -> set[str]:
     """The words by which a command can refer to some links: their names and their gateways."""
     hops = [hop for route in node.routes for hop in kernel.hops(route) if hop.get("dev") in names]
@@ -164,7 +171,7 @@ def routing_hooks(node: NodeNetwork, name: str) -> list[str]:
 
 def static_addresses(node: NodeNetwork, name: str) -> list[Object]:
     """The addresses of a link that are neither leases nor the kernel's own."""
-    entries = kernel.in_order(node.links.get(name, {}).get("addr_info", []))
+    entries = own_addresses(node, name)
     lasting = [one for one in entries if not one.get("dynamic")]
     found = [one for one in lasting if one.get("scope") not in {"link", "host"} or is_written(node, one["local"])]
     # Some DHCP clients set no lifetime.

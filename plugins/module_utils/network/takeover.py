@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.network import (
     handover,
     hooks,
     ifupdown,
+    keepalived,
     kernel,
     networkd,
 )
@@ -31,10 +32,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     hook_effect,
     info,
     is_foreign,
+    is_written,
     leased_route,
     link_addresses,
     link_kind,
     marks,
+    own_addresses,
     static_addresses,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -61,6 +64,12 @@ def kernel_errors(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
     for route in carry.routes(node, name):
         if unknown := details.unknown_in_route(route):
             yield f"the route to {route['dst']} has {', '.join(unknown)}, which can't be taken over; {cure}"
+        # Debian 12's networkd never adds such a route.
+        if "prefsrc" in route and route["prefsrc"] not in [one["local"] for one in own_addresses(node, name)]:
+            yield (
+                f"the route to {route['dst']} has the source {route['prefsrc']}, which is no address of {name}, and "
+                "can't be taken over; remove it, and add it from a unit of your own afterwards"
+            )
     for rule in carry.rules(node, name):
         if unknown := details.unknown_in_rule(rule):
             yield f"the rule {rule['priority']} has {', '.join(unknown)}, which can't be taken over; {cure}"
@@ -116,7 +125,7 @@ def hook_errors(node: NodeNetwork, name: str, carrier: str, links: set[str]) -> 
 
 
 def script_errors(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
-    """Scripts for all links, and firewall rules, that would fail after the takeover of a link, or lose their effect."""
+    """Scripts for all links, and services, that would fail after the takeover of a link, or lose their effect."""
     for path, text in node.former.get("up_scripts", {}).items() if ifupdown.stanzas_of(node.ifupdown, name) else []:
         mine = hooks.names(text, name) or not any(hooks.names(text, other) for other in node.links if other != "lo")
         if mine and hooks.effect(text, {}).routing:
@@ -131,6 +140,15 @@ def script_errors(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
     for path, text in node.former.get("dispatcher", {}).items():
         if hooks.names(text, name) and not hooks.names(text, carrier):
             yield f"the networkd-dispatcher hook {path} names {move}; make it run for {carrier}, too"
+    yield from service_errors(node, name, carrier)
+
+
+def service_errors(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
+    """Services that would lose their effect when the addresses of a link move to `carrier`."""
+    move = f"{name}, whose addresses move to {carrier}"
+    for path, text in node.former.get("keepalived", {}).items():
+        if hooks.names(keepalived.without_comments(text), name):
+            yield f"{path} names {move}; write {carrier} there, and restart keepalived after the run"
     named = node.former.get("firewall", [])
     if any(fnmatchcase(name, one) for one in named) and not any(fnmatchcase(carrier, one) for one in named):
         yield f"the firewall has rules for {move}; add the same rules for {carrier} (iifname, -i), and load them"
@@ -160,6 +178,31 @@ def stacked_errors(node: NodeNetwork, name: str, wanted: Object, task: Task) -> 
         yield f"{name} belongs to the VRF {vrf}, which can't be taken over; use another link"
 
 
+def may_match(text: str, link: Object) -> bool:
+    """Whether a .network file would configure a link, as far as its name and MAC address tell."""
+    lines = [line for title, entries in networkd.parse(text) if title in {"Match", "Link"} for line in entries]
+    if dict(lines).get("Unmanaged") in {"yes", "true", "on", "1"}:
+        return False
+    names = " ".join(value for key, value in lines if key == "Name")
+    macs = (
+        networkd.first(text, "Match", "MACAddress") or networkd.first(text, "Match", "PermanentMACAddress") or ""
+    ).lower()
+    own = [link["ifname"], *link.get("altnames", [])]
+    named = any(fnmatchcase(one, pattern) for one in own for pattern in names.lstrip("!").split())
+    return (not names or named != names.startswith("!")) and (not macs or link.get("address") in macs.split())
+
+
+def dormant_errors(node: NodeNetwork, links: set[str]) -> Iterator[str]:
+    """Files that networkd would apply to links in use other than `links`, which no rollback restores."""
+    used = [name for name in sorted(node.links.keys() - links - {"lo"}) if link_addresses(node, name)]
+    for path, text in node.former.get("dormant", {}).items():
+        if hit := [name for name in used if is_foreign(node, name) and may_match(text, node.links[name])]:
+            yield (
+                f"systemd-networkd isn't running, and once started would apply {path} to {', '.join(hit)}; remove "
+                "that file, or narrow its [Match]"
+            )
+
+
 def check(node: NodeNetwork, wanted: Object, task: Task) -> None:
     """Raise ResourceError with all that the takeover by an object (complete options) would lose."""
     errors: list[str] = []
@@ -172,6 +215,7 @@ def check(node: NodeNetwork, wanted: Object, task: Task) -> None:
             *hook_errors(node, name, carrier, links),
         ]
         errors += [*script_errors(node, name, carrier), *stacked_errors(node, name, wanted, task)]
+        errors += dormant_errors(node, links)
         if name == wanted["name"] and (
             left := set(bridge.uplinks(node, name)) - {*wanted["ports"]} - task.masters.keys() - links
         ):
@@ -200,7 +244,7 @@ def link_warnings(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
         yield f"ifupdown keeps running these at boot, from a stanza with the method manual: {', '.join(kept)}.{moved}"
     if any(handover.leased_servers(node, stanza) for stanza in stanzas):
         yield f"resolvconf keeps the present name servers of {name}; install systemd-resolved to follow those of DHCP."
-    for path, text in node.former.get("sysctl", {}).items() if moves(node, name, carrier) else []:
+    for path, text in node.former.get("settings", {}).items() if moves(node, name, carrier) else []:
         lines = " ".join(hooks.commands(text))
         if hooks.names(lines, name) and not hooks.names(lines, carrier):
             yield f"{path} has settings for {name}, whose addresses move to {carrier}; add the same for {carrier}."
@@ -210,6 +254,11 @@ def link_warnings(node: NodeNetwork, name: str, carrier: str) -> Iterator[str]:
     for one in node.links[name].get("addr_info", []):
         if one["family"] == "inet6" and one.get("dynamic") and not one.get("temporary") and "ff:fe" not in one["local"]:
             yield f"{one['local']} isn't derived from the MAC, and may change; to keep it, list it in addresses."
+    for address in (one["local"] for one in static_addresses(node, name) if not is_written(node, one["local"])):
+        yield (
+            f"{address} is in none of the network's files, and is saved for good; if a program moves it between "
+            "servers, list the others in addresses."
+        )
     learned = {str(one["protocol"]) for one in node.routes if name in kernel.devices(one) and not kernel.is_static(one)}
     if daemons := sorted(learned - {"dhcp", "ra", "redirect"}):
         yield f"the routes of {', '.join(daemons)} through {name} aren't saved; the daemon must add them to {carrier}."
@@ -227,6 +276,11 @@ def warnings(node: NodeNetwork, wanted: Object, task: Task) -> list[str]:
         found += (
             [f"{link} loses {', '.join(gone)}, with its routes; to keep it, add 'keep' to addresses."] if gone else []
         )
+    if wanted["type"] == "bridge" and name not in node.links and node.former.get("filters_bridges"):
+        found.append(
+            "br_netfilter passes the traffic of its VMs through the firewall's chain FORWARD, which Docker sets to "
+            f"drop it; accept it there (-i {name} -o {name})."
+        )
     live = bridge.to_dict(node, name) if is_foreign(node, name) else None
     if live and live["vlan_aware"] and not wanted["vlan_aware"]:
         found.append("it no longer filters VLANs; to keep that, set vlan_aware: true.")
@@ -239,6 +293,14 @@ def dropped(node: NodeNetwork, link: str, wanted: Object, task: Task) -> list[st
     """The addresses of a link that the options remove."""
     staying = {*wanted["addresses"], *task.elsewhere(wanted["name"])}
     return [one for one in link_addresses(node, link) if one not in staying]
+
+
+def is_transient(node: NodeNetwork, name: str) -> bool:
+    """Whether a link is that of a program, such as Docker or a VPN, which may remove it at any time."""
+    link = node.links[name]
+    stacked = link_kind(link) not in GUEST_KINDS and ("link" in link or "link" in info(link))
+    configured = ifupdown.stanzas_of(node.ifupdown, name) or former_sections(node, name) or not is_foreign(node, name)
+    return link_kind(link) is not None and not stacked and not configured
 
 
 def facts(node: NodeNetwork, carrier: Callable[[str], str] = str, without: frozenset[str] = frozenset()) -> set[str]:
@@ -271,7 +333,8 @@ def facts(node: NodeNetwork, carrier: Callable[[str], str] = str, without: froze
             moved = {
                 key: carrier(value) if key in {"iif", "oif"} else value
                 for key, value in rule.items()
-                if key != "protocol"
+                # networkd gives a table even to a rule that looks nothing up.
+                if key != "protocol" and not (key == "table" and "action" in rule)
             }
             found.add(f"the IPv{rule['family']} rule {' '.join(kernel.rule_words(moved))}")
     return found
@@ -284,4 +347,5 @@ def expected(node: NodeNetwork, items: list[Object], task: Task, changed: set[st
         above = next((item for item in items if item["name"] == task.carrier(wanted["name"])), wanted)
         if not {"gateway", "routes"} & {*above["given"]}:
             whole |= {name for name in taken(node, wanted) if set(link_addresses(node, name)) <= {*above["addresses"]}}
-    return sorted(facts(node, task.carrier, frozenset(changed - whole))) if whole else []
+    transient = {name for name in node.links.keys() - changed if is_transient(node, name)}
+    return sorted(facts(node, task.carrier, frozenset(changed - whole | transient))) if whole else []

@@ -314,3 +314,100 @@ def test_a_firewall_that_knows_the_bridge_is_accepted():
 
 def test_an_address_that_the_options_remove_is_named():
     assert "eno1 loses 192.0.2.11/24" in take(server(), addresses=["192.0.2.12/24"])[1]
+
+
+def test_networkd_may_give_a_table_to_a_rule_that_rejects():
+    rule = {"family": 4, "priority": 5250, "src": "all", "fwmark": "0x80000", "action": "unreachable"}
+    assert takeover.facts(server(rules=[rule])) == takeover.facts(server(rules=[rule | {"table": "254"}]))
+
+
+@pytest.mark.parametrize(
+    ("other", "stanza", "watched"),
+    [
+        (link("x0", "tun"), "", False),
+        (link("x0", "bridge"), "", False),
+        (link("x0", "wireguard"), "", False),
+        (link("x0", "wireguard"), "iface x0 inet static\n", True),
+        (link("x0", "vlan", link="eno1"), "", True),
+        (link("x0"), "", True),
+    ],
+)
+def test_links_of_containers_and_vpns_may_come_and_go(other, stanza, watched):
+    route = {"dst": "10.9.0.0/16", "dev": "x0"}
+    links = [other | {"addr_info": [OWN | {"local": "10.8.0.6"}]}]
+    change, _warnings = take(server([PREFIX, DEFAULT, route], links=links, stanza=STANZA + stanza, rules=[RULE]))
+    assert sum("x0" in fact for fact in change.expected) == (3 if watched else 0)
+    assert any("rule" in fact for fact in change.expected)
+
+
+VRRP = """vrrp_instance web {
+  interface eno1
+  unicast_src_ip 192.0.2.11
+  virtual_ipaddress {
+    192.0.2.50/24 dev eno1  ! the shop
+    # 192.0.2.51
+  }
+  virtual_ipaddress_excluded { 2001:DB8:0::50 }
+}
+"""
+SHARED = [OWN, OWN | {"local": "192.0.2.50"}, OWN | {"family": "inet6", "local": "2001:db8::50", "prefixlen": 128}]
+
+
+def test_keepalived_must_follow_the_addresses():
+    with pytest.raises(ResourceError, match=r"/etc/k\.conf names eno1, whose addresses move to lan; write lan"):
+        take(server(addresses=SHARED, former={"keepalived": {"/etc/k.conf": VRRP}}))
+
+
+def test_no_node_keeps_an_address_of_keepalived():
+    node = server(addresses=SHARED, former={"keepalived": {"/etc/k.conf": VRRP.replace("eno1", "lan")}})
+    change, _warnings = take(node)
+    for text in (change.files[LAN], " ".join(change.expected), " ".join(rollback.live_batch(node, change))):
+        assert "192.0.2.11" in text
+        assert not re.search(r"[.:]50\b", text)
+
+
+def test_the_owner_of_a_virtual_address_keeps_it():
+    text = "virtual_ipaddress {\n192.0.2.11\n}"
+    assert "Address=192.0.2.11/24" in take(server(former={"keepalived": {"/etc/k.conf": text}}))[0].files[LAN]
+
+
+@pytest.mark.parametrize(
+    ("given", "warning"),
+    [
+        ({"addresses": SHARED}, "192.0.2.50 is in none of the network's files"),
+        ({"former": {"settings": {"/etc/frr/frr.conf": "interface eno1\n"}}}, "frr.conf has settings for eno1"),
+        ({"former": {"filters_bridges": True}}, "br_netfilter"),
+    ],
+)
+def test_other_software_is_named(given, warning):
+    assert warning in take(server(**given))[1]
+    assert not take(server())[1]
+
+
+def test_the_source_of_a_route_is_on_another_link():
+    anycast = link("any0", "dummy", addr_info=[OWN | {"local": "198.51.100.9", "prefixlen": 32}])
+    with pytest.raises(ResourceError, match=r"the source 198\.51\.100\.9, which is no address of eno1"):
+        take(server([PREFIX, DEFAULT | {"prefsrc": "198.51.100.9"}], links=[anycast]))
+
+
+@pytest.mark.parametrize(
+    ("match", "refused"),
+    [
+        ("Name=wl* en*", True),
+        ("Type=ether", True),
+        ("Name=!eno1", True),
+        ("MACAddress=52:54:00:00:00:01", True),
+        ("MACAddress=52:54:00:00:00:09", False),
+        ("Name=eno1", False),
+        ("Name=eno2", False),
+        ("Name=en*\n[Link]\nUnmanaged=yes", False),
+    ],
+)
+def test_starting_networkd_would_change_another_link(match, refused):
+    storage = link("eno3", addr_info=[OWN | {"local": "10.10.0.1"}])
+    node = server(links=[storage], former={"dormant": {"/etc/89.network": f"[Match]\n{match}\n[Network]\nDHCP=yes\n"}})
+    if refused:
+        with pytest.raises(ResourceError, match=r"would apply /etc/89\.network to eno3"):
+            take(node)
+    else:
+        assert LAN in take(node)[0].files
