@@ -25,6 +25,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.inventory.ini import InventoryModule as IniPlugin
 from ansible.plugins.inventory.yaml import InventoryModule as YamlPlugin
 from ansible.utils.path import unfrackpath
+from ansible_collections.cairn.hci.plugins.plugin_utils import vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import PREFIXES
 
 GROUPS = ("nodes", "vms", "storage_vms", "manager")
@@ -60,6 +61,11 @@ def sources_of(inventory: InventoryManager) -> list[str]:
     return [unfrackpath(one, follow=False) for one in inventory._sources if one and "," not in one]
 
 
+def folders_of(inventory: InventoryManager) -> list[str]:
+    """The folders in which Ansible looks for group_vars and host_vars."""
+    return sorted({one if os.path.isdir(one) else os.path.dirname(one) for one in sources_of(inventory)})
+
+
 def unread(inventory: InventoryManager) -> list[str]:
     """A sentence with file and line for each part of the inventory that Ansible has left out; none if it is whole."""
     given, read = sources_of(inventory), set(inventory._inventory.processed_sources)
@@ -67,9 +73,9 @@ def unread(inventory: InventoryManager) -> list[str]:
     for file in files_of(given):
         if file in read:
             found += skipped(file, our_groups(inventory))
-        elif (file != DEFAULT or os.path.exists(file)) and (file in given or is_inventory(file)):
+        elif (file != DEFAULT or os.path.exists(file)) and (file in given or is_inventory(file)) and not is_blank(file):
             found.append(why_unread(file, inventory._loader))
-    return found
+    return [*found, *vars_files.unparsed(folders_of(inventory), inventory, GROUPS)]
 
 
 def our_groups(inventory: InventoryManager) -> set[str]:
@@ -83,9 +89,17 @@ def head(file: str) -> str:
     """The beginning of a file, in whatever encoding; empty if it can't be read."""
     try:
         with open(file, "rb") as opened:
-            return opened.read(HEAD).replace(b"\0", b"").decode(errors="replace")
+            return opened.read(HEAD).lstrip(b"\xff\xfe").replace(b"\0", b"").decode(errors="replace")
     except OSError:
         return ""
+
+
+def is_blank(file: str) -> bool:
+    """Whether a file has nothing but comments, so that nothing of it can be missing."""
+    text = head(file)
+    whole = os.path.isfile(file) and os.access(file, os.R_OK) and os.path.getsize(file) <= HEAD
+    lines = (line.partition("#")[0].strip("\ufeff \t") for line in text.splitlines())
+    return whole and not text.startswith("#!") and all(line in ("", "---", "...", "{}") for line in lines)
 
 
 def is_inventory(file: str) -> bool:
@@ -95,7 +109,7 @@ def is_inventory(file: str) -> bool:
         return os.path.splitext(file)[1] in ("", ".ini", *YAML)
     if text.startswith("#!"):
         return os.access(file, os.X_OK) or "--list" in text
-    if os.path.splitext(file)[1] not in ("", ".ini", ".toml", *YAML):
+    if os.path.splitext(file)[1].lower() not in ("", ".ini", ".toml", *YAML):
         return bool(INI_SECTION.match(text.lstrip()))
     root = composed(file)
     if isinstance(root, yaml.SequenceNode):
@@ -227,6 +241,8 @@ def why_unread(file: str, loader: DataLoader) -> str:
         return f"{file}: this inventory does not exist; correct the path."
     if not os.access(file, os.R_OK):
         return f"{file}: this inventory can't be read; correct its permissions."
+    if (ending := os.path.splitext(file)[1]) not in YAML and ending.lower() in YAML:
+        return f"{file}: Ansible doesn't read this inventory as YAML; write {ending.lower()} in lower case."
     line, reason = None, ""
     if is_static(file):
         line, reason = (_ini_fault if is_ini(file) else _yaml_fault)(file, loader)

@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Container, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
@@ -18,14 +17,14 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, ip
+from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, ip, vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, leaves, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.literals import Literals
 from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, rename_warnings, with_new_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, Schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.variable_names import Names, stray_files
+from ansible_collections.cairn.hci.plugins.plugin_utils.variable_names import Names
 
 # Each with its other name, which Ansible honours, too.
 LOGIN = (
@@ -113,11 +112,9 @@ class Reader:
                 with suppress(AnsibleError):  # The variables of other hosts may have a password that this run lacks.
                     self.names.note(name, HostVariables(self.hostvars, name))
         self.names.check_places(groups, self.hostvars)
+        self.names.check_groups(groups)
         if source := inventory_sources.manager_of(self.hostvars):
-            folders = {
-                one if os.path.isdir(one) else os.path.dirname(one) for one in inventory_sources.sources_of(source)
-            }
-            for sentence in stray_files(folders, {"group": source.groups, "host": source.hosts}, self.known.options):
+            for sentence in vars_files.passed_over(inventory_sources.folders_of(source), source, self.known.options):
                 self.problems.warn("", sentence)
 
 

@@ -245,7 +245,11 @@ def _size(path: str, value: str, report: Report) -> str | None:
 def check_options(prefix: str, options: Object, values: Object, report: Report) -> Object:
     """Check a dictionary with fixed keys, and return it with the defaults."""
     for key in sorted(map(str, values.keys() - options.keys())):
-        report(f"{prefix}{key} is unknown; {nearest(key, options)}")
+        # In braces, a comma ends a password, and the rest of it becomes a key.
+        if values.get(key) is None and secret({"options": options}):
+            report(f"{prefix[:-1]} has an unknown key without a value; put a password with a comma in quotes.")
+        else:
+            report(f"{prefix}{key} is unknown; {nearest(key, options)}")
     for key, spec in options.items():
         if spec.get("required") and values.get(key) is None:
             report(f"{prefix}{key} is missing.")

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import NAME_IT, Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import SECTIONS
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 # No name in DNS or in SSH's configuration looks like this, so it is an address with a mistake.
@@ -31,6 +32,12 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
                 f"ansible_host: {host.reached!r} is neither an address nor a name; write one such as 192.0.2.11, "
                 "without a prefix or a port.",
             )
+    for vm in inventory.present():
+        if vm.name in SECTIONS or vm.name in vm.vars or vm.name.startswith("ansible_"):
+            report = problems.add if vm.name not in ("hosts", "children") and _is_new(vm, inventory) else problems.warn
+            report(vm.name, "this keyword or variable stands where the name of a VM belongs; correct its indentation.")
+        elif vm.address is None and ip.address(vm.reached.partition("@")[2]):
+            problems.warn(vm.name, "ansible_host has a user, so the VM doesn't get this address; use ansible_user.")
     for node in inventory.nodes.values():
         _check_keys(node.name, "base_ssh_keys", node.get("base_ssh_keys"), problems)
     for vm in inventory.present():

@@ -11,18 +11,16 @@ Private to the collection.
 from __future__ import annotations
 
 import difflib
-import os
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import CLUSTER_WIDE, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import PREFIXES, Problems, Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import PREFIXES, Problems, Schema, slip
 
 VERBS = Path(__file__).resolve().parents[2] / "playbooks/vars/verbs.yml"
 OWN = "Rename it if it is your own."
@@ -43,6 +41,8 @@ HINTS = {
     **dict.fromkeys(("vm_ip", "vm_address"), "ansible_host"),
     "vm_cloud_init": "vm_user_data",
 }
+ADDRESSES = {"ansible_hostname", "ansible_ip", "ansible_address", "ansible_ssh_hostname"}
+GROUPS = {"vms": ("vm", "vms", "virtual_machines", "guests"), "manager": ("manager", "managers")}
 NEAR = 0.8  # similarity of two names, as measured by difflib
 # The groups whose hosts use a variable, by the beginning of its name. The first match counts; the default is nodes.
 USERS = (
@@ -97,7 +97,9 @@ class Names:
         return (self.extra is None or name in self.extra) and name in questions()
 
     def check(self, host: str, variables: HostVariables) -> None:
-        """Report the names that nearly are ours."""
+        """Report the names that nearly are ours, and ours that stand a level too deep."""
+        for text in (*self.nested(host, variables), *_misnamed_address(variables)):
+            self.problems.warn(host, text)
         for name in map(str, variables.written):
             typo, near = self.known.meant(name), self.near(name)
             if not (typo or near) or self.is_question(name) or name in variables.mentioned:
@@ -109,6 +111,26 @@ class Names:
                 self.problems.add(host, text)
             elif uses and name not in (self.extra or ()) and (clear or meant not in variables.written):
                 self.problems.warn(host, text)
+
+    def nested(self, host: str, variables: HostVariables) -> Iterator[str]:
+        """Find our variables below 'vars:' or the host's name in its own variables, and a host inside another."""
+        groups = variables.written.get("group_names", ())
+        for name, value in variables.written.items():
+            if not isinstance(value, Mapping) or new_name(name) in self.known.options or value is variables.written:
+                continue
+            wrapper = name in ("vars", "all", host, *groups)
+            inner = (key for key in value if key == "ansible_host" or (wrapper and key in self.known.options))
+            ours = str(name).startswith(("_", "ansible_", "cairn_", "hostvars"))
+            if not ours and (key := next(inner, None)) and name not in variables.mentioned:
+                yield f"{key} has no effect inside the variable {name}; correct its indentation. {OWN}"
+
+    def check_groups(self, groups: Mapping[str, list[str]]) -> None:
+        """Report a group that nearly has the name of one of ours, which is empty, and has its variables."""
+        for meant, spellings in GROUPS.items():
+            hosts = {host for name, holders in self.holders.items() if users(name) == (meant,) for host in holders}
+            for name, members in groups.items():
+                if name.lower() in spellings and not groups.get(meant) and hosts.intersection(members):
+                    self.problems.warn("", f"The group {name} is unknown; did you mean {meant}? {OWN}")
 
     def note(self, host: str, variables: HostVariables) -> None:
         """Remember which of our variables a host has."""
@@ -144,22 +166,18 @@ class Names:
         return shared and not wrong and checked != self.known.value(name, None, wrong.append)
 
 
+def _misnamed_address(variables: HostVariables) -> Iterator[str]:
+    """Find what was meant as ansible_host. Without that, a VM gets its address by DHCP."""
+    written = variables.written
+    if "ansible_host" in written or "ansible_ssh_host" in written or written.get("ansible_facts"):
+        return
+    for name in map(str, written):
+        if name in ADDRESSES or slip(name.lower(), "ansible_host"):
+            yield f"{name} is unknown; did you mean ansible_host? {OWN}"
+
+
 def _is_new(variables: HostVariables, name: str, value: Any, used: Mapping[int, Any]) -> bool:
     """Whether no host that uses a variable has this value. Raise ResourceError if it can't be read."""
     if name in variables.written:
         variables.value(name)
     return value not in used.values()
-
-
-def stray_files(folders: set[str], names: Mapping[str, Any], known: Object) -> Iterator[str]:
-    """Find our variables in files of group_vars and host_vars that belong to no group or host. `names` has those."""
-    for folder in sorted(folders):
-        for kind, there in names.items():
-            for path in sorted(Path(folder, f"{kind}_vars").glob("[!.]*")):
-                name, ending = os.path.splitext(path.name)
-                if path.name in there or (name in there and ending in (".yml", ".yaml", ".json")):
-                    continue
-                files = [one for one in (path, *sorted(path.glob("*"))) if one.is_file() and os.access(one, os.R_OK)]
-                lines = [line for one in files for line in one.read_text("utf-8", "replace").splitlines()]
-                if ours := next((key for line in lines if (key := line.partition(":")[0]) in known), None):
-                    yield f"{path} sets {ours}, but is the file of no {kind} in the inventory; rename or remove it."

@@ -13,7 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.action.preflight import ActionModule
-from ansible_collections.cairn.hci.plugins.plugin_utils import reader, values
+from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, reader, values
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, check_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
@@ -81,6 +81,7 @@ REFUSED = [
     ),
     (yaml("vm_memory: 8GiB"), "node1: vm_memory has no effect here, only on hosts of the group vms"),
     (yaml("base_packages: "), "node1: base_packages is empty;"),
+    (yaml(BMC % "abc,def"), "node1: ha_bmc has an unknown key without a value; put a password with a comma in quotes."),
     (yaml(vm="vm_nics: [lan]"), "vm_nics[0] is 'lan', which is not a dictionary"),
     (yaml(vm="vm_disks: [null]"), "vm_disks[0] is empty"),
     (yaml(vm="vm_memory: 1.3GiB"), "not a whole number of MiB; write 1332MiB"),
@@ -99,10 +100,20 @@ WARNED = [
     (yaml("ceph_copies: 3", "ceph_copies: 2"), "web1: ceph_copies has no effect here"),
     (yaml(more="vm:\n  hosts:\n    db1: {vm_vcpus: 2}\n"), "db1: vm_vcpus has no effect here"),
     (ini("backup_password=abc#def"), "hosts, line 2: Ansible ends backup_password and the line at '#'"),
+    (yaml(vm="vars: {vm_vcpus: 2}"), "web1: vm_vcpus has no effect inside the variable vars"),
+    (yaml(vm="web1: {vm_vcpus: 2}"), "web1: vm_vcpus has no effect inside the variable web1"),
+    (yaml(vm="db1: {ansible_host: 192.0.2.7}"), "web1: ansible_host has no effect inside the variable db1"),
+    (yaml(more="    vars: {vm_vcpus: 2}\n"), "vars: this keyword or variable stands where the name of a VM"),
+    (yaml(more="    vm_vcpus:\n"), "vm_vcpus: this keyword or variable stands where the name of a VM"),
+    (yaml(vm="ansible_hots: 192.0.2.7"), "ansible_hots is unknown; did you mean ansible_host?"),
+    (ini(vm="ansible_hostname=192.0.2.7"), "ansible_hostname is unknown; did you mean ansible_host?"),
+    (yaml(vm="ansible_host: me@192.0.2.7"), "ansible_host has a user"),
+    (yaml(vm="vm_vcpus: 2").replace("vms:", "VMs:"), "The group VMs is unknown; did you mean vms?"),
     ("[nodes]\n192.0.2.11\n", "put the address in ansible_host"),
 ]
 FINE = [
     yaml(BMC % "123456"),
+    yaml(vm="small: {vm_vcpus: 1}, peer: {ansible_host: a}, next: '{{ peer }}', ansible_port: 22"),
     yaml(BMC % "2030-01-02"),
     yaml(BMC % "'0123'", "vm_nics: [{network: lan, vlan: 007}]"),
     yaml(vm="vm_user_data: {write_files: [{permissions: 0644}], users: [{expiredate: 2030-01-02}]}"),
@@ -159,3 +170,45 @@ def test_the_limit_of_hosts() -> None:
     assert list(reader.too_large({"nodes": ["a"] * 256, "vms": ["b"] * 20_001})) == [
         "The group vms has 20,001 hosts, and the limit is 20,000; split it into several clusters."
     ]
+
+
+def write(folder: Path, files: dict[str, bytes]) -> None:
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+
+
+@pytest.mark.parametrize(
+    ("names", "said"),
+    [
+        (["host_vars/web1.yaml", "host_vars/web1.yml"], "only reads web1.yml beside it"),
+        (["group_vars/vms.yml", "group_vars/vms/more.yml"], "only reads vms beside it"),
+        (["group-vars/vms.yml"], "only reads the folder group_vars"),
+        (["hosts_vars/web1"], "only reads the folder host_vars"),
+    ],
+)
+def test_a_file_that_ansible_passes_over(read: Reading, tmp_path: Path, names: list[str], said: str) -> None:
+    write(tmp_path, dict.fromkeys(names, b"vm_vcpus: 2\n"))
+    (warning,) = read(yaml()).warnings
+    assert warning.startswith(f"{names[0]} sets vm_vcpus, but Ansible {said}")
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "said"),
+    [
+        ("host_vars/web1.yml", b"a:\n\tb: 1\n", ", line 2: Ansible can't parse these variables"),
+        ("group_vars/vms/a.yml", b"vm_vcpus=2\n", "not a dictionary"),
+        ("group_vars/all", "a: 1\n".encode("utf-16"), "not UTF-8"),
+        ("more", "[vms]\ndb1\n".encode("utf-16"), "not UTF-8"),
+        ("more.YML", b"vms:\n  hosts:\n    db1:\n", "write .yml in lower case"),
+        ("later.yml", b"---\r\n# vms:\r\n", None),
+        ("later.json", b"{}", None),
+        ("host_vars/gone.yml", b"a: [", None),
+        ("group_vars/vms.yml", b"$ANSIBLE_VAULT;1.1;AES256\n3030\n", None),
+        ("group_vars/nodes.yml", b"---\n", None),
+    ],
+)
+def test_a_file_of_a_folder_is_refused_if_something_is_lost(tmp_path, name, content, said):
+    write(tmp_path, {"hosts": yaml().encode(), name: content})
+    found = inventory_sources.unread(InventoryManager(DataLoader(), sources=[str(tmp_path)]))
+    assert [one.startswith(str(tmp_path / name)) and said in one for one in found] == ([True] if said else [])
