@@ -179,7 +179,11 @@ def test_site_ends_with_running_vms(before):
 def test_the_networks_are_as_before_after_a_reboot(before):
     play("cluster_stop")
     lab(HOSTS, "restart")
-    assert "add them to" not in play("cluster_start")
+    output = play("cluster_start")
+    assert "add them to" not in output
+    assert "fenced" not in output
+    for node in NODES:
+        assert on(node, "systemctl --failed --plain --no-legend 'systemd-networkd*' networking.service") == ""
     assert {node: network(node) for node in NODES} == before
     wait(silent_vms, GUEST_SECONDS)
     assert re.findall(r"changed=[1-9]", play("site")) == []

@@ -71,7 +71,8 @@ def remove(vm: VmName, *, delete_disks: DeleteDisks = False, yes: Yes = False, w
     cairn = connect()
     if undeclared(cairn, [vm]):
         say(f"Only a VM of the inventory can be removed, so {vm} is added to it first.", "yellow")
-        if (run := declare(vm, yes=yes)).state != RunState.DONE:
+        run: Run = declare(vm, yes=yes)
+        if run.state != RunState.DONE:
             return run
     edit = Edit(host=vm, remove=True, settings={"vm_delete_disks": True} if delete_disks else {})
     return consent(cairn, cairn.propose(edit), yes=yes, wait=wait)

@@ -288,7 +288,7 @@ def begin(node: NodeNetwork, change: network_change.NetworkChange, token: str, t
 
 
 def write(change: network_change.NetworkChange, token: str) -> None:
-    """Write only .link files. Nothing changes before the next boot, so there is nothing to roll back or to confirm."""
+    """Write files that change nothing before the next boot, so that there is nothing to roll back or to confirm."""
     for path, text in change.files.items():
         replace_file(path, text)
     CONFIRMED.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -42,7 +42,8 @@ NAMES = f"{DIRECTORY}/05-cairn.names.link"
 # The same for VLANs, which have the MAC of the link below.
 VLAN_NAMES = f"{DIRECTORY}/05-cairn.vlans.link"
 # networkd comes with a wait-online service, whose default of 120 s delays booting while a cable is unplugged.
-WAIT_ONLINE = "/etc/systemd/system/systemd-networkd-wait-online.service.d/05-cairn.conf"
+# This file comes after netplan's 10-netplan.conf, which waits for an address on a link that may be a port by now.
+WAIT_ONLINE = "/etc/systemd/system/systemd-networkd-wait-online.service.d/11-cairn.conf"
 # The names of network cards. udev applies only the first .link file that matches: the administrator's own and the one
 # for USB come before ours, 99-default.link after.
 CARDS = f"{DIRECTORY}/95-cairn-"
@@ -83,8 +84,8 @@ def card_path(name: str) -> str:
 
 
 def waits(file: str) -> bool:
-    """Whether a file has no effect before the next boot: only udev reads it, when a link appears."""
-    return file.endswith(".link")
+    """Whether a file has no effect before the next boot, when udev names the links and units wait for them."""
+    return file.endswith(".link") or file == WAIT_ONLINE
 
 
 def render(sections: list[Section]) -> str:

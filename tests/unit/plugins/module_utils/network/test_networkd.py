@@ -110,6 +110,12 @@ def test_guests_are_left_to_libvirt_and_boots_do_not_wait_for_minutes() -> None:
     assert "--timeout=30" in files[networkd.WAIT_ONLINE]
 
 
+def test_netplan_does_not_let_boots_wait_for_an_address_on_a_port():
+    assert networkd.WAIT_ONLINE.rpartition("/")[2] > "10-netplan.conf"
+    # A running cluster gets the file without an interruption.
+    assert networkd.waits(networkd.WAIT_ONLINE)
+
+
 @pytest.mark.parametrize(
     ("addresses", "ports", "online"), [([], ["eno1"], "no"), (["dhcp"], [], "no"), (["dhcp"], ["eno1"], "yes")]
 )
