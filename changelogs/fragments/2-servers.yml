@@ -4,6 +4,8 @@ minor_changes:
   - ha - Redfish powers on with ``ForceOn`` or ``PushPowerButton`` if a BMC lacks ``On``.
   - preflight - Clocks that are 0.5 to 0.8 s apart get a warning instead of an error, unless ``preflight_max_clock_skew`` is set.
   - preflight - Paths and patterns in ``ceph_osd_wipe`` get a warning instead of an error if no disk needs erasing.
+  - network - A takeover warns about Docker's firewall, and about routing daemons and DHCP servers that name a port.
+  - bootstrap.yml - Proposes SATA and SAS disks in hot-plug bays, which the kernel calls removable.
 bugfixes:
   - ha - With a Redfish BMC that lists several systems, fencing switched off the last one and reported success.
   - ceph - ``site.yml`` took over a Ceph that cairn.hci didn't create and replaced its ``ceph.conf``, and ``destroy.yml`` erased it.
@@ -28,3 +30,5 @@ bugfixes:
     ``auth.conf``.
   - libvirt - With ``libvirt_domain_type`` auto, existing VMs are never redefined as emulated.
   - libvirt - VMs migrate between boards that have the same SMBIOS UUID. libvirtd restarts once for that; VMs keep running.
+  - network - A node with netplan no longer waits 45 s at each boot, for which the others could fence it.
+  - network - A takeover doesn't save the virtual addresses of keepalived as the node's own.

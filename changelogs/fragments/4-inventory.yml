@@ -13,3 +13,6 @@ bugfixes:
   - preflight - An existing disk may keep a dot in its name. ``vm_rename`` refuses such a VM instead of leaving the disk behind.
   - preflight - The module sets the fact ``cairn_plan`` again, as in 0.1.
   - monitoring - ``monitoring_exporters`` can be false with a manager, and the text "false" in ``vm_monitoring`` counts as false.
+  - preflight - Names the file and line of a syntax error in ``group_vars`` and ``host_vars``, and the files there that Ansible passes over.
+  - preflight - Names variables and VMs with a wrong indentation, a misspelled ``ansible_host``, and a group ``vm`` in place of ``vms``.
+  - preflight - Doesn't show the part of a password that YAML cuts off at a comma.

@@ -7,6 +7,8 @@ minor_changes:
   - site.yml - Doesn't wait for a login to a VM that ran all along, or that has neither ``vm_image`` nor ``ansible_host``.
   - appliance_info - Has the option ``name``, and returns ``cdroms`` and ``notes``.
   - rbd_import - Has the option ``pieces`` for gzipped and split disks.
+  - rbd_import - With the option ``data``, check mode finds that a disk doesn't fit into its pool.
+  - vm/import.yml - Reads descriptions and manifests in UTF-16.
 bugfixes:
   - vm/import.yml - Reads all of a VirtualBox VHD and no more than the disk of a fixed VHD, and refuses truncated VHD and VHDX files.
   - vm/import.yml - Verifies each line of a manifest, also those of OpenSSL 3.
@@ -15,3 +17,6 @@ bugfixes:
   - vm - Cloud images without bash get a working login. The seeds of existing VMs are rewritten once, which restarts nothing.
   - vm - A static IPv6 gateway works with cloud-init 22.
   - site.yml - Check mode predicts the removal of a running VM with its disks, instead of refusing it.
+  - vm/import.yml - Checks the room in the pool before the old machine is shut down, and the node's free space before an upload or download.
+  - vm/import.yml - Refuses Proxmox backups, QED and Parallels images and more kinds of archives by name, instead of taking them as raw disks.
+  - vm/import.yml - Gives Windows XP and Server 2003 a network card for which they have a driver.

@@ -15,8 +15,8 @@ from cairn.server.settings import Settings
 from tests.unit.programs import ROOT
 
 CATALOGUE = Catalogue(Settings(collections=ROOT / "collections"))
-# Not for operators: the first is part of the others, the second sets up AWX.
-OTHERS = {"awx.yml", "bootstrap.yml"}
+# They set up AWX, come before there is a manager, or are deprecated names.
+OTHERS = {"awx.yml", "bootstrap.yml", "ask.yml", "migrate.yml"}
 
 
 def files_of(file: Path, known: set[Path]) -> set[Path]:

@@ -91,6 +91,7 @@ def ask(view: Look, again: str = "", source: str = "") -> Response:
         "sizes": SIZES,
         "sized": bool(copy or again or values.keys() & {"vm_vcpus", "vm_memory"}),
         "disk": (DISK, disk.get("size") or "20GiB"),
+        "further": {name: len((values.get(name) or [])[1:]) for name in ("vm_disks", "vm_nics")},
         "networks": networks if view.whole else [],
         "network": network,
         "note": _address(base, values | {"vm_nics": [nic | {"network": network}] if network else []})[1],
