@@ -18,5 +18,5 @@
       a node and give NODE:/PATH as the source.
     quiet: true
   vars:
-    import_blocks: "{{ import_space.stdout_lines[0].split() | map('int') | list }}"
-    import_room: "{{ [import_blocks[0] * (import_blocks[2] - import_blocks[1] // 10), 0] | max }}"
+    import_blocks: "{{ import_space.stdout_lines[0].split() }}"
+    import_room: "{{ [import_blocks[0] | int * (import_blocks[2] | int - import_blocks[1] | int // 10), 0] | max }}"
