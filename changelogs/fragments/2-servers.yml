@@ -7,6 +7,7 @@ minor_changes:
   - network - A takeover warns about Docker's firewall, and about routing daemons and DHCP servers that name a port.
   - bootstrap.yml - Proposes SATA and SAS disks in hot-plug bays, which the kernel calls removable.
 bugfixes:
+  - preflight - Warns if a bridge keeps an MTU below 1500 from its port, while its VMs use 1500 and lose their large packets.
   - ha - With a Redfish BMC that lists several systems, fencing switched off the last one and reported success.
   - ceph - ``site.yml`` took over a Ceph that cairn.hci didn't create and replaced its ``ceph.conf``, and ``destroy.yml`` erased it.
   - bridge - A server under ifupdown2 keeps its default route.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections import deque
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
@@ -32,8 +33,9 @@ def check(files: Iterable[str], problems: Problems) -> bool:
 
 def _in_yaml(file: str, root: Any) -> Iterator[str]:
     """Find duplicate keys."""
-    nodes, seen = [("at the top level", root)], set()
-    for where, node in nodes:
+    nodes, seen = deque([("at the top level", root)]), set()
+    while nodes:
+        where, node = nodes.popleft()
         if id(node) in seen:
             continue
         seen.add(id(node))

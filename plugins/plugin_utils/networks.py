@@ -402,3 +402,19 @@ def check(inventory: Inventory, problems: Problems) -> None:
     management = [(node.name, node.address) for node in inventory.nodes.values() if node.address]
     stored = [(name, found.ip) for name, found in used.items() if found is not None]
     check_once([*management, *stored], "address", problems)
+    _warn_of_small_mtus(inventory, problems)
+
+
+def _warn_of_small_mtus(inventory: Inventory, problems: Problems) -> None:
+    """Name the VMs that would send larger packets than a bridge carries with the MTU that a node had before."""
+    for name in dict.fromkeys(name for node in inventory.nodes.values() for name in node.get("network_bridges")):
+        most, where = narrowest(inventory, name)
+        if not most or most >= DEFAULT_MTU or all(mtu_of(node, name) for node in inventory.having(name)):
+            continue
+        text = (
+            f"{where} has the MTU {most}, so larger packets of VMs on {name} are lost there; set mtu: {most} "
+            f"in vm_nics, or in network_bridges.{name} for all nodes."
+        )
+        for vm in inventory.present():
+            if any(nic.get("network") == name and not nic.get("mtu") for nic in vm.get("vm_nics")):
+                problems.warn(vm.name, text)

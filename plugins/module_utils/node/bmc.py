@@ -101,7 +101,7 @@ def check_ipmi(bmc: Object, seconds: float) -> Object:
     problems = []
     for number, suite in SUITES.items():
         try:
-            family, *_, place = socket.getaddrinfo(bmc["address"], bmc["port"], type=socket.SOCK_DGRAM)[0]
+            family, *_kinds, place = socket.getaddrinfo(bmc["address"], bmc["port"], type=socket.SOCK_DGRAM)[0]
             with socket.socket(family, socket.SOCK_DGRAM) as connection:
                 connection.connect(place)
                 # To fence a node, the agent needs two sessions in that time.

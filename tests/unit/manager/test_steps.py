@@ -25,7 +25,7 @@ STYLES = {
 def some(dice: random.Random, depth: int) -> Any:
     kind = dice.randrange(3) if depth else 0
     if kind == 1:
-        return [some(dice, depth - 1) for _ in range(dice.randrange(4))]
+        return [some(dice, depth - 1) for _number in range(dice.randrange(4))]
     return (
         {key: some(dice, depth - 1) for key in dice.sample("abcde", dice.randrange(5))} if kind else dice.choice(WORDS)
     )

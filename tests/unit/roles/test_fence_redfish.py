@@ -49,7 +49,7 @@ class Handler(BaseHTTPRequestHandler):
         self.close_connection = self.server.hangs_up
 
     def do_GET(self) -> None:
-        bmc, (path, _, page) = self.server, self.path.partition("?$skip=")
+        bmc, (path, _mark, page) = self.server, self.path.partition("?$skip=")
         name = path.rstrip("/").rpartition("/")[2]
         if self.headers["Authorization"] != "Basic " + base64.b64encode(b"fence:secret").decode():
             self.answer(401)

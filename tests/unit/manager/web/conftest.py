@@ -89,13 +89,13 @@ class Desk:
         facts["domains"] = [*facts["domains"], domain(name)]
         facts["images"] = (facts["images"] or {}) | {f"vms/{name}.{disk.name}": disk.size for disk in disks}
 
-    def imported(self, name: str, variables: dict[str, Any] = IMPORTED) -> str:
+    def imported(self, name: str, variables: dict[str, Any] | None = None) -> str:
         """Let a run make a VM that the inventory lacks, and return that run."""
         self.has(name, ["lan"], [2 * GIB], declared=False)
         run = self.runs.start("import", {"vm": name, "source": "/srv/a.ova"}, OPS1)
         self.runs.get(
             run.id
-        ).table = f"To keep {name}, add this to the inventory:\n{inventory_lines({name: variables})}"
+        ).table = f"To keep {name}, add this to the inventory:\n{inventory_lines({name: IMPORTED if variables is None else variables})}"
         return run.id
 
     def text(self, path: str) -> str:

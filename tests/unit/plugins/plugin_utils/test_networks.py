@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.plugin_utils import networks
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 NODES = "node1, node2, node3: "
 BOND: dict[str, Any] = {"ports": ["eno1", "eno3"]}
@@ -232,3 +234,17 @@ def test_the_narrowest_node_counts(world: Any) -> None:
         "mtu of the network."
     )
     assert world.errors() == [sentence]
+
+
+def test_vms_are_warned_of_a_port_with_a_small_mtu(world):
+    def warnings():
+        problems = Problems()
+        networks.check(world.inventory(), problems)
+        return problems.warnings()
+
+    assert warnings() == []
+    next(one for one in world.facts["node2"]["interfaces"] if one["name"] == "eno1")["mtu"] = 1400
+    (warning,) = warnings()
+    assert "eno1 of node2 has the MTU 1400, so larger packets of VMs on lan are lost there; set mtu: 1400" in warning
+    world.nodes["network_bridges"]["lan"]["mtu"] = 1400
+    assert warnings() == []
