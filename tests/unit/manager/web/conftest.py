@@ -93,9 +93,8 @@ class Desk:
         """Let a run make a VM that the inventory lacks, and return that run."""
         self.has(name, ["lan"], [2 * GIB], declared=False)
         run = self.runs.start("import", {"vm": name, "source": "/srv/a.ova"}, OPS1)
-        self.runs.get(
-            run.id
-        ).table = f"To keep {name}, add this to the inventory:\n{inventory_lines({name: IMPORTED if variables is None else variables})}"
+        lines = inventory_lines({name: IMPORTED if variables is None else variables})
+        self.runs.get(run.id).table = f"To keep {name}, add this to the inventory:\n{lines}"
         return run.id
 
     def text(self, path: str) -> str:
