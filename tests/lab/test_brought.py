@@ -183,7 +183,7 @@ def test_the_networks_are_as_before_after_a_reboot(before):
     assert "add them to" not in output
     assert "fenced" not in output
     for node in NODES:
-        assert on(node, "systemctl --failed --plain --no-legend 'systemd-networkd*' networking.service") == ""
+        assert "network" not in on(node, "systemctl --failed --plain --no-legend")
     assert {node: network(node) for node in NODES} == before
     wait(silent_vms, GUEST_SECONDS)
     assert re.findall(r"changed=[1-9]", play("site")) == []
