@@ -106,7 +106,8 @@ def network(node):
     links, routes = (json.loads(on(node, f"ip -json -4 {what}")) for what in ("address", "route"))
     (own,) = (link for link in links if any(one["local"] == NODES[node] for one in link["addr_info"]))
     return {
-        "mtu": [own["mtu"], int(on(node, "cat /sys/class/net/eno1/mtu"))],
+        # The port's, because a bridge follows its smallest port, which may be a VM's.
+        "mtu": int(on(node, "cat /sys/class/net/eno1/mtu")),
         "addresses": sorted(f"{one['local']}/{one['prefixlen']}" for one in own["addr_info"]),
         "routes": sorted(
             (one["dst"], one.get("gateway", ""), one.get("metric", 0)) for one in routes if one["dev"] == own["ifname"]
@@ -162,7 +163,7 @@ def before():
 def test_the_servers_differ(before):
     assert on("old1", "ifquery --version").startswith("ifupdown2")
     assert on("old1", "ls /sys/class/net/br0/brif") == "eno1\n"
-    assert before["old2"]["mtu"] == [1400, 1400]
+    assert before["old2"]["mtu"] == 1400
     assert ("default", "10.118.0.254", 200) in before["old2"]["routes"]
     assert ("198.51.100.0/24", "10.118.0.254", 7) in before["old3"]["routes"]
     assert before["old3"]["hook"]
