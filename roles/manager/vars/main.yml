@@ -128,7 +128,7 @@ manager_access_files:
     content: "{{ lookup('ansible.builtin.template', 'cairn.j2') }}"
     mode: "0755"
   - path: /usr/local/share/man/man1/cairn.1
-    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../manager/cairn.1', rstrip=false) }}"
+    content: "{{ lookup('ansible.builtin.file', (role_path | realpath) ~ '/../../manager/cairn.1', rstrip=false) }}"
 
 # VMs get the same keys from a run of the manager as from this one.
 manager_people_file:
