@@ -37,7 +37,7 @@ def schema(loader: DataLoader) -> Schema:
 
 
 def schema_of(variable: str) -> Schema:
-    """The variables of the role that a variable is named after. Each task loads them anew, so this is quick."""
+    """The variables of the role that a variable is named after. Each task loads them again, so this is quick."""
     return _of_role(variable.partition("_")[0])
 
 

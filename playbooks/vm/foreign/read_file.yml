@@ -17,7 +17,7 @@
   when: import_from.kind == 'url'
   check_mode: false
   register: import_head
-  failed_when: false
+  failed_when: false # Some servers refuse HEAD. The download reports real errors.
 
 - name: Check the free space on the node
   ansible.builtin.include_tasks: room.yml

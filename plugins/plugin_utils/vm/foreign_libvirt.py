@@ -212,7 +212,7 @@ def left_behind(root: ET.Element) -> Iterator[str]:
 
 
 def other_boot_device(root: ET.Element) -> Iterator[str]:
-    """Name what it boots from, if that is no disk."""
+    """Name what it boots from, unless that is a disk."""
     first = next((one.get("dev") for one in root.iterfind("os/boot")), "hd")
     for one in root.iterfind("devices/*"):
         if one.find("boot[@order='1']") is not None and one.get("device", one.tag) not in {"disk", "lun"}:

@@ -19,7 +19,7 @@ from cairn.server.inventory.files.document import CannotEdit, Document, Path, pa
 from cairn.server.inventory.files.text import Splice
 
 MISSING: Final = object()
-# Each step in a list takes a pass. A list with more steps, or more items to compare, is written anew.
+# Each step in a list takes a pass. A list with more steps, or more items to compare, is rewritten.
 LIST_STEPS, LIST_ITEMS = 32, 1000
 
 
