@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 
 # Benchmarks import these, but a script only finds modules in its own directory.
 sys.path.extend(str(Path(__file__).resolve().parents[1] / one) for one in (".", "collections", "lab", "tests/faults"))
-from _harness import record
+from tests.lab.harness.basics import record
 
 ROOT = Path(__file__).resolve().parents[1]
 INVENTORY = ROOT / os.environ.get("INVENTORY", "inventories/lab/hosts")

@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterable
 from xml.etree import ElementTree
 
-from _harness import wait
-from cluster import Cluster
+from tests.lab.harness.basics import wait
+from tests.lab.harness.cluster import Cluster
 
 PACKAGES = "corosync pacemaker pacemaker-cli-utils resource-agents fence-agents-ipmilan"
 INSTALL = f"DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {PACKAGES}"

@@ -21,11 +21,12 @@ from pathlib import Path
 
 from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
 from _defaults import install
-from _harness import recreate
 from _timeline import EVENTS, svg
-from cluster import Cluster
 from run import Trial, play, row
 from scenarios import SCENARIOS
+
+from tests.lab.harness.basics import recreate
+from tests.lab.harness.cluster import Cluster
 
 FAULTS = {scenario.name: scenario for scenario in SCENARIOS if scenario.name in ("killed", "cut")}
 WITHIN_SECONDS = 300.0

@@ -15,11 +15,12 @@ from collections.abc import Callable
 from pathlib import Path
 
 from _bench import INVENTORY, ROOT, Bench, play, repeat
-from _harness import command_line, extra_inventory, wait
 from cairn.client import Cairn
 from cairn.models import Edit, Run, RunState, VmState
 from login import find_manager
-from machines import Machines
+
+from tests.lab.harness.basics import command_line, extra_inventory, wait
+from tests.lab.harness.machines import Machines
 
 VM, RUNS, REQUESTS = "web2", 3, 20
 NODES, VMS = 20, 1000

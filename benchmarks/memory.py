@@ -6,7 +6,8 @@ Needs a converged lab. domains.py and images.py measure the peaks with 1,000 dom
 from __future__ import annotations
 
 from _bench import MEASURE, MODULE_LOG, Bench, ansible, install_measure, play, processes
-from _harness import extra_inventory
+
+from tests.lab.harness.basics import extra_inventory
 
 
 def main() -> None:

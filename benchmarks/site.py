@@ -11,7 +11,8 @@ import subprocess
 import time
 
 from _bench import INVENTORY, ROOT, Bench, Object, ansible
-from _harness import lab
+
+from tests.lab.harness.basics import lab_py
 
 PLAYBOOK = "playbooks/site.yml"
 RUNS = 5
@@ -49,10 +50,10 @@ def changed(results: list[Object]) -> int:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("site")
-    lab(INVENTORY, "down")
+    lab_py(INVENTORY, "down")
     start = time.monotonic()
     for verb in ("guest-image", "up"):
-        lab(INVENTORY, verb)
+        lab_py(INVENTORY, verb)
     created = time.monotonic() - start
     total, results = site()
     for name, taken in phases(results).items():

@@ -12,7 +12,8 @@ import json
 import re
 
 from _bench import INVENTORY, Bench, Object, ansible, play
-from _harness import extra_inventory
+
+from tests.lab.harness.basics import extra_inventory
 
 RUNS = 3
 IMAGE = "vms/bench"

@@ -11,7 +11,8 @@ import argparse
 import time
 
 from _bench import INVENTORY, Bench, Object, ansible, play, process, repeat, seconds
-from _harness import HALTING, SEABIOS, lab, wait
+
+from tests.lab.harness.basics import HALTING, SEABIOS, lab_py, wait
 
 MEMBERS = "{{ groups['nodes'] }}"
 # VirtualDomain needs a domain's XML in a file on each node. If it only monitors, the name is enough.
@@ -56,7 +57,7 @@ def peer(name: str) -> str:
 def on_nodes(command: str) -> None:
     """Run a command on all nodes."""
     for result in play([{"ansible.builtin.ping": {}}], "nodes"):
-        lab(INVENTORY, "ssh", result["host"], command)
+        lab_py(INVENTORY, "ssh", result["host"], command)
 
 
 def usage() -> float:

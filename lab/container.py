@@ -86,21 +86,47 @@ class ContainerDriver(Driver):
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Mount a node's overlay, and create its disks if they are missing."""
         directory = self.directory(node)
-        release = self._release(node.name)
-        rootfs.link_packages(rootfs.pool(release), directory / "archives")
-        for name in ("system", "root"):
-            (directory / name).mkdir(exist_ok=True)
-        _system_disk(directory / "system.img", directory / "system")
-        lower = rootfs.ensure(release)
-        layers = f"lowerdir={lower},upperdir={directory}/system/upper,workdir={directory}/system/work,volatile"
-        host.run("mount", "-t", "overlay", f"cairn-lab-{self.plan.lab_id}", "-o", layers, directory / "root")
-        loops = [self._disk(directory / "disks" / str(n)) for n, _ in enumerate(node.disks)]
-        links = [f"L {disk} - - - - {loop}\n" for disk, loop in zip(node.disks, loops, strict=True)]
+        _system_disk(directory / "system.img")
+        (directory / "lower").write_text(str(rootfs.ensure(self._release(node.name))))
+        loops = self._mount(node)
         more = _packages() if node in self.plan.managers else switch.files() | self._mac(node)
-        self.configure(directory / "root", node, gateway, {"etc/tmpfiles.d/lab-disks.conf": "".join(links), **more})
+        self.configure(directory / "root", node, gateway, more)
         if node.cpu:
             _change_processor(directory / "root", node.cpu)
         self.write_spec(node, self._command(node, loops), environment=ENVIRONMENT)
+
+    def attach(self, node: Machine) -> None:
+        """Mount a node's overlay and attach its disks, whose loop devices may have other numbers than before."""
+        self.write_spec(node, self._command(node, self._mount(node)), environment=ENVIRONMENT)
+
+    def _mount(self, node: Machine) -> list[str]:
+        """Mount a node's overlay, and return the loop devices of its disks."""
+        directory = self.directory(node)
+        rootfs.link_packages(rootfs.pool(self._release(node.name)), directory / "archives")
+        system, root = directory / "system", directory / "root"
+        for path in (system, root):
+            path.mkdir(exist_ok=True)
+        host.run("mount", "-o", "loop,noatime", directory / "system.img", system)
+        # A volatile overlay leaves a mark there, and refuses to be mounted again.
+        shutil.rmtree(system / "work", ignore_errors=True)
+        for name in ("upper", "work"):
+            (system / name).mkdir(exist_ok=True)
+        layers = f"lowerdir={(directory / 'lower').read_text()},upperdir={system}/upper,workdir={system}/work,volatile"
+        host.run("mount", "-t", "overlay", f"cairn-lab-{self.plan.lab_id}", "-o", layers, root)
+        loops = [self._disk(directory / "disks" / str(n)) for n, _ in enumerate(node.disks)]
+        links = [f"L {disk} - - - - {loop}\n" for disk, loop in zip(node.disks, loops, strict=True)]
+        (root / "etc/tmpfiles.d").mkdir(exist_ok=True)
+        (root / "etc/tmpfiles.d/lab-disks.conf").write_text("".join(links))
+        return loops
+
+    def flush(self, node: Machine) -> None:
+        """Unmount a node's overlay, and write what the kernel has cached of its disks to their files."""
+        directory = self.directory(node)
+        host.run("umount", directory / "root")
+        host.run("fstrim", directory / "system")
+        host.run("umount", directory / "system")
+        for path in (directory / "disks").iterdir():
+            host.run("blockdev", "--flushbufs", _loop(path))
 
     def uninstall(self, node: Machine) -> None:
         """Remove the overlay."""
@@ -136,10 +162,9 @@ class ContainerDriver(Driver):
 
     def _disk(self, path: Path) -> str:
         """Return the loop device of a disk; create the disk if it is missing."""
-        if path.exists():
-            return _loop(path)
-        host.run("truncate", "--size", self.disk_size, path)
-        return host.run("losetup", "--find", "--show", path).strip()
+        if not path.exists():
+            host.run("truncate", "--size", self.disk_size, path)
+        return _loop(path) or host.run("losetup", "--find", "--show", path).strip()
 
     def _command(self, node: Machine, loops: list[str]) -> list[str]:
         directory = self.directory(node)
@@ -173,13 +198,10 @@ def _change_processor(root: Path, features: str) -> None:
     wrapper.chmod(0o755)
 
 
-def _system_disk(image: Path, mount_point: Path) -> None:
+def _system_disk(image: Path) -> None:
     """Create a sparse file system for a node; on the host's, its monitor would warn when the host's disk is full."""
     host.run("truncate", "--size", SYSTEM_SIZE, image)
     host.run("mkfs.ext4", "-q", "-O", "^has_journal", "-E", "lazy_itable_init=1,nodiscard", image)
-    host.run("mount", "-o", "loop,noatime", image, mount_point)
-    for name in ("upper", "work"):
-        (mount_point / name).mkdir()
 
 
 def _loop(path: Path) -> str:

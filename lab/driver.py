@@ -78,6 +78,14 @@ class Driver(ABC):
     def uninstall(self, node: Machine) -> None:
         """Remove the system of a node that is powered off."""
 
+    @abstractmethod
+    def flush(self, node: Machine) -> None:
+        """Make the files of a node that is powered off complete, so that they can be copied. ``attach`` follows."""
+
+    @abstractmethod
+    def attach(self, node: Machine) -> None:
+        """Prepare a node whose files exist for its start."""
+
     def drop_disk(self, path: Path) -> None:
         """Remove a disk."""
         path.unlink()

@@ -6,10 +6,11 @@ import argparse
 import ipaddress
 import json
 import os
+import shutil
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from itertools import groupby
 from pathlib import Path
 
@@ -17,6 +18,7 @@ import guest_image
 import host
 import network
 import plan as planning
+import snapshots
 from container import ContainerDriver
 from driver import Driver
 from plan import MANAGEMENT, STORAGE, LabError, Machine, Node, Plan
@@ -32,10 +34,12 @@ class Lab:
         host.require()
         self.inventory = inventory.resolve()
         disks = int(os.environ.get("LAB_OSDS", "1"))
-        name = os.environ.get("LAB_NAME") or str(self.inventory)
+        listed = host.read_inventory(self.inventory)
+        name = os.environ.get("LAB_NAME") or planning.given_name(listed) or str(self.inventory)
         prefix = int(os.environ.get("LAB_PREFIX", "24"))
-        self.plan: Plan = planning.build(host.read_inventory(self.inventory), name, disks, prefix)
+        self.plan: Plan = planning.build(listed, name, disks, prefix)
         self.state = host.CACHE / "labs" / self.plan.lab_id
+        self.snapshots = host.CACHE / "snapshots" / self.plan.lab_id
         driver = os.environ.get("LAB_DRIVER", "container")
         if driver not in DRIVERS:
             raise LabError(f"LAB_DRIVER={driver} is unknown; use {' or '.join(DRIVERS)}")
@@ -70,11 +74,41 @@ class Lab:
             host.say(f"booting {', '.join(off)}" if off else "the lab is already up")
             self._create(self.gateway)
         else:
-            self.down()
-            gateway = network.create(self.plan)
-            self._create(gateway)
-            description = {"inventory": str(self.inventory), "gateway": str(gateway)}
-            (self.state / "lab.json").write_text(json.dumps(description, indent=1))
+            self._renew(self._create)
+        self.start(self.plan.machines)
+
+    def _renew(self, create: Callable[[ipaddress.IPv4Address], None]) -> None:
+        """Replace whatever is there with new networks, and with the machines that ``create`` makes."""
+        self.down()
+        gateway = network.create(self.plan)
+        create(gateway)
+        description = {"inventory": str(self.inventory), "gateway": str(gateway)}
+        (self.state / "lab.json").write_text(json.dumps(description, indent=1))
+
+    def snapshot(self, name: str) -> None:
+        """Cut the power of all machines, and copy their disks. They stay off."""
+        target = snapshots.folder(self.snapshots, name)
+        self.driver.kill(self.plan.machines)
+        for machine in self.plan.machines:
+            self.driver_of(machine).flush(machine)
+        try:
+            snapshots.save([self.driver.directory(machine) for machine in self.plan.machines], target)
+        finally:
+            for machine in self.plan.machines:
+                self.driver_of(machine).attach(machine)
+
+    def restore(self, name: str) -> None:
+        """Replace the lab, if there is one, with a snapshot, and boot it."""
+        source = snapshots.folder(self.snapshots, name)
+        if missing := [machine.name for machine in self.plan.machines if not (source / machine.name).exists()]:
+            raise LabError(f"there is no snapshot {name} of {', '.join(missing)}; take one with 'lab.py snapshot'")
+
+        def create(_gateway: ipaddress.IPv4Address) -> None:
+            for machine in self.plan.machines:
+                snapshots.copy(source / machine.name, self.driver.directory(machine))
+                self.driver_of(machine).attach(machine)
+
+        self._renew(create)
         self.start(self.plan.machines)
 
     def _create(self, gateway: ipaddress.IPv4Address) -> None:
@@ -115,7 +149,7 @@ class Lab:
             time.sleep(0.1)
 
     def down(self) -> None:
-        """Remove everything that belongs to the lab, in whatever state it is."""
+        """Remove the machines and networks of the lab, in whatever state they are."""
         self.driver.remove()
         network.remove(self.plan.lab_id)
 
@@ -150,11 +184,17 @@ def parser() -> argparse.ArgumentParser:
     verbs = top.add_subparsers(dest="verb", required=True)
     for verb, text in (
         ("up", "create and boot the lab"),
-        ("down", "remove the lab"),
         ("status", "show the state of the nodes"),
         ("guest-image", "build the cloud image for the lab's VMs"),
     ):
         verbs.add_parser(verb, help=text, parents=[common])
+    command = verbs.add_parser("down", help="remove the lab", parents=[common])
+    command.add_argument("--keep-snapshots", action="store_true", help="keep them for 'restore'")
+    for verb, text in (
+        ("snapshot", "cut all power, and copy the disks"),
+        ("restore", "return to a snapshot, and boot"),
+    ):
+        verbs.add_parser(verb, help=text, parents=[common]).add_argument("name")
     for verb, text in (("start", "boot nodes"), ("stop", "shut nodes down"), ("restart", "stop and start nodes")):
         verbs.add_parser(verb, help=text, parents=[common]).add_argument("node", nargs="?", default="all")
     command = verbs.add_parser("kill", help="cut a node's power", parents=[common])
@@ -216,11 +256,16 @@ def act(options: argparse.Namespace) -> int:
         lab.require_up()
         return subprocess.call([*host.ssh_command(_ip(lab.select(options.node)[0])), *options.command])
     with host.locked(host.CACHE / "labs" / f"{lab.plan.lab_id}.lock"):
+        if verb not in ("up", "down", "restore"):
+            lab.require_up()
         if verb in ("up", "down"):
             getattr(lab, verb)()
-            return 0
-        lab.require_up()
-        act_on(lab, lab.select(options.node), options)
+        elif verb in ("snapshot", "restore"):
+            getattr(lab, verb)(options.name)
+        else:
+            act_on(lab, lab.select(options.node), options)
+        if verb == "down" and not options.keep_snapshots:
+            shutil.rmtree(lab.snapshots, ignore_errors=True)
     return 0
 
 

@@ -115,6 +115,12 @@ def lab_id(name: str) -> str:
     return hashlib.sha256(name.encode()).hexdigest()[:6]
 
 
+def given_name(inventory: dict[str, Any]) -> str:
+    """Return the ``lab_name`` of an inventory's hosts, by which its copies mean the same lab; empty if none has one."""
+    hosts = inventory.get("_meta", {}).get("hostvars", {}).values()
+    return next((str(variables["lab_name"]) for variables in hosts if "lab_name" in variables), "")
+
+
 def group_hosts(inventory: dict[str, Any], group: str) -> list[str]:
     """Return the hosts of a group and its children, in the inventory's order."""
     entry = inventory.get(group, {})

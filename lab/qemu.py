@@ -148,6 +148,13 @@ class QemuDriver(Driver):
         """Remove the system disk."""
         (self.directory(node) / "system.img").unlink(missing_ok=True)
 
+    def flush(self, node: Machine) -> None:
+        """QEMU has written everything to the node's files."""
+
+    def attach(self, node: Machine) -> None:
+        """Write the node's specification."""
+        self._write_spec(node)
+
     def start_dhcp(self, gateway: ipaddress.IPv4Address) -> None:
         """Start the DHCP server and, if a node boots the installer by PXE, the server for that."""
         super().start_dhcp(gateway)

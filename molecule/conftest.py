@@ -7,8 +7,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from cluster import Cluster
 from host import read_inventory, ssh_command
+
+from tests.lab.harness.cluster import Cluster
 
 # On emulated nodes, Ceph's tools alone take about 20 s.
 EMULATED = 4

@@ -24,7 +24,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import ROOT, command_line
+
+from tests.lab.harness.basics import ROOT, command_line
 
 Object = dict[str, Any]
 Change = Callable[[Object], None]

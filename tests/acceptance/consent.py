@@ -15,8 +15,9 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from _harness import Outcome, lab, play, report
 from host import read_inventory
+
+from tests.lab.harness.basics import Outcome, lab_py, play, report
 
 LOST = r"no node has a monitor store for osd\.\d+ of the cluster (\S+) on .* set ceph_osd_wipe: \[(.+)\]\."
 STALE: tuple[list[str], ...] = ([], ["/dev/disk/by-id/*"], ["*"], ["nvme-disk1@0123456789ab"])
@@ -27,13 +28,13 @@ def cases(inventory: Path) -> Iterator[Outcome]:
     nodes = read_inventory(inventory)["nodes"]["hosts"]
 
     def running() -> str:
-        return lab(inventory, "ssh", nodes[0], "timeout 20 ceph fsid 2>/dev/null", check=False).strip()
+        return lab_py(inventory, "ssh", nodes[0], "timeout 20 ceph fsid 2>/dev/null", check=False).strip()
 
     old = running()
     for node in nodes:
-        lab(inventory, "ssh", node, "systemctl stop pacemaker corosync", check=False)
+        lab_py(inventory, "ssh", node, "systemctl stop pacemaker corosync", check=False)
     for node in nodes:
-        lab(inventory, "reinstall", node, "--keep-disks")
+        lab_py(inventory, "reinstall", node, "--keep-disks")
     found: dict[str, str] = {}
     for wipe in STALE:
         done = play(inventory, "site", "-e", json.dumps({"ceph_osd_wipe": wipe}))

@@ -17,7 +17,6 @@ from functools import partial
 from itertools import cycle
 from pathlib import Path
 
-from _harness import ROOT, expect, main, succeed, wait
 from cairn.client import Cairn
 from cairn.errors import Refused, Unavailable
 from cairn.models import Run, RunState
@@ -25,6 +24,7 @@ from login import Manager, find_manager
 
 from lab import Lab
 from tests.console.steps import Console, Wanted, journey, start_browser
+from tests.lab.harness.basics import ROOT, expect, main, succeed, wait
 
 # Guests are emulated, and need a minute or two to boot.
 PATIENCE = 600.0

@@ -14,8 +14,9 @@ import data_images
 import data_mirror
 import data_restore
 import data_snapshots
-from _harness import main
 from nodes import watched_site
+
+from tests.lab.harness.basics import main
 
 if __name__ == "__main__":
     parts = (data_snapshots, data_backup, data_restore, data_mirror, data_images, data_guests)

@@ -15,9 +15,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from _harness import expect, wait
-from cluster import benchmark
 from nodes import Site
+
+from tests.lab.harness.basics import expect, wait
+from tests.lab.harness.cluster import benchmark
 
 PORT, FOLDER = 8000, "/srv/cairn-backup-test"
 PASSWORD = "a secret of the lab"

@@ -10,10 +10,11 @@ import re
 import struct
 from pathlib import Path
 
-from _harness import expect, wait
 from counter import ORIGIN, SECTOR
 from data_life import COPY_SECONDS, clear_console, home, incomplete, live_through, remove, shows
 from nodes import Site
+
+from tests.lab.harness.basics import expect, wait
 
 NAME = "cd1"
 CD = Path(__file__).with_name("remote") / "cd.sh"

@@ -6,9 +6,10 @@ import re
 import time
 from typing import Any
 
-from _harness import expect, wait
 from data_life import LOGIN, clear_console, end_witness, live_through, shows
 from nodes import Site
+
+from tests.lab.harness.basics import expect, wait
 
 FOLDER = "/var/tmp/cairn-acceptance"
 OLD, NEW, MOVED, POOL = "web1", "ova1", "db1", "fast"

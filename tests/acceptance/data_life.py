@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 import time
 
-from _harness import expect, wait
 from nodes import FENCED_SECONDS, Site
+
+from tests.lab.harness.basics import expect, wait
 
 # An emulated guest takes minutes to start.
 BOOT_SECONDS = 1200.0

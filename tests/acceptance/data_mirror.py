@@ -13,11 +13,11 @@ import subprocess
 import time
 
 import counter
-from _harness import ROOT, expect, succeed, wait
 from host import ssh_command
 from nodes import Site
 
 from lab import Lab
+from tests.lab.harness.basics import ROOT, expect, succeed, wait
 
 VM, DISKS = "db1", ("db1.disk0", "db1.disk1")
 FOLDER = ROOT / "tests/acceptance/sites"

@@ -10,9 +10,6 @@ from typing import Any
 
 import data_snapshots
 import yaml
-from _harness import ROOT, expect, wait
-from acks import lost
-from cluster import FILE
 from data_backup import PORT, Backups
 from data_life import (
     BOOT_SECONDS,
@@ -31,6 +28,9 @@ from data_mirror import FOLDER
 from nodes import Site
 
 from lab import Lab
+from tests.lab.harness.acks import lost
+from tests.lab.harness.basics import ROOT, expect, wait
+from tests.lab.harness.cluster import FILE
 
 VM = "web1"
 COPY = f"{VM}-restored"

@@ -9,12 +9,13 @@ import time
 from pathlib import Path
 from typing import Any
 
-import witness
-from _harness import expect, wait
-from acks import lost
-from cluster import PROGRAM
 from data_life import BOOT_SECONDS, home, remove
 from nodes import Site
+
+from tests.lab.harness import witness
+from tests.lab.harness.acks import lost
+from tests.lab.harness.basics import expect, wait
+from tests.lab.harness.cluster import PROGRAM
 
 VM, CLONE = "db1", "db1-clone"
 NAME = "acceptance"
@@ -24,7 +25,7 @@ FEW_SECONDS = 5.0
 WRITER = f"""
 import os, sys, time
 sys.path.insert(0, {PROGRAM.rpartition("/")[0]!r})
-from witness import SIZE, Record
+from tests.lab.harness.witness import SIZE, Record
 files = [os.open(name, os.O_RDWR | os.O_CREAT | os.O_TRUNC) for name in {FILES!r}]
 number = 0
 while True:

@@ -23,8 +23,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import Outcome, play, report
 from host import ssh_command
+
+from tests.lab.harness.basics import Outcome, play, report
 
 GUEST, HOME, AWAY = "app", 1, 2
 BOOT, UUID = "cat /proc/sys/kernel/random/boot_id", 36

@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "faults"))
-from _harness import record
+from tests.lab.harness.basics import record
 
 ROOT = Path(__file__).resolve().parents[2]
 FAULTS, ACCEPTANCE = "tests/faults", "tests/acceptance"

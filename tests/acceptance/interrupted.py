@@ -24,8 +24,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from _harness import ROOT, Failure, command_line, lab, recreate
 from host import read_inventory, run
+
+from tests.lab.harness.basics import ROOT, Failure, command_line, lab_py, recreate
 
 # Files and their permissions, packages, daemons, open ports, guests, and leftovers of interrupted runs.
 NODE = r"""
@@ -149,8 +150,8 @@ def nodes(inventory: Path) -> list[str]:
 def state(inventory: Path) -> dict[str, list[str]]:
     """Return the final state. Ids differ between clusters, so they are numbered in order of appearance."""
     names = nodes(inventory)
-    texts = {"cluster": lab(inventory, "ssh", names[0], CLUSTER)}
-    texts |= {name: lab(inventory, "ssh", name, NODE) for name in names}
+    texts = {"cluster": lab_py(inventory, "ssh", names[0], CLUSTER)}
+    texts |= {name: lab_py(inventory, "ssh", name, NODE) for name in names}
     # site.yml only waits for VMs that it has started itself, not for those of an earlier run.
     run(
         "ansible", "vms", "-i", str(inventory), "-m", "ansible.builtin.wait_for_connection", "-a", "timeout=900 sleep=2"
@@ -189,13 +190,13 @@ def cut_power(inventory: Path, node: str) -> str:
     """Cut a node's power while dpkg is running there, then start it again."""
     run = Run(inventory)
     working = "ls /var/lib/dpkg/updates | grep '^[0-9]'"
-    while not lab(inventory, "ssh", node, working, check=False):
+    while not lab_py(inventory, "ssh", node, working, check=False):
         if run.process.poll() is not None:
             return "site.yml ended before dpkg was seen"
-    lab(inventory, "kill", node)
+    lab_py(inventory, "kill", node)
     run.kill()
-    lab(inventory, "start", node)
-    return lab(inventory, "ssh", node, "dpkg --audit | grep -c '^ '; ls /var/lib/dpkg/updates | wc -l").replace(
+    lab_py(inventory, "start", node)
+    return lab_py(inventory, "ssh", node, "dpkg --audit | grep -c '^ '; ls /var/lib/dpkg/updates | wc -l").replace(
         "\n", " "
     )
 

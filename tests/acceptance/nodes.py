@@ -18,9 +18,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import Played, expect, expect_no_change, main, play, wait
-from cluster import Cluster
-from sampler import ran_twice
+
+from tests.lab.harness.basics import Played, expect, expect_no_change, main, play, wait
+from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.sampler import ran_twice
 
 ANSWER_SECONDS = 600.0
 FENCED_SECONDS = 120.0

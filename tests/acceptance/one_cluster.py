@@ -16,8 +16,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from _harness import ROOT, Outcome, lab, play, report, succeed
 from host import read_inventory, run
+
+from tests.lab.harness.basics import ROOT, Outcome, lab_py, play, report, succeed
 
 # After a node has joined, quorum, OSDs, health and guests must be as before.
 # Ceph keeps warning about slow heartbeats for 15 minutes.
@@ -107,9 +108,9 @@ class Cluster:
         self.fsid = self.state()[0].splitlines()[0]
         self.healthy = self.state()
 
-    def lab(self, verb: str, *arguments: str) -> str:
+    def lab_py(self, verb: str, *arguments: str) -> str:
         """Run a command of lab.py; `{0}` stands for the first node's name, and so on."""
-        return lab(self.inventory, verb, *(word.format(*self.nodes) for word in arguments), check=False)
+        return lab_py(self.inventory, verb, *(word.format(*self.nodes) for word in arguments), check=False)
 
     def state(self) -> list[str]:
         """Return the state of the cluster, and the running guests on all nodes."""

@@ -24,10 +24,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from _harness import Failure, Outcome, expect, lab, play, report, start, succeed, wait
 from host import read_inventory
-from machines import Machines
 from plan import group_hosts
+
+from tests.lab.harness.basics import Failure, Outcome, expect, lab_py, play, report, start, succeed, wait
+from tests.lab.harness.machines import Machines
 
 BUSY = "nohup sh -c 'while :; do dd if=/dev/zero of=/dev/shm/x bs=1M count=48; sync; done' >/dev/null 2>&1 &"
 STARTED = "systemctl show -p ActiveEnterTimestampMonotonic libvirtd"
@@ -222,10 +223,10 @@ def stop_and_start(cluster: Cluster) -> str:
     """Stop and power off the cluster; starting it must be refused with too few nodes, and then succeed."""
     vms = set(cluster.where())
     stopping = succeed(cluster.inventory, "cluster_stop", "-e", "poweroff=true").seconds
-    lab(cluster.inventory, "start", cluster.nodes[0])
+    lab_py(cluster.inventory, "start", cluster.nodes[0])
     wait_up(cluster, cluster.nodes[0])
     refuse(cluster, "Nothing was started: of 3 nodes only .* 2 are needed", "cluster_start", "-e", "wait=10")
-    lab(cluster.inventory, "start", "all")
+    lab_py(cluster.inventory, "start", "all")
     starting = succeed(cluster.inventory, "cluster_start").seconds
     expect(set(cluster.where()) == vms, "not all VMs run")
     return f"stopped and off in {stopping:.0f} s, started in {starting:.0f} s"
@@ -234,8 +235,8 @@ def stop_and_start(cluster: Cluster) -> str:
 def power_cut(cluster: Cluster) -> str:
     """Cut the power of all nodes, and start the cluster again."""
     vms = set(cluster.where())
-    lab(cluster.inventory, "kill", "all")
-    lab(cluster.inventory, "start", "all")
+    lab_py(cluster.inventory, "kill", "all")
+    lab_py(cluster.inventory, "start", "all")
     seconds = succeed(cluster.inventory, "cluster_start").seconds
     expect(set(cluster.where()) == vms, "not all VMs run")
     return f"all VMs run after {seconds:.0f} s"

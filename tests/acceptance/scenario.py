@@ -11,14 +11,14 @@ import subprocess
 import sys
 from pathlib import Path
 
-from _harness import ROOT, lab
+from tests.lab.harness.basics import ROOT, lab_py
 
 SUMMARY = re.compile(r"\d+ (passed|failed|error).* in [\d.]+s")
 
 
 def main(inventory: str, scenario: str) -> int:
     """Run all steps of the scenario and return their exit code."""
-    lab(Path(inventory), "kill", "all")
+    lab_py(Path(inventory), "kill", "all")
     summary = "the tests were not reached"
     command = ("make", "-C", str(ROOT), f"test-{scenario}")
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:

@@ -16,13 +16,13 @@ from collections.abc import Callable
 from pathlib import Path
 from unittest.mock import patch
 
-from _harness import Failure, Outcome, expect, expect_no_change, play, report, succeed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
-from machines import Machines
 from network import IN, OUT
 from plan import LabError
 
 from lab import Lab
+from tests.lab.harness.basics import Failure, Outcome, expect, expect_no_change, play, report, succeed
+from tests.lab.harness.machines import Machines
 
 OFF = """<domain type="qemu"><name>cairn-off</name><memory>16384</memory><os><type>hvm</type></os></domain>"""
 STORE = "cairn/tls"

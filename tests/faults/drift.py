@@ -12,9 +12,10 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from _harness import Failure
-from cluster import Cluster
 from edited import Site
+
+from tests.lab.harness.basics import Failure
+from tests.lab.harness.cluster import Cluster
 
 FIRST_UUID = "virsh secret-list | awk '/ceph/ {print $1; exit}'"
 

@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import Played, play
+
+from tests.lab.harness.basics import Played, play
 
 
 class Site:

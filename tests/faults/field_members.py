@@ -11,9 +11,10 @@ from ipaddress import ip_network
 from pathlib import Path
 from typing import Any
 
-from _harness import Outcome, report, wait
-from cluster import Cluster
 from edited import Site
+
+from tests.lab.harness.basics import Outcome, report, wait
+from tests.lab.harness.cluster import Cluster
 
 HEALTHY_SECONDS = 900.0
 REFUSED = "Nothing was changed."

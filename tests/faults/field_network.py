@@ -15,10 +15,11 @@ from pathlib import Path
 from threading import Event, Thread
 from typing import Any
 
-from _harness import wait
-from cluster import Cluster
 from edited import Site
-from sampler import ran_twice
+
+from tests.lab.harness.basics import wait
+from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.sampler import ran_twice
 
 HEALTHY_SECONDS = 600.0
 LOOK_SECONDS = 1.0

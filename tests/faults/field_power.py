@@ -14,9 +14,10 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from _harness import Outcome, expect, report, succeed, wait
-from cluster import Cluster
 from edited import Site
+
+from tests.lab.harness.basics import Outcome, expect, report, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 # The file of the driver; systemd-tmpfiles copies the other one to it at boot.
 STATE, AT_BOOT = "/run/lab-ups.dev", "/etc/lab-ups.dev"

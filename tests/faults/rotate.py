@@ -13,8 +13,8 @@ import sys
 import time
 from pathlib import Path
 
-from _harness import Played, play
-from machines import Machines
+from tests.lab.harness.basics import Played, play
+from tests.lab.harness.machines import Machines
 
 CLIENTS = ("client.admin", "client.fence", "client.libvirt", "client.crash", "client.bootstrap-osd")
 STEAL = (

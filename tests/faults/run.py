@@ -18,13 +18,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from _harness import Failure, record, wait
-from cluster import Cluster
-from locks import returned
 from network import IN, OUT, SILENT
 from plan import MANAGEMENT, STORAGE, LabError
-from sampler import first_elsewhere, ran_twice
 from scenarios import SCENARIOS, Guests, Scenario, Step
+
+from tests.lab.harness.basics import Failure, record, wait
+from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.locks import returned
+from tests.lab.harness.sampler import first_elsewhere, ran_twice
 
 HEALTHY_SECONDS = 600.0
 SETTLE_SECONDS = 10.0

@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
+from tests.lab.harness.cluster import FAST_CLOCK
+
 Step = tuple[str, ...]
-# While these files exist on a node after `rig_monitors`, its monitor has a fast clock or a slow disk (monitor.c).
-FAST_CLOCK, SLOW_DISK = "/run/ceph/fast", "/run/ceph/slow"
 
 
 class Guests(Enum):

@@ -16,8 +16,9 @@ import tarfile
 from pathlib import Path
 
 import pytest
-from _harness import ROOT, lab, wait
 from host import ssh_command
+
+from tests.lab.harness.basics import ROOT, lab_py, wait
 
 WORK = ROOT / "build/brought"
 HOSTS = WORK / "hosts"
@@ -151,12 +152,12 @@ def before():
     run("ansible-galaxy", "collection", "build", str(ROOT))
     run("ansible-galaxy", "collection", "install", *(path.name for path in WORK.glob("*.tar.gz")))
     for verb in ("down", "guest-image", "up"):
-        lab(HOSTS, verb)
+        lab_py(HOSTS, verb)
     for node, (packages, command, text) in SETUP.items():
         if packages:
             on(node, f"DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends {packages}")
         on(node, command, text)
-    lab(HOSTS, "restart")
+    lab_py(HOSTS, "restart")
     return {node: network(node) for node in NODES}
 
 
@@ -179,7 +180,7 @@ def test_site_ends_with_running_vms(before):
 
 def test_the_networks_are_as_before_after_a_reboot(before):
     play("cluster_stop")
-    lab(HOSTS, "restart")
+    lab_py(HOSTS, "restart")
     output = play("cluster_start")
     assert "add them to" not in output
     assert "fenced" not in output

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from leaks import Lab
+from tests.lab.harness.leaks import Lab
 
 
 def test_no_secret_is_in_a_journal_a_log_or_a_file_that_others_can_read(inventory: Path) -> None:

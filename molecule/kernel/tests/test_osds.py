@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from _harness import succeed
 from testinfra.host import Host
+
+from tests.lab.harness.basics import succeed
 
 testinfra_hosts = ["ansible://nodes"]
 

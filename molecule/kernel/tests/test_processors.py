@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from _harness import succeed, wait
-from cluster import Cluster
+
+from tests.lab.harness.basics import succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 # An emulated node takes minutes for everything.
 SECONDS = 1800.0

@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 import qmp
-from _harness import wait
-from cluster import Cluster
-from locks import returned
 from network import OUT
+
+from tests.lab.harness.basics import wait
+from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.locks import returned
 
 # An emulated node takes minutes to boot, and so does its guest.
 SECONDS = 1800.0

@@ -10,7 +10,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from _harness import wait
+
+from tests.lab.harness.basics import wait
 
 STAND_IN = Path(__file__).resolve().parents[3] / "tests/acceptance/networks/stand_in.py"
 PROGRAM = "/usr/local/lib/stand_in.py"

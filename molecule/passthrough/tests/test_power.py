@@ -6,10 +6,11 @@ import json
 import time
 
 import pytest
-from _harness import wait
-from cluster import Cluster
 from testinfra.host import Host
 from testinfra.utils.ansible_runner import AnsibleRunner
+
+from tests.lab.harness.basics import wait
+from tests.lab.harness.cluster import Cluster
 
 # An emulated node and its storage VM take about ten minutes to boot before Ceph is healthy again.
 WHOLE_SECONDS = 3600.0

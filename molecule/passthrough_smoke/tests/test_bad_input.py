@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from _harness import extra_inventory, play
 from testinfra.host import Host
+
+from tests.lab.harness.basics import extra_inventory, play
 
 # Network interfaces are the only class with more than one device.
 NETWORK = "class=0200"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from _harness import extra_inventory, succeed
+from tests.lab.harness.basics import extra_inventory, succeed
 
 
 def test_less_memory_waits_for_the_next_start(on: Callable[..., str], inventory: Path) -> None:

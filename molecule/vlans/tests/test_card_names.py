@@ -6,7 +6,7 @@ import json
 import subprocess
 from collections.abc import Callable
 
-from _harness import wait
+from tests.lab.harness.basics import wait
 
 NODE, STORAGE_PEER = "theta", "iota"
 # An emulated node takes minutes to boot.

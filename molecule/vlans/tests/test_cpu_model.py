@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from _harness import play
+from tests.lab.harness.basics import play
 
 USABLE = "virsh domcapabilities --virttype kvm --xpath \"//model[@usable='yes']/text()\""
 

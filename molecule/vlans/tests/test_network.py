@@ -20,8 +20,9 @@ from typing import Any
 
 import pytest
 import qmp
-from _harness import play
 from testinfra.host import Host
+
+from tests.lab.harness.basics import play
 
 JUMBO = 9000 - 28  # payload without the headers of IPv4 and ICMP
 LAB = Path.home() / ".cache/cairn-lab/labs"

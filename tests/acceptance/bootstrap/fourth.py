@@ -14,7 +14,6 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
-from _harness import ROOT, expect, main, succeed, wait
 from host import run, ssh_command
 from login import find_manager
 from qemu import KERNEL_OPTIONS, adapt_to_emulation
@@ -23,6 +22,7 @@ from stock import empty
 
 from lab import Lab
 from tests.console.steps import Console, start_browser
+from tests.lab.harness.basics import ROOT, expect, main, succeed, wait
 
 CLUSTER = "cluster/hosts"
 PICTURE = ROOT / "build/field/fourth.png"

@@ -12,12 +12,13 @@ import shutil
 import time
 from contextlib import nullcontext
 
-from _harness import expect, main, wait
 from guest_image import ensure
 from host import ssh_key
 from person import Laptop
 from qemu import adapt_to_emulation
 from turnkey import PLACE, Room
+
+from tests.lab.harness.basics import expect, main, wait
 
 HOME = PLACE / "metal"
 # Where nodes are emulated, the manager is a VM in a VM.

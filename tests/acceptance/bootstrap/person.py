@@ -13,7 +13,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pexpect
-from _harness import ROOT, Failure
+
+from tests.lab.harness.basics import ROOT, Failure
 
 # ssh finds its folder by /etc/passwd, so the laptop's is mounted over that, for these processes only.
 INSIDE = ("unshare", "--mount", "sh", "-c", 'mkdir -p ~/.ssh && mount --bind "$0" ~/.ssh && exec "$@"')

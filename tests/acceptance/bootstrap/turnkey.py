@@ -18,7 +18,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
-from _harness import ROOT, expect, main, wait
 from cairn.client import Cairn
 from cairn.models import Edit, RunState
 from container import MANAGER
@@ -29,6 +28,7 @@ from network import link
 from person import Laptop, Session
 
 from lab import Lab
+from tests.lab.harness.basics import ROOT, expect, main, wait
 
 PLACE = ROOT / "build/bootstrap"
 # In the middle of a disk that has no signature.

@@ -23,11 +23,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import ROOT, command_line, expect, main, play, succeed, wait
-from cluster import benchmark
 from host import ssh_command
 
 from lab import Lab
+from tests.lab.harness.basics import ROOT, command_line, expect, main, play, succeed, wait
+from tests.lab.harness.cluster import benchmark
 
 PROGRAM = "/usr/local/lib/stand_in.py"
 STAND_IN = Path(__file__).with_name("stand_in.py")

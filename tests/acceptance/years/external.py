@@ -15,13 +15,13 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from _harness import ROOT, expect, expect_no_change, lab, main, play, recreate, succeed, wait
-from cluster import Cluster
 from host import ssh_command
 from network import SILENT
 from years import PERIOD
 
 from lab import Lab
+from tests.lab.harness.basics import ROOT, expect, expect_no_change, lab_py, main, play, recreate, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 THEIRS, NODE, GUEST = "10.111.2.11", "10.111.0.11", "web1"
 FILES = ROOT / "build/external"
@@ -100,7 +100,7 @@ def foreign(inventory: Path) -> None:
     """Ceph is deployed without our roles, and its administrator runs the commands of the handbook."""
     recreate(inventory.with_name("external-ceph"))
     recreate(inventory)
-    lab(inventory, "guest-image")
+    lab_py(inventory, "guest-image")
     shell(THEIRS, DEPLOY)
     commands = (ROOT / "docs/handbook/setup/external-ceph.md").read_text().split("\nThen:\n\n")[1].split("\n\n")[0]
     shell(THEIRS, f"POOL=cairn NODES='10[.]111[.]0[.](11|12|13)'\n{commands}")
@@ -240,7 +240,7 @@ def left(inventory: Path) -> None:
     expect("ceph" not in shell(NODE, "ls /etc/ceph"), "a node has kept its keys")
     expect(f"{GUEST}.disk0" in shell(THEIRS, "rbd ls cairn"), "the disks are gone")
     expect(shell(THEIRS, REST) == (FILES / "rest").read_text(), "something outside the pool has changed")
-    lab(inventory.with_name("external-ceph"), "down")
+    lab_py(inventory.with_name("external-ceph"), "down")
     print("after stop, start and destroy: their options, clients, flags, OSDs and data are as before")
 
 

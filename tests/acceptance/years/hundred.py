@@ -14,9 +14,10 @@ import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
-from _harness import ROOT, expect, lab, main, succeed, wait
-from cluster import benchmark
 from host import run, ssh_command
+
+from tests.lab.harness.basics import ROOT, expect, lab_py, main, succeed, wait
+from tests.lab.harness.cluster import benchmark
 
 # The cluster's own CRUSH map and rule, with 97 more nodes of four OSDs.
 MAP = """set -e; cd $(mktemp -d); timeout 60 ceph osd getcrushmap -o map
@@ -53,7 +54,7 @@ def remote(inventory: Path) -> None:
     succeed(inventory, "vm/migrate", "-e", "vms=vm1 to=node17")
     before = places()
     expect(before["vm-vm1"] == "node17", "vm1 has not moved")
-    lab(inventory, "kill", "node17")
+    lab_py(inventory, "kill", "node17")
     seconds = wait(lambda: ["vm1 does not run"] if places().get("vm-vm1", "node17") == "node17" else [], 600)
     others = {name: node for name, node in before.items() if name.startswith("vm-") and node != "node17"}
     expect(others.items() <= places().items(), "other VMs have moved")

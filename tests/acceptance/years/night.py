@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from _harness import Played, expect, extra_inventory, main, play, recreate, succeed, wait
-from cluster import Cluster
+from tests.lab.harness.basics import Played, expect, extra_inventory, main, play, recreate, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 SLEEPERS = ("node4", "node5", "node6")
 LONG = 600

@@ -13,9 +13,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from _harness import expect, expect_no_change, lab, main, play, recreate, succeed, wait
-from cluster import Cluster
-
+from tests.lab.harness.basics import expect, expect_no_change, lab_py, main, play, recreate, succeed, wait
+from tests.lab.harness.cluster import Cluster
 from tests.unit.last_release import chosen_release
 
 VMS = ("vm1", "vm2")
@@ -98,7 +97,7 @@ def inherited(inventory: Path) -> None:
     release = chosen_release()
     stores = {"snapshot", "backup"} <= release.formats.keys()
     recreate(inventory)
-    lab(inventory, "ssh", HOME, SERVER)
+    lab_py(inventory, "ssh", HOME, SERVER)
     with released_playbooks(inventory) as old:
         old("site")
         with Cluster(inventory, group="none") as cluster:

@@ -16,8 +16,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from _harness import expect, main, play, recreate, succeed, wait
-from cluster import Cluster
+from tests.lab.harness.basics import expect, main, play, recreate, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 MIB = 1024**2
 DAY = 86400

@@ -20,9 +20,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from _harness import ROOT, expect, expect_no_change, lab, main, succeed, wait
-from cluster import Cluster
 from host import ssh_command
+
+from tests.lab.harness.basics import ROOT, expect, expect_no_change, lab_py, main, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 VM, ARBITER = "idle", "arbiter"
 LONG = 600
@@ -121,9 +122,9 @@ class Rooms(Cluster):
 
 def pair(inventory: Path) -> None:
     """Two servers and a witness become a cluster."""
-    lab(inventory, "down")
+    lab_py(inventory, "down")
     small = two_servers(inventory)
-    lab(small, "up")
+    lab_py(small, "up")
     since = time.monotonic()
     succeed(small, "site")
     seconds = time.monotonic() - since
@@ -146,7 +147,7 @@ def each_lost(inventory: Path) -> None:
 
 def grown(inventory: Path) -> None:
     """Each room gets a second node, and Ceph learns the rooms."""
-    lab(inventory, "up")
+    lab_py(inventory, "up")
     with Rooms(inventory) as cluster, cluster.writing(cluster.home()):
         process = cluster.sampler.pids(VM)
         succeed(inventory, "site")

@@ -21,9 +21,21 @@ import drift
 import rooms
 import sampler
 import yaml
-from _harness import HALTING, ROOT, SEABIOS, expect, expect_no_change, main, play, recreate, succeed, wait
-from machines import Machines
 from rooms import LONG, Rooms, ceph
+
+from tests.lab.harness.basics import (
+    HALTING,
+    ROOT,
+    SEABIOS,
+    expect,
+    expect_no_change,
+    main,
+    play,
+    recreate,
+    succeed,
+    wait,
+)
+from tests.lab.harness.machines import Machines
 
 HOSTS = ROOT / "build/years/second/hosts"
 # The node that writes records, and the one that stands for the handbook's node2.

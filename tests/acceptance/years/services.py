@@ -17,8 +17,9 @@ from itertools import pairwise
 from pathlib import Path
 
 import yaml
-from _harness import expect, expect_no_change, lab, main, play, recreate, succeed, wait
-from cluster import Cluster
+
+from tests.lab.harness.basics import expect, expect_no_change, lab_py, main, play, recreate, succeed, wait
+from tests.lab.harness.cluster import Cluster
 
 ADDRESS, HERE, GUEST, LONG = "10.112.0.20", "node1", "guest", 600
 S3 = "cd photos && s3cmd -c s3cfg"
@@ -231,7 +232,7 @@ def fenced(inventory: Path) -> None:
     """The serving node loses its storage, and can't be switched off. It must let go of the address itself."""
     with Clients(inventory) as cluster:
         cluster.kill_bmc("node3")
-        figure = survive(cluster, "node3", lambda: lab(inventory, "cut", "node3", "--network", "storage"))
+        figure = survive(cluster, "node3", lambda: lab_py(inventory, "cut", "node3", "--network", "storage"))
     print(figure)
 
 

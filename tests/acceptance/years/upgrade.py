@@ -15,11 +15,22 @@ import subprocess
 import time
 from pathlib import Path
 
-from _harness import Failure, expect, expect_no_change, lab, main, play, recreate, start, succeed, wait
-from cluster import Cluster
 from release import released_playbooks
 from years import witnessed
 
+from tests.lab.harness.basics import (
+    Failure,
+    expect,
+    expect_no_change,
+    lab_py,
+    main,
+    play,
+    recreate,
+    start,
+    succeed,
+    wait,
+)
+from tests.lab.harness.cluster import Cluster
 from tests.unit.last_release import chosen_release
 
 LONG = 1800
@@ -37,7 +48,7 @@ def releases(cluster: Cluster) -> list[str]:
 
 def released(inventory: Path) -> None:
     """The last release builds a cluster on Debian 12."""
-    lab(inventory, "guest-image")
+    lab_py(inventory, "guest-image")
     recreate(inventory)
     with released_playbooks(inventory) as old:
         old("site", "-e", OLD_VARIABLES)
@@ -101,7 +112,7 @@ def back(inventory: Path) -> None:
         succeed(inventory, "drain", "-e", f"node={first}")
         cluster.on(first, "systemctl poweroff")
         cluster.wait_off(first)
-        lab(inventory, "reinstall", first)
+        lab_py(inventory, "reinstall", first)
         succeed(inventory, "replace_node", "-e", f"node={first}")
         expect(set(releases(cluster)) == {"12"}, "not all nodes run Debian 12")
         figures.append(f"{(time.monotonic() - since) / 60:.0f} min")

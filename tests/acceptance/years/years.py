@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from _harness import expect, wait
-from cluster import Cluster
+from tests.lab.harness.basics import expect, wait
+from tests.lab.harness.cluster import Cluster
 
 # Seconds between two records. At the usual rate, emulated guests leave dpkg little of two processors.
 PERIOD = 1.0

@@ -8,13 +8,14 @@ import subprocess
 from pathlib import Path
 
 import pytest
-import witness
-from acks import Ack, Acks, lost
-from locks import Owner, returned
 from run import ACTIONS
-from sampler import Qemu, Sampler, Sighting, first_elsewhere, ran_twice
 from scenarios import SCENARIOS
-from witness import Record
+
+from tests.lab.harness import witness
+from tests.lab.harness.acks import Ack, Acks, lost
+from tests.lab.harness.locks import Owner, returned
+from tests.lab.harness.sampler import Qemu, Sampler, Sighting, first_elsewhere, ran_twice
+from tests.lab.harness.witness import Record
 
 A, B = frozenset({"a"}), frozenset({"b"})
 BOTH, NONE = A | B, frozenset[str]()

@@ -5,7 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from _harness import expect, main, play, report
+
+from tests.lab.harness.basics import expect, main, play, report
 
 PLAYBOOK = """
 - hosts: localhost

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import leaks
+from tests.lab.harness import leaks
 
 NODES = ["node1"]
 PLACES = [*(f"{what} of node1" for what in leaks.SEARCHES), "a process"]

@@ -1,7 +1,4 @@
-"""What all tests on a lab share: expectations, waits, playbooks, commands of the lab, and their command line.
-
-Importing it makes the lab and the collection importable; the underscore sorts it before them.
-"""
+"""What all tests on a lab share: expectations, waits, playbooks, and commands of the lab."""
 
 from __future__ import annotations
 
@@ -19,8 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "lab"), str(ROOT / "collections")]
+from tests.lab.harness import ROOT
+
 POLL_SECONDS = 0.25
 # In SeaBIOS, the timers of 200 emulated VMs take 1.4 of two cores. This command prints a firmware that disables
 # interrupts, lets the timer run out, and halts.
@@ -31,7 +28,7 @@ HALTING = rf"printf '%{256 * 1024 - 16}s\372\260\060\346\103\346\100\346\100\364
 Outcome = tuple[str, list[str]]
 
 
-class Failure(Exception):
+class Failure(AssertionError):
     """Something that was expected did not happen; one sentence."""
 
 
@@ -50,7 +47,7 @@ def wait(what: Callable[[], list[str]], seconds: float) -> float:
     return time.monotonic() - start
 
 
-def lab(inventory: Path, verb: str, *words: str, check: bool = True) -> str:
+def lab_py(inventory: Path, verb: str, *words: str, check: bool = True) -> str:
     """Run a command of lab.py and return its output."""
     line = (sys.executable, "lab/lab.py", verb, "-i", str(inventory), *words)
     done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=False)
@@ -60,8 +57,8 @@ def lab(inventory: Path, verb: str, *words: str, check: bool = True) -> str:
 
 def recreate(inventory: Path) -> None:
     """Replace the lab with a new one."""
-    lab(inventory, "down")
-    lab(inventory, "up")
+    lab_py(inventory, "down", "--keep-snapshots")
+    lab_py(inventory, "up")
 
 
 @contextmanager

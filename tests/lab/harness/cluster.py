@@ -15,17 +15,16 @@ from pathlib import Path
 from typing import Any, Self
 from xml.etree import ElementTree
 
-import witness
-from _harness import ROOT, Failure, expect, wait
-from acks import PORT, Acks, lost
 from host import read_inventory, ssh_command
-from locks import Locks
 from network import IN
 from plan import group_hosts
-from sampler import Sampler
-from scenarios import FAST_CLOCK, SLOW_DISK
 
 from lab import Lab
+from tests.lab.harness import witness
+from tests.lab.harness.acks import PORT, Acks, lost
+from tests.lab.harness.basics import ROOT, Failure, expect, wait
+from tests.lab.harness.locks import Locks
+from tests.lab.harness.sampler import Sampler
 
 COMMAND_SECONDS = 30.0
 OFF_SECONDS = 300.0
@@ -55,6 +54,8 @@ BLOCK = 4096
 # How long a monitor hangs, and the pause before the next one.
 PAUSE_SECONDS = 2.0
 CALM_SECONDS = 6.0
+# While these files exist on a node after `rig_monitors`, its monitor has a fast clock or a slow disk (monitor.c).
+FAST_CLOCK, SLOW_DISK = "/run/ceph/fast", "/run/ceph/slow"
 RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
 RIG_LIBRARY = "/usr/local/lib/monitor.so"
 RIG_SOURCE = Path(__file__).parent / "files/monitor.c"
@@ -413,7 +414,7 @@ class Cluster:
 
     def logs(self, name: str, since: float) -> None:
         """Save the nodes' journals since a time (time.time) under the name of a fault."""
-        directory = ROOT / "build/faults" / name
+        directory = ROOT / "build/journals" / name
         directory.mkdir(parents=True, exist_ok=True)
         for node in self.nodes:
             journal = self.on(node, f"journalctl -o short-precise --since=@{since:.0f}").stdout

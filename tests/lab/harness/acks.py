@@ -9,7 +9,7 @@ import time
 from collections import defaultdict
 from typing import NamedTuple
 
-from witness import SIZE, Record, unpack
+from tests.lab.harness.witness import SIZE, Record, unpack
 
 PORT = 6220
 

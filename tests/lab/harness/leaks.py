@@ -25,8 +25,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from _harness import ROOT
-from machines import Machines
+from tests.lab.harness.basics import ROOT
+from tests.lab.harness.machines import Machines
 
 SHORTEST = 8
 # Short pieces are also found in lines that were wrapped or cut off.
