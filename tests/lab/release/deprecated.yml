@@ -1,5 +1,5 @@
 ---
-# What a user of 0.1 could have written. release.py runs it with -e vms=vm1 -e to=NODE.
+# What a user of 0.1 could have written. test_release.py runs it with -e vms=vm1 -e to=NODE.
 - name: Migrate a VM
   ansible.builtin.import_playbook: cairn.hci.migrate
 
