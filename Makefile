@@ -153,10 +153,8 @@ sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest 
 molecule: venv ## install a cluster on a separate lab, check idempotence, and verify it
 	$(LIMITED) molecule test
 
-last-release: export LAB_PACKAGES ?= roles
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
-	$(LINES_OF) --years tests/acceptance/years/labs 341 || { tail -n 100 build/field/341.log; exit 1; }
-	$(LAB) down -i tests/acceptance/years/labs/release
+	env -u CAIRN_FIGURES pytest tests/lab/release --only 341
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 test-passthrough: venv ## test storage VMs on three emulated nodes
