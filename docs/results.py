@@ -4,7 +4,7 @@
     python docs/results.py collect                # move those files to docs/results, from which the page is made
 
 The programs of a suite append each figure as a line of JSON to the file that CAIRN_FIGURES names; see `record` in
-tests/faults/_harness.py.
+tests/lab/harness/basics.py. The JUnit files in build/results/SUITE say how its tests have ended.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from __future__ import annotations
 import json
 import os
 import platform
+import shutil
 import signal
 import subprocess
 import sys
@@ -19,6 +20,7 @@ import tempfile
 import time
 from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parent.parent
 KEPT, FRESH = ROOT / "docs/results", ROOT / "build/results"
@@ -30,6 +32,7 @@ them, and [Limits](limits.md) what has not been tested. The nodes share the core
 emulated, so real servers differ. Compare figures only within one suite: the speed of such machines varies by a factor
 of three.
 """
+ENDINGS = {"failure": "failed", "error": "failed", "skipped": "skipped"}
 Object = dict[str, Any]
 
 
@@ -41,8 +44,22 @@ def machine() -> str:
     return f"{os.cpu_count()} cores, {memory:.0f} GiB, {'KVM' if kvm else 'no KVM'}, {system}"
 
 
+def tests_in(folder: Path) -> list[Object]:
+    """Return the name, result and seconds of each test in a folder's JUnit files."""
+    cases = [case for path in sorted(folder.glob("*.xml")) for case in ElementTree.parse(path).iter("testcase")]
+    return [
+        {
+            "name": case.get("name"),
+            "result": next((ENDINGS[part.tag] for part in case if part.tag in ENDINGS), "passed"),
+            "seconds": round(float(case.get("time", 0))),
+        }
+        for case in cases
+    ]
+
+
 def run(suite: str, command: list[str]) -> int:
     """Run a suite, and record its result unless it was interrupted. Return its exit status."""
+    shutil.rmtree(FRESH / suite, ignore_errors=True)
     with tempfile.NamedTemporaryFile("r", encoding="utf-8") as figures:
         start = time.monotonic()
         with subprocess.Popen(command, env=os.environ | {"CAIRN_FIGURES": figures.name}, close_fds=False) as process:
@@ -52,8 +69,10 @@ def run(suite: str, command: list[str]) -> int:
             status = process.wait()
         found = [json.loads(line) for line in figures]
     if not interrupts:
-        result = "failed" if status else "passed"
+        tests = tests_in(FRESH / suite)
+        result = "failed" if status else "was skipped" if {one["result"] for one in tests} == {"skipped"} else "passed"
         record = {"machine": machine(), "result": result, "seconds": round(time.monotonic() - start), "figures": found}
+        record |= {"tests": tests} if tests else {}
         FRESH.mkdir(parents=True, exist_ok=True)
         (FRESH / f"{suite}.json").write_text(json.dumps(record, indent=1) + "\n", encoding="utf-8")
     return status
@@ -77,6 +96,9 @@ def section(suite: str, record: Object) -> str:
     seconds = record.get("seconds")
     took = "" if not seconds else f" in {seconds} s" if seconds < 180 else f" in {round(seconds / 60)} min"
     parts = [f"## {suite}\n", f"`make {suite}` {record['result']}{took}. Machine: {record['machine']}.\n"]
+    if tests := record.get("tests"):
+        others = [f"`{one['name']}` {one['result']}" for one in tests if one["result"] != "passed"]
+        parts.append("; ".join([f"{len(tests) - len(others)} of {len(tests)} tests on a lab passed", *others]) + ".\n")
     if record["figures"]:
         rows = ["| figure | value | target | note |", "|---|---|---|---|", *map(row, record["figures"])]
         parts.append("\n".join(rows) + "\n")

@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Sequence
 from itertools import groupby
 from pathlib import Path
+from typing import Any
 
 import guest_image
 import host
@@ -27,15 +28,23 @@ from qemu import QemuDriver
 DRIVERS: dict[str, type[Driver]] = {"container": ContainerDriver, "qemu": QemuDriver}
 
 
+def read_settings(inventory: Path) -> dict[str, Any]:
+    """Read an inventory, whose ``lab_environment`` has the defaults of the lab's environment variables."""
+    listed = host.read_inventory(inventory)
+    for name, value in planning.setting(listed, "lab_environment", {}).items():
+        os.environ.setdefault(name, str(value))
+    return listed
+
+
 class Lab:
     """The lab of one inventory."""
 
     def __init__(self, inventory: Path) -> None:
         host.require()
         self.inventory = inventory.resolve()
+        listed = read_settings(self.inventory)
         disks = int(os.environ.get("LAB_OSDS", "1"))
-        listed = host.read_inventory(self.inventory)
-        name = os.environ.get("LAB_NAME") or planning.given_name(listed) or str(self.inventory)
+        name = os.environ.get("LAB_NAME") or str(planning.setting(listed, "lab_name", self.inventory))
         prefix = int(os.environ.get("LAB_PREFIX", "24"))
         self.plan: Plan = planning.build(listed, name, disks, prefix)
         self.state = host.CACHE / "labs" / self.plan.lab_id

@@ -115,10 +115,10 @@ def lab_id(name: str) -> str:
     return hashlib.sha256(name.encode()).hexdigest()[:6]
 
 
-def given_name(inventory: dict[str, Any]) -> str:
-    """Return the ``lab_name`` of an inventory's hosts, by which its copies mean the same lab; empty if none has one."""
+def setting(inventory: dict[str, Any], name: str, default: Any) -> Any:
+    """Return a variable that concerns the whole lab, from the first host that has it."""
     hosts = inventory.get("_meta", {}).get("hostvars", {}).values()
-    return next((str(variables["lab_name"]) for variables in hosts if "lab_name" in variables), "")
+    return next((variables[name] for variables in hosts if name in variables), default)
 
 
 def group_hosts(inventory: dict[str, Any], group: str) -> list[str]:

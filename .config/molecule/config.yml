@@ -1,5 +1,5 @@
 ---
-# For all scenarios. Each creates its own lab from the inventory beside its molecule.yml.
+# For all scenarios. Each creates its own lab from the inventory beside its molecule.yml, and leaves it to the tests in tests/lab.
 prerun: false
 shared_state: false
 dependency:
@@ -11,7 +11,6 @@ driver:
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-    ANSIBLE_ROLES_PATH: ${MOLECULE_PROJECT_DIRECTORY}/tests/integration/targets
   executor:
     args:
       ansible_playbook:
@@ -20,11 +19,5 @@ ansible:
     create: ${MOLECULE_PROJECT_DIRECTORY}/molecule/create.yml
     destroy: ${MOLECULE_PROJECT_DIRECTORY}/molecule/destroy.yml
     converge: ${MOLECULE_PROJECT_DIRECTORY}/playbooks/site.yml
-    side_effect: ${MOLECULE_PROJECT_DIRECTORY}/molecule/side_effect.yml
-verifier:
-  name: testinfra
-  options:
-    ansible-inventory: ${MOLECULE_SCENARIO_DIRECTORY}/hosts
-    force-ansible: true
 scenario:
-  test_sequence: [destroy, create, converge, idempotence, side_effect, verify, destroy]
+  test_sequence: [destroy, create, converge, idempotence]

@@ -13,9 +13,12 @@ import results
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
-MEASURES = (
-    "import sys; from _harness import record; record('a | b', 1234.5, 's', '2 s', 'slow'); sys.exit(int(sys.argv[1]))"
-)
+MEASURES = """
+import sys
+from tests.lab.harness.basics import record
+record("a | b", 1234.5, "s", "2 s", "slow")
+sys.exit(int(sys.argv[1]))
+"""
 
 
 @pytest.mark.parametrize(("status", "word"), [(0, "passed"), (3, "failed")])
@@ -23,7 +26,7 @@ def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, 
     monkeypatch.setattr(results, "KEPT", tmp_path)
     monkeypatch.setattr(results, "FRESH", tmp_path / "fresh")
     monkeypatch.setattr(results.signal, "signal", lambda *_: None)
-    monkeypatch.setenv("PYTHONPATH", str(ROOT / "tests/faults"))
+    monkeypatch.setenv("PYTHONPATH", str(ROOT))
     (tmp_path / "bench-x.json").write_text(json.dumps({"machine": "old", "result": "passed", "figures": []}))
     assert results.run("bench-x", [sys.executable, "-c", MEASURES, str(status)]) == status
     results.collect()
@@ -31,6 +34,28 @@ def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, 
     assert f"`make bench-x` {word}" in page
     assert f"Machine: {results.machine()}." in page
     assert "| a \\| b | 1,234.5 s | 2 s | slow |" in page
+
+
+@pytest.mark.parametrize(
+    ("endings", "status", "sentences"),
+    [
+        (["", "<skipped/>"], 0, ["passed in", "1 of 2 tests on a lab passed; `test_1` skipped."]),
+        (
+            ["<failure/>", "<error/>"],
+            1,
+            ["failed in", "0 of 2 tests on a lab passed; `test_0` failed; `test_1` failed."],
+        ),
+        (["<skipped/>"], 0, ["was skipped in"]),
+    ],
+)
+def test_the_page_names_the_tests_that_did_not_pass(tmp_path, monkeypatch, endings, status, sentences):
+    monkeypatch.setattr(results, "FRESH", tmp_path)
+    monkeypatch.setattr(results.signal, "signal", lambda *_: None)
+    cases = "".join(f'<testcase name="test_{n}" time="1.5">{ending}</testcase>' for n, ending in enumerate(endings))
+    write = f"mkdir {tmp_path}/x && echo '<testsuite>{cases}</testsuite>' > {tmp_path}/x/lab.xml; exit {status}"
+    results.run("x", ["sh", "-c", write])
+    section = results.section("x", json.loads((tmp_path / "x.json").read_text()) | {"seconds": 1})
+    assert [sentence for sentence in sentences if sentence not in section] == []
 
 
 def test_every_suite_has_a_result():

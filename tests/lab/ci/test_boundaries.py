@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import socket
 import ssl
-from collections.abc import Callable
 from contextlib import suppress
 
 import pytest
 
+pytestmark = pytest.mark.lab("default")
 NODES = {"alpha": "10.90.0.11", "beta": "10.90.0.12", "gamma": "10.90.0.13"}
 SSH, LIBVIRT, EXPORTERS = 22, 16514, 9998
 # These would ask for no key: the screens of VMs, the exporters behind their proxy, and libvirt without TLS.
@@ -24,12 +24,12 @@ def is_open(address: str, port: int) -> bool:
 
 
 @pytest.mark.parametrize("node", NODES)
-def test_guests_reach_no_screen_and_no_exporter(node: str) -> None:
+def test_guests_reach_no_screen_and_no_exporter(lab, node):
     assert [port for port in (SSH, *UNGUARDED) if is_open(NODES[node], port)] == [SSH]
 
 
 @pytest.mark.parametrize("port", [LIBVIRT, EXPORTERS])
-def test_a_node_answers_nobody_without_a_certificate(port: int) -> None:
+def test_a_node_answers_nobody_without_a_certificate(lab, port):
     """To a client that it accepts, libvirt sends a byte at once."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
@@ -43,21 +43,21 @@ def test_a_node_answers_nobody_without_a_certificate(port: int) -> None:
         assert connection.recv(1) == b""
 
 
-def test_qemu_is_confined(on: Callable[..., str]) -> None:
-    guests = [(node, vm) for node in NODES for vm in on(node, "virsh --connect qemu:///system list --name").split()]
+def test_qemu_is_confined(host):
+    guests = [(node, vm) for node in NODES for vm in host(node).check_output("virsh list --name").split()]
     assert guests
     for node, vm in guests:
         process = f"/proc/$(cat /run/libvirt/qemu/{vm}.pid)"
-        status = on(node, f"cat {process}/status").splitlines()
+        status = host(node).check_output(f"cat {process}/status").splitlines()
         assert {"CapEff:\t0000000000000000", "Seccomp:\t2"} <= set(status)
         assert not any(line.startswith("Uid:\t0\t") for line in status)
-        assert "spawn=deny" in on(node, f"cat {process}/cmdline")
+        assert "spawn=deny" in host(node).check_output(f"cat {process}/cmdline")
 
 
-def test_the_manager_refuses_an_impostor(on: Callable[..., str]) -> None:
+def test_the_manager_refuses_an_impostor(host):
     def log_in(expected: str) -> str:
         ssh = f"ssh -n -o BatchMode=yes -o HostKeyAlias={NODES[expected]} root@{NODES['alpha']} echo welcome"
-        return on("console", f"runuser -u cairn -- {ssh} 2>&1 || true")
+        return host("console").check_output(f"runuser -u cairn -- {ssh} 2>&1 || true")
 
     assert "welcome" in log_in("alpha")
     assert "Host key verification failed" in log_in("beta")

@@ -1,0 +1,14 @@
+"""`make test` runs these files one after another on the lab that Molecule has built, so each leaves it usable."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.lab.ci.handbook import Reader
+
+
+@pytest.fixture
+def backups(site):
+    """Backups as the first evening sets them up, unless it has run."""
+    if "backup_repository" not in site.tree["nodes"]["vars"]:
+        Reader(site).follow("Back it up", until="vm/backup.yml")

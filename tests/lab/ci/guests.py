@@ -1,0 +1,31 @@
+"""Look into the guests of the lab `default`."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+
+from tests.lab.harness import ROOT
+from tests.lab.harness.basics import wait
+from tests.lab.harness.machines import Machines
+
+BOOT_SECONDS = 300
+SECTOR = 512
+# The cloud-init seed is read-only.
+DISKS = 'for disk in /sys/block/[sv]d*; do [ "$(cat $disk/ro)" = 1 ] || cat $disk/size; done'
+
+
+def expect_as_declared(inventory, vm):
+    """Check that a guest has its name, and the disks of the inventory."""
+    machines = Machines(inventory)
+    wait(lambda: [] if machines.boot(vm) else [f"{vm} does not answer"], BOOT_SECONDS)
+    assert machines.ask(vm, "hostname") == vm
+    own = machines.variables[vm]
+    given = [parse_size(disk["size"]) for disk in own.get("vm_disks", [])]
+    # A VM without vm_disks has one disk, as large as its image.
+    image = ROOT / "build/lab" / own["vm_images"][own["vm_image"]]["path"].rpartition("/")[2]
+    shown = json.loads(subprocess.check_output(["qemu-img", "info", "--output=json", image]))
+    sizes = [int(sectors) * SECTOR for sectors in machines.run(vm, DISKS).split()]
+    assert sorted(sizes) == sorted(given or [shown["virtual-size"]])

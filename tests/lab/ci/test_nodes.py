@@ -1,0 +1,39 @@
+"""What an operator does with nodes on an ordinary day. No guest may notice."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.lab.harness.machines import Machines
+
+pytestmark = pytest.mark.lab("default")
+
+
+def test_a_node_is_drained_and_gets_its_vms_back(lab, site, play, record_property):
+    machines = Machines(lab.inventory)
+
+    def drain_and_return():
+        play("vm/migrate", vms="web1,web2,db1", to="beta")
+        play("drain", node="beta")
+        assert "beta" not in machines.where().values()
+        play("undrain", node="beta")
+        assert machines.where() == dict.fromkeys(machines.guests, "beta")
+        play("balance", apply=True, measure_seconds=0, tolerance=0)
+        assert len(set(machines.where().values())) > 1
+
+    record_property("migrate, drain, undrain and balance", site.undisturbed(drain_and_return))
+
+
+def test_a_report_has_the_vms_and_the_pool(play):
+    shown = play("report")
+    assert "tiny" in shown
+    assert "pool vms" in shown
+
+
+def test_verify_names_a_vm_that_is_missing(site, play):
+    play("verify")
+    site.tree["vms"]["hosts"]["absentee"] = {"vm_image": "tiny"}
+    done = site.play("verify", verify_timeout=0)
+    del site.tree["vms"]["hosts"]["absentee"]
+    assert done.status
+    assert "absentee" in done.text

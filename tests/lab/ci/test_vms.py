@@ -1,0 +1,74 @@
+"""What an operator does with a VM on an ordinary day."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.lab.ci.guests import BOOT_SECONDS
+from tests.lab.harness.basics import wait
+from tests.lab.harness.machines import Machines
+
+pytestmark = pytest.mark.lab("default")
+FOLDER = "/var/tmp/exports"
+TINY = {"ansible_user": "root", "vm_wait": 0}
+
+
+@pytest.fixture
+def machines(lab):
+    return Machines(lab.inventory)
+
+
+def write(machines, vm, word):
+    """Leave a note on a guest's disk."""
+    wait(lambda: [] if machines.boot(vm) else [f"{vm} does not answer"], BOOT_SECONDS)
+    machines.run(vm, f"echo {word} > /data/note && sync")
+
+
+def note(site, vm):
+    """Return the note of a guest, which may be booting and have no address."""
+    return Machines(site.path).inside(vm, "cat /data/note")
+
+
+def test_a_vm_is_stopped_and_started(play, site, machines):
+    write(machines, "web2", "kept")
+    play("vm/power", vms="web2", power="stopped")
+    assert "web2" not in machines.where()
+    play("vm/power", vms="web2", power="running")
+    assert note(site, "web2") == "kept"
+
+
+def test_a_rollback_loses_only_later_writes(play, site, machines):
+    write(machines, "db1", "before")
+    assert "were not frozen" not in play("vm/snapshot", vms="db1", snapshot="monday")
+    write(machines, "db1", "after")
+    assert "monday" in play("vm/snapshots", vms="db1")
+    play("vm/rollback", vm="db1", snapshot="monday")
+    assert note(site, "db1") == "before"
+    play("vm/remove_snapshot", vm="db1", snapshot="monday")
+    assert "monday" not in machines.run("alpha", "rbd snap ls vms/db1.disk0").split()
+
+
+def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
+    """A restored VM, a renamed clone and an imported one; they are removed together, to save runs of site.yml."""
+    hosts = site.tree["vms"]["hosts"]
+    write(machines, "web1", "saved")
+    play("vm/backup", vms="web1")
+    write(machines, "web1", "cloned")
+    play("vm/clone", vm="web1", new_name="twin")
+    site.adopt()
+    write(machines, "web1", "exported")
+    play("vm/export", vm="web1", to=f"beta:{FOLDER}")
+    play("vm/restore", vm="web1", new_name="again", connected=False)
+    site.adopt()
+    play("vm/import", vm="arrived", source=f"beta:{FOLDER}/web1.ova", network="lan")
+    site.adopt()
+    hosts["sibling"] = hosts.pop("twin")
+    play("vm/rename", vm="twin", new_name="sibling")
+    wanted = {"again": "saved", "sibling": "cloned", "arrived": "exported"}
+    assert {vm: note(site, vm) for vm in wanted} == wanted
+    for vm in wanted:
+        hosts[vm] |= {"vm_state": "absent", "vm_delete_disks": True}
+    play("site", "--tags", "vm,backup")
+    for vm in wanted:
+        del hosts[vm]
+    assert set(machines.where()) == {"web1", "web2", "db1"}
