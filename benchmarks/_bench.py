@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 # Benchmarks import these, but a script only finds modules in its own directory.
-sys.path.extend(str(Path(__file__).resolve().parents[1] / one) for one in (".", "collections", "lab", "tests/faults"))
+sys.path.extend(str(Path(__file__).resolve().parents[1] / one) for one in (".", "collections", "lab"))
 from tests.lab.harness.basics import record
 
 ROOT = Path(__file__).resolve().parents[1]

@@ -2,7 +2,7 @@
 
     python benchmarks/failover.py [--runs 20] [--only ours|baseline]
 
-Needs a converged lab (INVENTORY). Each run is a fault of tests/faults with all its checks. For the baseline, the lab is
+Needs a converged lab (INVENTORY). Each run is a fault of test-faults with all its checks. For the baseline, the lab is
 then recreated with the defaults of Pacemaker, VirtualDomain and Ceph (_defaults.py), and left like that. Writes to
 build/bench: failover.json has the figures, failover.svg is a picture of the medians, and failover-ours.json and
 failover-baseline.json have the single runs.
@@ -22,11 +22,11 @@ from pathlib import Path
 from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
 from _defaults import install
 from _timeline import EVENTS, svg
-from run import Trial, play, row
-from scenarios import SCENARIOS
 
 from tests.lab.harness.basics import recreate
 from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.scenarios import SCENARIOS
+from tests.lab.harness.trial import Trial, play, row
 
 FAULTS = {scenario.name: scenario for scenario in SCENARIOS if scenario.name in ("killed", "cut")}
 WITHIN_SECONDS = 300.0
@@ -79,6 +79,13 @@ def events(cluster: Cluster, trial: Trial) -> dict[str, float]:
     return found
 
 
+def save_journals(cluster: Cluster, trial: Trial) -> None:
+    """Save the nodes' journals since the fault."""
+    for node in cluster.nodes:
+        journal = cluster.on(node, f"journalctl -o short-precise --since=@{trial.clock:.0f}").stdout
+        kept(f"{trial.scenario.name}-{node}").with_suffix(".log").write_bytes(journal)
+
+
 def trials(cluster: Cluster, kind: str, count: int) -> None:
     """Run the faults in turn, and save all results after each run."""
     found: dict[str, list[Object]] = {name: [] for name in FAULTS}
@@ -86,6 +93,8 @@ def trials(cluster: Cluster, kind: str, count: int) -> None:
         for name, scenario in FAULTS.items():
             trial = play(cluster, dataclasses.replace(scenario, within=WITHIN_SECONDS))
             print(f"{number + 1:2} {row(trial)}", file=sys.stderr, flush=True)
+            if trial.wrong:
+                save_journals(cluster, trial)
             result: Object = {"elsewhere": max(trial.moved, default=None), "stall": trial.stall, "wrong": trial.wrong}
             found[name].append(result | {"events": events(cluster, trial)})
             kept(kind).write_text(json.dumps(found, indent=1) + "\n")

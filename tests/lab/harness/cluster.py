@@ -1,16 +1,15 @@
-"""The cluster under test: its nodes and guests, its state, and the actions of the scenarios."""
+"""The cluster under test: its nodes and guests, its state, and its power and cables."""
 
 from __future__ import annotations
 
 import json
 import os
 import shlex
-import signal
 import subprocess
 import sys
-import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, Self
 from xml.etree import ElementTree
@@ -28,11 +27,6 @@ from tests.lab.harness.sampler import Sampler
 
 COMMAND_SECONDS = 30.0
 OFF_SECONDS = 300.0
-ON_SECONDS = 120.0
-# Longer than the VMs wait for an IPMI BMC, shorter than its own timeout.
-SLOW_SECONDS = 15.0
-ASKED_SECONDS = 90.0
-ELECTED_SECONDS = 120.0
 SSH_SECONDS = 600.0
 SSH_FAILED = 255  # ssh's exit status if it can't connect
 FILE = "/var/lib/witness"
@@ -51,20 +45,6 @@ Restart=always
 WantedBy=sysinit.target
 """
 BLOCK = 4096
-# How long a monitor hangs, and the pause before the next one.
-PAUSE_SECONDS = 2.0
-CALM_SECONDS = 6.0
-# While these files exist on a node after `rig_monitors`, its monitor has a fast clock or a slow disk (monitor.c).
-FAST_CLOCK, SLOW_DISK = "/run/ceph/fast", "/run/ceph/slow"
-RIG_UNIT = "/run/systemd/system/ceph-mon@.service.d"
-RIG_LIBRARY = "/usr/local/lib/monitor.so"
-RIG_SOURCE = Path(__file__).parent / "files/monitor.c"
-# A resource agent that can't stop while its file exists, which is until the node is rebooted.
-STUCK = "/run/stuck"
-STUCK_AGENT = f"#!/bin/sh\ncase $1 in monitor) [ -e {STUCK} ] || exit 7 ;; stop) [ ! -e {STUCK} ] ;; esac\n"
-STUCK_RESOURCE = """<primitive id="stuck" class="ocf" provider="test" type="stuck"><meta_attributes id="stuck-meta">
-<nvpair id="stuck-role" name="target-role" value="Stopped"/></meta_attributes></primitive>"""
-RESTART_MONITOR = "systemctl daemon-reload && systemctl restart ceph-mon@$(hostname)"
 
 
 def benchmark(name: str, inventory: Path) -> dict[str, float]:
@@ -94,7 +74,8 @@ class Cluster:
         self.locks = Locks({name: self._ssh(name) for name in self.nodes}, list(self.guests), slow)
         self.checked = dict.fromkeys(self.guests, 1)
         self.addresses = {address: name for name in self.nodes for address in self._addresses(name)}
-        self.line: subprocess.Popen[bytes] | None = None
+        # What ends the faults that would outlast a test.
+        self.repairs = ExitStack()
         self.pacemaker = self.succeeds(next(iter(self.nodes)), "systemctl is-active pacemaker")
 
     def __enter__(self) -> Self:
@@ -103,7 +84,7 @@ class Cluster:
 
     def __exit__(self, *_exception: object) -> None:
         """Stop watching, and restore the network's quality."""
-        self.better()
+        self.repairs.close()
         for watcher in (self.locks, self.sampler, self.acks):
             watcher.close()
 
@@ -289,133 +270,23 @@ class Cluster:
         """Cut the power of the nodes' BMCs."""
         self.lab.driver.kill_bmc([self.nodes[name] for name in names])
 
-    def slow_bmc(self, *names: str) -> None:
-        """Make the nodes' BMCs answer SLOW_SECONDS after switching the node."""
-        for name in names:
-            self.lab.driver.delay_bmc(self.nodes[name], SLOW_SECONDS)
-
-    def fail_stop(self, *names: str) -> None:
-        """Let a resource fail to stop on these nodes at once, for which Pacemaker fences them."""
-        install = f"install -D /dev/stdin /usr/lib/ocf/resource.d/test/stuck && touch {STUCK}"
-        for name in names:
-            self.on(name, install, stdin=STUCK_AGENT.encode())
-        self.ask(f"cibadmin --create --scope resources --xml-text '{STUCK_RESOURCE}'")
-
-    def wait_unstuck(self, *names: str) -> None:
-        """Wait until the cluster has rebooted nodes after `fail_stop`, and remove the resource."""
-        check = f"test ! -e {STUCK} && crm_node --quorum | grep -q 1"
-        wait(lambda: [f"{name} is not back" for name in names if not self.succeeds(name, check)], OFF_SECONDS)
-        self.ask(f"cibadmin --delete --xml-text '{STUCK_RESOURCE}'")
-
-    def pause_monitors(self, *names: str) -> None:
-        """Suspend the nodes' monitors for a while, one after another."""
-        for name in names:
-            self.on(name, f"pkill -STOP -x ceph-mon; sleep {PAUSE_SECONDS}; pkill -CONT -x ceph-mon")
-            time.sleep(CALM_SECONDS)
-
-    def rig_monitors(self, *names: str) -> None:
-        """Restart the nodes' monitors with a clock that can be made fast, and a disk that can be made slow."""
-        with tempfile.TemporaryDirectory() as directory:
-            built = Path(directory, "monitor.so")
-            switches = (f'-DFAST="{FAST_CLOCK}"', f'-DSLOW="{SLOW_DISK}"')
-            subprocess.run(("gcc", "-shared", "-fPIC", "-O2", *switches, "-o", built, RIG_SOURCE), check=True)
-            library = built.read_bytes()
-        text = f"[Service]\\nEnvironment=LD_PRELOAD={RIG_LIBRARY}\\n"
-        for name in names:
-            self.on(name, f"cat > {RIG_LIBRARY}", stdin=library)
-            self.on(name, f"mkdir -p {RIG_UNIT} && printf '{text}' > {RIG_UNIT}/rig.conf && {RESTART_MONITOR}")
-            self._wait_monitor(name)
-
-    def slow_monitors(self, *names: str) -> None:
-        """Make the disks of rigged monitors slow, and start an election. They must get a change through in time."""
-        for name in names:
-            self.on(name, f"touch {SLOW_DISK}")
-        self.on(names[0], "ceph daemon mon.$(hostname) quorum enter")
-        change = "timeout 25 ceph config-key set slow yes && timeout 25 ceph config-key rm slow"
-        stuck = ["the monitors have no lasting quorum"]
-        wait(lambda: stuck if self.on(names[0], change, seconds=60).returncode else [], ELECTED_SECONDS)
-
-    def real_monitors(self, *names: str) -> None:
-        """Restart the nodes' monitors with the real clock and disk."""
-        for name in names:
-            self.on(name, f"rm -f {RIG_UNIT}/rig.conf {FAST_CLOCK} {SLOW_DISK}")
-        for name in names:
-            self.on(name, RESTART_MONITOR)
-            self._wait_monitor(name)
-
-    def _wait_monitor(self, name: str) -> None:
-        """Wait until a node's monitor is back in the quorum."""
-        command = "ceph daemon mon.$(hostname) mon_status"
-
-        def out() -> list[str]:
-            state = json.loads(self.on(name, command).stdout or "{}").get("state")
-            return [] if state in {"leader", "peon"} else [f"the monitor of {name} is not in the quorum"]
-
-        wait(out, SSH_SECONDS)
-
     def cable(self, how: str, names: tuple[str, ...], segments: set[str] | None = None) -> None:
         """Unplug, silence or plug in cables of nodes."""
         for name in names:
             self.lab.driver.connect(self.nodes[name], segments or set(self.lab.plan.segments), how)
 
-    def worsen(self, names: tuple[str, ...], delay: float, loss: float) -> None:
-        """Delay packets between nodes by `delay` seconds, and drop the share `loss` of them."""
-        links = [
-            nic["link"]
-            for name in names
-            for nic in json.loads((self.lab.driver.directory(self.nodes[name]) / "node.json").read_text())["nics"]
-        ]
-        # Each packet passes two links.
-        words = [str(delay / 2), str(loss / 2), *links]
-        program = [sys.executable, str(Path(__file__).with_name("bad_line.py")), *words]
-        self.line = subprocess.Popen(program, stdout=subprocess.PIPE)
-        if not self.line.stdout or not self.line.stdout.readline():
-            raise Failure("bad_line.py did not start")
-
-    def better(self) -> None:
-        """Restore the network's quality."""
-        if self.line:
-            self.line.terminate()
-            self.line.wait()
-            self.line = None
-
     def start(self, *names: str) -> None:
         """Start nodes and their BMCs, and wait for SSH."""
         self.lab.start([self.nodes[name] for name in names])
 
-    def kill_qemu(self, guest: str) -> None:
-        """Kill the QEMU process of a guest."""
-        for pid in self.sampler.pids(guest):
-            os.kill(pid, signal.SIGKILL)
-
     def heal(self) -> None:
         """Plug in all cables, start all nodes, and end all delays."""
-        self.better()
+        self.repairs.close()
         for node in self.nodes.values():
             self.lab.driver.delay_bmc(node, 0)
         self.cable(IN, tuple(self.nodes))
         self.start(*self.nodes)
 
-    def wait_on(self, *names: str) -> None:
-        """Wait until the cluster has powered on nodes whose BMCs are slow."""
-        again = self.lab.driver.switched_on
-        wait(lambda: [f"{name} is not powered on again" for name in names if not again(self.nodes[name])], ON_SECONDS)
-
     def wait_off(self, *names: str) -> None:
         """Wait until nodes have shut down."""
         wait(lambda: [f"{name} is still on" for name in names if name not in self.off()], OFF_SECONDS)
-
-    def wait_asked(self, name: str) -> None:
-        """Wait until another node runs its monitor action on a node's BMC, which it does every minute."""
-        others = [other for other in self.nodes if other != name]
-        asks = f"pgrep -f '^/usr/bin/ipmitool .* -p {self.nodes[name].bmc.port} '"
-        unasked = [f"no node monitors the BMC of {name}"]
-        wait(lambda: [] if any(self.succeeds(other, asks) for other in others) else unasked, ASKED_SECONDS)
-
-    def logs(self, name: str, since: float) -> None:
-        """Save the nodes' journals since a time (time.time) under the name of a fault."""
-        directory = ROOT / "build/journals" / name
-        directory.mkdir(parents=True, exist_ok=True)
-        for node in self.nodes:
-            journal = self.on(node, f"journalctl -o short-precise --since=@{since:.0f}").stdout
-            (directory / f"{node}.log").write_bytes(journal)

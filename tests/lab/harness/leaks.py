@@ -1,12 +1,7 @@
-"""Check that no secret of a cluster leaks into logs, process lists, diffs, fact caches or world-readable files.
+"""Search for a cluster's secrets in logs, process lists, texts and world-readable files.
 
-    python tests/faults/leaks.py INVENTORY [PLAYBOOK...]
-
-INVENTORY must be a lab's, and its passwords must occur nowhere else. The playbooks (default: site.yml) run with -vvv
-and --diff, while this program records all command lines on this machine, including the lab's containers. Then it reads
-the secrets from where they are stored, and searches for them line by line and in base64. It also searches for those
-from before the run, which a playbook may have replaced. It prints a table of the leaks. The exit status is 1 if there
-are any, or if a search misses the bait that was laid for it.
+The secrets are read from where they are stored, and searched for line by line and in base64. The passwords of the
+inventory must occur nowhere else.
 """
 
 from __future__ import annotations
@@ -16,16 +11,11 @@ import json
 import os
 import socket
 import struct
-import subprocess
-import sys
-import tempfile
 import threading
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import Any
 
-from tests.lab.harness.basics import ROOT
 from tests.lab.harness.machines import Machines
 
 SHORTEST = 8
@@ -157,19 +147,6 @@ def commands() -> Iterator[set[str]]:
             thread.join()
 
 
-def play(inventory: Path, playbook: str) -> dict[str, str]:
-    """Run a playbook; return its output and the facts that it caches on the controller."""
-    with tempfile.TemporaryDirectory() as cache:
-        environment = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": cache}
-        command = ["ansible-playbook", "-vvv", "--diff", "-i", str(inventory), playbook]
-        done = subprocess.run(
-            command, cwd=ROOT, env=os.environ | environment, capture_output=True, text=True, check=False
-        )
-        facts = "".join(path.read_text(encoding="utf-8") for path in Path(cache).iterdir())
-    print(f"{playbook} ended with {done.returncode}", flush=True)
-    return {f"the output of {playbook}": done.stdout + done.stderr, f"the facts of {playbook}": facts}
-
-
 def processes(seen: Iterable[str]) -> list[tuple[str, str]]:
     """Return commands with their names in the table; a list, because many have the same name."""
     return [(f"a process: {command[:60]}", command) for command in seen]
@@ -186,27 +163,3 @@ def leaks(found: set[tuple[str, str]], nodes: list[str]) -> set[tuple[str, str]]
     baits = [where for whose, where in found if whose == BAIT]
     blind = {place for place in places if not any(where.startswith(place) for where in baits)}
     return {one for one in found if one[0] != BAIT} | {("the search missed the bait", place) for place in blind}
-
-
-def main(inventory: Path, playbooks: list[str]) -> int:
-    """Run the playbooks, search everywhere and print the table."""
-    lab, bait, texts = Lab(inventory), os.urandom(16).hex(), list[tuple[str, str]]()
-    known = lab.secrets()
-    with commands() as seen:
-        for playbook in playbooks:
-            texts += play(inventory, playbook).items()
-        for node in lab.nodes:
-            lab.ask(node, LAY.format(bait))
-    known |= lab.secrets() | {bait: BAIT}
-    texts += processes(seen)
-    found = leaks(lab.search(known) | betrayed(texts, known), lab.nodes)
-    for node in lab.nodes:
-        lab.ask(node, CLEAR)
-    for whose, where in sorted(found):
-        print(f"{whose:45} {where}")
-    print(f"{len(set(known.values())) - 1} secrets, {len(seen)} commands, {len(found)} leaks")
-    return bool(found)
-
-
-if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve(), sys.argv[2:] or ["playbooks/site.yml"]))

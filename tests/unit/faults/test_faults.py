@@ -8,13 +8,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from run import ACTIONS
-from scenarios import SCENARIOS
 
 from tests.lab.harness import witness
 from tests.lab.harness.acks import Ack, Acks, lost
 from tests.lab.harness.locks import Owner, returned
 from tests.lab.harness.sampler import Qemu, Sampler, Sighting, first_elsewhere, ran_twice
+from tests.lab.harness.scenarios import SCENARIOS
 from tests.lab.harness.witness import Record
 
 A, B = frozenset({"a"}), frozenset({"b"})
@@ -125,9 +124,9 @@ def test_a_lock_does_not_return(clients: list[str], wrong: int) -> None:
     assert len(returned([Owner(float(time), client) for time, client in enumerate(clients)], 0)) == wrong
 
 
-def test_every_step_is_an_action() -> None:
+def test_every_step_is_a_function_and_every_fault_has_its_own_name() -> None:
     steps = [step for scenario in SCENARIOS for step in scenario.before + scenario.fault + scenario.heal]
-    assert {step[0] for step in steps} <= ACTIONS.keys()
+    assert [step for step in steps if not callable(step[0])] == []
     assert len({scenario.name for scenario in SCENARIOS}) == len(SCENARIOS)
 
 

@@ -1,21 +1,8 @@
-"""Change by hand, on one node, what site.yml manages, and check that the next run repairs all of it.
-
-    python tests/faults/drift.py INVENTORY
-
-The lab is converged, and is so again afterwards.
-"""
+"""Changes by hand to what site.yml manages on a node."""
 
 from __future__ import annotations
 
-import sys
-import time
-from pathlib import Path
 from typing import NamedTuple
-
-from edited import Site
-
-from tests.lab.harness.basics import Failure
-from tests.lab.harness.cluster import Cluster
 
 FIRST_UUID = "virsh secret-list | awk '/ceph/ {print $1; exit}'"
 
@@ -68,35 +55,3 @@ DRIFTS = (
         "test $(stat -c %U /var/lib/ceph/crash/posted) = ceph",
     ),
 )
-
-
-def repair(site: Site) -> tuple[list[str], list[str]]:
-    """Run site.yml; return the hosts that it changed, and what went wrong."""
-    done = site.play(site.tree())
-    return done.changed, ["site.yml failed"] if done.status else []
-
-
-def main(inventory: Path) -> int:
-    """Change everything at once, run site.yml twice, and check."""
-    site = Site(inventory)
-    with Cluster(inventory) as cluster:
-        node = list(cluster.nodes)[-1]
-        for drift in DRIFTS:
-            if not cluster.succeeds(node, f"{drift.change} && ! ( {drift.repaired} )"):
-                raise Failure(f"{drift.title}: the change had no effect, so it tests nothing")
-        start = time.monotonic()
-        _changed, wrong = repair(site)
-        seconds = time.monotonic() - start
-        for drift in DRIFTS:
-            repaired = cluster.succeeds(node, drift.repaired)
-            print(f"{'ok' if repaired else 'FAIL':5} {drift.title}")
-            wrong += [] if repaired else [drift.title]
-    changed, failed = repair(site)
-    wrong += failed + ([f"the next run changed {', '.join(changed)}"] if changed else [])
-    print("\n".join(wrong))
-    print(f"{len(DRIFTS)} changes by hand, {len(wrong)} wrong; repaired in {seconds:.0f} s")
-    return int(bool(wrong))
-
-
-if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve()))

@@ -1,72 +1,26 @@
-"""Inject faults into a converged lab, one after another, and check that no data is lost and no VM runs twice.
+"""Inject a fault of scenarios.py into a cluster, and check that no data is lost and no VM runs twice.
 
-    python tests/faults/run.py INVENTORY [--quick] [NAME...]
-
-The faults are in scenarios.py. In each guest, a witness writes numbered records to the disk and acknowledges each to
-this program after its fsync. For each fault, this checks that no acknowledged record is missing from the guest's file,
-that no guest ran on two nodes at once (by the CPU time of its virtual CPUs, and by the owner of its RBD lock), that the
-guests behaved as the scenario expects, and that the cluster became healthy again. It prints a table. If a check failed,
-the exit status is 1, and the nodes' journals are in build/faults.
+In each guest, a witness writes numbered records to the disk and acknowledges each after its fsync. A trial checks that
+no acknowledged record is missing from the guest's file, that no guest ran on two nodes at once (by the CPU time of its
+virtual CPUs, and by the owner of its RBD lock), that the guests behaved as the scenario expects, and that the cluster
+became healthy again.
 """
 
 from __future__ import annotations
 
-import argparse
-import sys
 import time
-from collections.abc import Callable
 from dataclasses import dataclass, field
-from pathlib import Path
 
-from network import IN, OUT, SILENT
-from plan import MANAGEMENT, STORAGE, LabError
-from scenarios import SCENARIOS, Guests, Scenario, Step
+from plan import LabError
 
-from tests.lab.harness.basics import Failure, record, wait
+from tests.lab.harness.basics import Failure, expect, wait
 from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.locks import returned
 from tests.lab.harness.sampler import first_elsewhere, ran_twice
+from tests.lab.harness.scenarios import Guests, Scenario, Step
 
 HEALTHY_SECONDS = 600.0
 SETTLE_SECONDS = 10.0
-FLAP_SECONDS, FLAPS = 5.0, 60
-
-
-def flap(cluster: Cluster, *names: str) -> None:
-    """Unplug the cables of nodes and plug them in again, many times."""
-    for _time in range(FLAPS):
-        cluster.cable(OUT, names)
-        time.sleep(FLAP_SECONDS)
-        cluster.cable(IN, names)
-        time.sleep(FLAP_SECONDS)
-
-
-ACTIONS: dict[str, Callable[..., object]] = {
-    "kill": Cluster.kill,
-    "kill_bmc": Cluster.kill_bmc,
-    "kill_qemu": Cluster.kill_qemu,
-    "slow_bmc": Cluster.slow_bmc,
-    "fail_stop": Cluster.fail_stop,
-    "wait_unstuck": Cluster.wait_unstuck,
-    "start": Cluster.start,
-    "wait_on": Cluster.wait_on,
-    "wait_off": Cluster.wait_off,
-    "wait_asked": Cluster.wait_asked,
-    "cut": lambda cluster, *names: cluster.cable(OUT, names),
-    "join": lambda cluster, *names: cluster.cable(IN, names),
-    "split": lambda cluster, *names: cluster.cable(SILENT, names),
-    "cut_mgmt": lambda cluster, *names: cluster.cable(OUT, names, {MANAGEMENT}),
-    "cut_storage": lambda cluster, *names: cluster.cable(OUT, names, {STORAGE}),
-    "flap": flap,
-    "late": lambda cluster, *names: cluster.worsen(names, 0.15, 0),
-    "lossy": lambda cluster, *names: cluster.worsen(names, 0, 0.05),
-    "better": Cluster.better,
-    "pause_monitors": Cluster.pause_monitors,
-    "rig_monitors": Cluster.rig_monitors,
-    "slow_monitors": Cluster.slow_monitors,
-    "real_monitors": Cluster.real_monitors,
-    "run": lambda cluster, name, command: cluster.on(name, command),
-}
 
 
 @dataclass
@@ -111,7 +65,7 @@ def targets(cluster: Cluster) -> dict[str, list[str]]:
 def act(cluster: Cluster, step: Step, known: dict[str, list[str]]) -> None:
     """Run a step of a scenario."""
     words = [name for word in step[1:] for name in known.get(word, [word])]
-    ACTIONS[step[0]](cluster, *words)
+    step[0](cluster, *words)
 
 
 def begin(cluster: Cluster, scenario: Scenario) -> Trial:
@@ -218,62 +172,20 @@ def play(cluster: Cluster, scenario: Scenario) -> Trial:
             part(cluster, trial)
         except (Failure, LabError) as failure:
             trial.wrong.append(str(failure))
-    if trial.wrong:
-        cluster.logs(scenario.name, trial.clock)
     return trial
 
 
 def row(trial: Trial) -> str:
-    """Return a scenario's row of the table."""
-    moved = f"{max(trial.moved):.1f}" if trial.moved else ""
-    answered = f"{max(trial.answered):.1f}" if trial.answered else ""
-    times = f"{moved:>9} {answered:>9} {trial.stall:>8.1f} {trial.healthy:>8.1f}"
-    lines = [f"{trial.scenario.name:17} {'FAIL' if trial.wrong else 'ok':5} {times}  {trial.scenario.title}"]
-    return "\n".join([*lines, *(f"    ! {problem}" for problem in trial.wrong)])
+    """Return the seconds that a trial has measured, and a line for each failed check."""
+    seconds = {"elsewhere": trial.moved, "answered": trial.answered, "stall": [trial.stall], "healthy": [trial.healthy]}
+    figures = ", ".join(f"{what} {max(each):.1f} s" for what, each in seconds.items() if each)
+    return "\n    ! ".join([f"{trial.scenario.title}: {figures}", *trial.wrong])
 
 
-HEAD = f"{'fault':17} {'':5} {'elsewhere':>9} {'answered':>9} {'stall':>8} {'healthy':>8}"
-
-
-def summary(trials: list[Trial], bad: int) -> str:
-    """Return a summary in one line."""
-    elsewhere = max((when for trial in trials for when in trial.moved), default=0.0)
-    healthy = max((trial.healthy for trial in trials), default=0.0)
-    moved = f"guests elsewhere after {elsewhere:.1f} s, " if elsewhere else ""
-    return f"{len(trials)} faults, {bad} failed; at most: {moved}healthy {healthy:.1f} s after the fault ended"
-
-
-def main() -> int:
-    """Run the chosen scenarios."""
-    top = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
-    top.add_argument("inventory", type=Path)
-    top.add_argument("names", nargs="*", metavar="NAME", help=", ".join(scenario.name for scenario in SCENARIOS))
-    top.add_argument("--quick", action="store_true", help="run only the quick scenarios")
-    options = top.parse_args()
-    if unknown := set(options.names) - {scenario.name for scenario in SCENARIOS}:
-        top.error(f"unknown fault {', '.join(sorted(unknown))}; see --help")
-    chosen = [s for s in SCENARIOS if (s.name in options.names or not options.names) and (s.quick or not options.quick)]
-    trials: list[Trial] = []
-    bad = 0
-    gap = ""
-    try:
-        with Cluster(options.inventory.resolve()) as cluster:
-            cluster.install_witness()
-            for scenario in chosen:
-                print(f"{scenario.title} ...", file=sys.stderr, flush=True)
-                trial = play(cluster, scenario)
-                bad += bool(trial.wrong)
-                trials.append(trial)
-                print(row(trial), file=sys.stderr, flush=True)
-                if trial.moved:
-                    record(f"VMs run elsewhere after `{scenario.name}`", round(max(trial.moved), 1), "s")
-            gap = f"; the guests were checked at least every {cluster.sampler.late:.2f} s"
-    except (Failure, LabError) as failure:
-        print(f"faults: {failure}", file=sys.stderr)
-        bad += 1
-    print("\n".join([HEAD, *map(row, trials), f"seconds since the fault{gap}", summary(trials, bad)]))
-    return 1 if bad else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def survive(cluster: Cluster, scenario: Scenario) -> Trial:
+    """Start the witness, and run a scenario whose checks must all hold."""
+    cluster.install_witness()
+    trial = play(cluster, scenario)
+    print(f"{row(trial)}\nThe guests were checked at least every {cluster.sampler.late:.2f} s.")
+    expect(not trial.wrong, row(trial))
+    return trial
