@@ -2,8 +2,14 @@
 lab:
   children: {nodes: , vms: }
   vars:
+    lab_name: networks
+    # Like Debian's own image.
+    lab_environment: {LAB_GUEST_PACKAGES: netplan.io}
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
+    vm_images:
+      tiny: {path: "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}
+      debian-13: {path: "{{ inventory_dir }}/../../build/lab/guest-debian-13-packages.qcow2"}
 nodes:
   hosts:
     node1: {ansible_host: 10.97.0.11, ha_bmc: {address: 10.97.0.1, port: 6231, user: admin, password: Power-of-node1}}
