@@ -30,6 +30,7 @@ vms:
     vm_image: tiny
     vm_vcpus: 1
     vm_memory: 128MiB
+    vm_wait: 0
     vm_nics: [{network: lan}]
 manager:
   hosts:

@@ -1,7 +1,4 @@
-"""The main job on what people bring: servers that others set up, an INI inventory, an installed collection, an OVA.
-
-The tests are one story, so run them with --exitfirst. The lab stays if one fails.
-"""
+"""The main job on what people bring: servers that others set up, an INI inventory, an installed collection, an OVA."""
 
 from __future__ import annotations
 
@@ -18,7 +15,9 @@ from pathlib import Path
 import pytest
 from host import ssh_command
 
-from tests.lab.harness.basics import ROOT, lab_py, wait
+from tests.lab.harness.basics import ROOT, wait
+
+pytestmark = [pytest.mark.lab("brought", start="stock"), pytest.mark.story]
 
 WORK = ROOT / "build/brought"
 HOSTS = WORK / "hosts"
@@ -143,25 +142,28 @@ def silent_vms():
     return [f"{name} doesn't answer" for name, address in VMS.items() if not answers(address)]
 
 
-@pytest.fixture(scope="module")
-def before():
-    """The networks of three servers, after each has booted with its own kind of configuration."""
+def install_collection():
+    """Make a folder with the inventory, and install the collection for it."""
     shutil.rmtree(WORK, ignore_errors=True)
     WORK.mkdir(parents=True)
-    HOSTS.write_text((Path(__file__).parent / "inventories/brought.ini").read_text(), newline="\r\n")
+    HOSTS.write_text((Path(__file__).parent / "hosts.ini").read_text(), newline="\r\n")
     run("ansible-galaxy", "collection", "build", str(ROOT))
     run("ansible-galaxy", "collection", "install", *(path.name for path in WORK.glob("*.tar.gz")))
-    for verb in ("down", "guest-image", "up"):
-        lab_py(HOSTS, verb)
+
+
+@pytest.fixture(scope="module")
+def before():
+    """The network of each server, as the first test has found it."""
+    return {}
+
+
+def test_the_servers_differ(lab, before):
     for node, (packages, command, text) in SETUP.items():
         if packages:
             on(node, f"DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends {packages}")
         on(node, command, text)
-    lab_py(HOSTS, "restart")
-    return {node: network(node) for node in NODES}
-
-
-def test_the_servers_differ(before):
+    lab("restart")
+    before.update({node: network(node) for node in NODES})
     assert on("old1", "ifquery --version").startswith("ifupdown2")
     assert on("old1", "ls /sys/class/net/br0/brif") == "eno1\n"
     assert before["old2"]["mtu"] == 1400
@@ -170,7 +172,9 @@ def test_the_servers_differ(before):
     assert before["old3"]["hook"]
 
 
+@pytest.mark.usefixtures("lab")
 def test_site_ends_with_running_vms(before):
+    install_collection()
     output = play("site")
     wait(silent_vms, GUEST_SECONDS)
     assert {node: network(node) for node in NODES} == before
@@ -178,9 +182,9 @@ def test_site_ends_with_running_vms(before):
     (WORK / "ansible.cfg").write_text(re.search(r"(?s)\[defaults\]\n.*?\n\n", output)[0])
 
 
-def test_the_networks_are_as_before_after_a_reboot(before):
+def test_the_networks_are_as_before_after_a_reboot(lab, before):
     play("cluster_stop")
-    lab_py(HOSTS, "restart")
+    lab("restart")
     output = play("cluster_start")
     assert "add them to" not in output
     assert "fenced" not in output
@@ -213,7 +217,7 @@ def pack_appliance(folder):
     return folder / "box.ova"
 
 
-@pytest.mark.usefixtures("before")
+@pytest.mark.usefixtures("lab")
 def test_an_appliance_boots_from_its_gzipped_second_disk(tmp_path):
     play("vm.import", "-e", "vm=box", "-e", f"source={pack_appliance(tmp_path)}")
 

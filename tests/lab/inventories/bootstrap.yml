@@ -1,4 +1,10 @@
 # Only for the lab: three stock servers, of which bootstrap.yml knows nothing but their addresses and passwords.
+lab:
+  children: {nodes: }
+  vars:
+    lab_name: bootstrap
+    lab_environment:
+      LAB_OSD_SIZE: 120G
 nodes:
   hosts:
     node1: {ansible_host: 10.92.0.11, ha_bmc: {address: 10.92.0.21}, lab_login: su, lab_ipmi: open, lab_dhcp: true}

@@ -1,19 +1,13 @@
-"""Test the way of a further server: it boots the installer from the manager, and is confirmed in the console.
-
-    fourth.py INVENTORY STEP
-
-INVENTORY is the folder that describes the lab. The step `served` recreates that; the others continue.
-"""
+"""A further server boots the installer from the manager, and is confirmed in the console."""
 
 from __future__ import annotations
 
-import os
-import sys
+import shutil
 import time
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
 from host import run, ssh_command
 from login import find_manager
 from qemu import KERNEL_OPTIONS, adapt_to_emulation
@@ -22,49 +16,58 @@ from stock import empty
 
 from lab import Lab
 from tests.console.steps import Console, start_browser
-from tests.lab.harness.basics import ROOT, expect, main, succeed, wait
+from tests.lab.harness.basics import ROOT, succeed, wait
 
-CLUSTER = "cluster/hosts"
-PICTURE = ROOT / "build/field/fourth.png"
+pytestmark = [pytest.mark.lab("fourth"), pytest.mark.story, pytest.mark.timeout(12 * 3600)]
+
+PICTURE = ROOT / "build/fourth.png"
 PATIENCE = 3 * 3600
 
 
-def on(address: str, command: str) -> str:
+@pytest.fixture
+def converge():
+    """The manager serves the installer."""
+
+    def install(lab):
+        empty.build_image(KERNEL_OPTIONS)
+        succeed(lab.inventory, "site", "-e", f"manager_pxe_source={empty.IMAGE}")
+
+    return install
+
+
+@pytest.fixture
+def room(lab, tmp_path):
+    """An inventory of the same lab that also has the empty server, of which the cluster must know nothing."""
+    for path in (lab.inventory, Path(__file__).with_name("server.yml")):
+        shutil.copy(path, tmp_path)
+    return tmp_path
+
+
+def on(address, command):
     """Run a command on a machine, by the lab's own way in."""
     return run(*ssh_command(address), command).strip()
 
 
-def member() -> bool:
+def member():
     """Whether Pacemaker counts node4 as a member."""
     return "node4 member" in on("10.87.0.11", "crm_node --list")
 
 
-def served(room: Path) -> str:
-    """Create a cluster whose manager serves the installer, and switch on an empty machine."""
-    Lab(room).down()
-    Lab(room / CLUSTER).up()
-    empty.build_image(KERNEL_OPTIONS)
-    succeed(room / CLUSTER, "site", "-e", f"manager_pxe_source={empty.IMAGE}")
-    start = time.monotonic()
-    Lab(room).up()
-    return f"it answers over SSH after {(time.monotonic() - start) / 60:.1f} min"
-
-
-def follow(console: Console, reached: Callable[[], bool], what: str) -> None:
+def follow(console, reached, what):
     """Wait for a point in the run that the drawer shows. Fail as soon as the run does."""
 
-    def there() -> bool:
+    def there():
         time.sleep(3)  # Poll slowly: a busy browser would take the emulated server's core.
         verdict = console.one(".drawer :is(.progress, p.bad)")
-        expect(verdict.get_attribute("class") != "bad", console.one(".drawer").text)
+        assert verdict.get_attribute("class") != "bad", console.one(".drawer").text
         return reached()
 
     console.wait(there, what, PATIENCE)
 
 
-def confirm(room: Path, link: str, button: str) -> float:
-    """Confirm the waiting server in a browser, as node4. Return the minutes until it is done."""
-    lab, manager = Lab(room), find_manager(room / CLUSTER)
+def confirm(room, link, button):
+    """Confirm the waiting server in a browser, as node4. Return the time until it is done."""
+    lab, manager = Lab(room), find_manager(room)
     (spare,) = lab.select("spare")
     server, screen = spare.address.partition("/")[0], lab.qemu.directory(spare) / "console.log"
     adapt_to_emulation(server)
@@ -84,27 +87,32 @@ def confirm(room: Path, link: str, button: str) -> float:
     finally:
         chrome.save_screenshot(str(PICTURE))
         chrome.quit()
-    expect(on(server, "hostname; findmnt -no FSTYPE /").split() == ["node4", "ext4"], "node4 doesn't run from its disk")
-    expect("4 osds: 4 up" in on("10.87.0.11", "ceph osd stat"), "there are not four OSDs, all up")
-    expect(member(), "Pacemaker lacks node4")
+    assert on(server, "hostname; findmnt -no FSTYPE /").split() == ["node4", "ext4"]
+    assert "4 osds: 4 up" in on("10.87.0.11", "ceph osd stat")
+    assert member()
     with manager.log_in() as cairn:
-        expect(not cairn.newcomers(), "the console still lists the server")
-    return (time.monotonic() - start) / 60
+        assert not cairn.newcomers()
+    return f"{(time.monotonic() - start) / 60:.0f} min"
 
 
-def added(room: Path) -> str:
-    """Make it the fourth node."""
-    return (
-        f"3 clicks and nothing typed; a node with an OSD after {confirm(room, 'Make it a node', 'Add node4'):.0f} min"
-    )
+@pytest.mark.number(101)
+def test_an_empty_server_boots_from_the_manager(room, record_property):
+    start = time.monotonic()
+    Lab(room).up()
+    record_property("a server that boots from the manager answers on SSH", f"{(time.monotonic() - start) / 60:.1f} min")
+    wait(lambda: [] if "Host key: " in on("10.87.0.14", "cat /etc/issue") else ["it shows no host key"], 600)
 
 
-def replaced(room: Path) -> str:
-    """Lose that server's disks, put in others, and ask for the installer at its keyboard."""
-    expect(member(), "there is no node4 to replace")
+@pytest.mark.number(102)
+def test_three_clicks_make_it_the_fourth_node(room, record_property):
+    record_property("it is a node", confirm(room, "Make it a node", "Add node4"))
+
+
+@pytest.mark.number(103)
+def test_three_clicks_replace_it_after_the_loss_of_its_disks(room, record_property):
+    assert member()
     lab = Lab(room)
     old = next(node for node in lab.plan.nodes if node.empty)
-    assert old.empty
     new = replace(old, empty=replace(old.empty, disks=("/dev/disk/by-id/ata-SYSTEM_other",)))
     lab.qemu.plan = lab.plan = replace(lab.plan, nodes=tuple(new if node is old else node for node in lab.plan.nodes))
     lab.qemu.reinstall(new, lab.gateway, keep_disks=False)
@@ -116,9 +124,4 @@ def replaced(room: Path) -> str:
     lab.start([new])
     wait(lambda: ["Pacemaker has not lost node4"] if member() else [], 600)
     wait(lambda: [] if "3 up" in on("10.87.0.11", "ceph osd stat") else ["Ceph has not lost node4"], 600)
-    return f"3 clicks and nothing typed; back with a new OSD after {confirm(room, *['Replace node4'] * 2):.0f} min"
-
-
-if __name__ == "__main__":
-    os.environ.update(LAB_NAME=str(Path(sys.argv[1]).resolve()), LAB_OSD_SIZE="120G")
-    main(served, added, replaced)
+    record_property("it is replaced", confirm(room, "Replace node4", "Replace node4"))

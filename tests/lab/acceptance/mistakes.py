@@ -1,31 +1,13 @@
-"""Run site.yml with bad input; it must report each mistake in one sentence before it changes anything. Needs a lab.
-
-    PYTHONPATH=tests/faults python tests/acceptance/bad_input.py INVENTORY [--bare HOSTS] [CASE ...]
-
-INVENTORY is a converged lab of three nodes, which is not changed. `--bare` is a second lab without a cluster, for the
-cases that damage and repair a node; without it, they are skipped. CASE selects cases by a part of their name. Wrong
-clocks are only tested by unit tests, because a container can't set its clock.
-"""
+"""Mistakes in the inventory, on a node or in the call of a module, each with the sentence that reports it."""
 
 from __future__ import annotations
 
-import argparse
 import copy
-import json
-import os
-import re
-import subprocess
-import sys
-import tempfile
-from collections.abc import Callable, Iterable
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
-import yaml
-
-from tests.lab.harness.basics import ROOT, command_line
+from tests.lab.harness import ROOT
 
 Object = dict[str, Any]
 Change = Callable[[Object], None]
@@ -49,7 +31,7 @@ def put(path: str, **values: Any) -> Change:
 
 def vm(**values: Any) -> Change:
     """Add a VM."""
-    return put("vms.hosts.badinput", **{"ansible_host": "10.77.0.150", **values})
+    return put("vms.hosts.badinput", **{"ansible_host": "10.91.0.150", **values})
 
 
 def image(**values: Any) -> Change:
@@ -94,8 +76,8 @@ class Case:
     # A replacement in the text of the inventory, for mistakes that a dictionary can't represent.
     text: tuple[str, str] = ("", "")
     arguments: tuple[str, ...] = ()
-    # Commands that damage and repair node2 of the bare lab. With `damage`, the case runs on that lab.
-    damage: str = ""
+    # Commands that damage and repair node2 of a lab without a cluster.
+    damage: str = "true"
     repair: str = "true"
     count: int = 1
 
@@ -160,8 +142,8 @@ CASES = (
     Case("a VM with a node's name", r"node1: it is in the group nodes and .*; remove .*", put("vms.hosts", node1={})),
     Case(
         "two nodes with one address",
-        r"node1 and node2 have the same address 10\.77\.0\.11; change one of them\.",
-        put("nodes.hosts.node2", ansible_host="10.77.0.11"),
+        r"node1 and node2 have the same address 10\.91\.0\.11; change one of them\.",
+        put("nodes.hosts.node2", ansible_host="10.91.0.11"),
     ),
     Case(
         "two VMs with one MAC",
@@ -171,23 +153,23 @@ CASES = (
     Case("half a MAC", r"web1: vm_nics\[0\]\.mac: '52:54' is not .*; use .*", put(WEB, vm_nics=nic(mac="52:54"))),
     Case(
         "VM address outside its network",
-        r"web1: vm_nics\[0\]\.address: 10\.78\.0\.5 is not a host address of 10\.77\.0\.0/24; choose .*",
+        r"web1: vm_nics\[0\]\.address: 10\.78\.0\.5 is not a host address of 10\.91\.0\.0/24; choose .*",
         put(WEB, ansible_host="10.78.0.5"),
     ),
     Case(
         "storage address outside its network",
-        r"node2: network_storage_address: 10\.99\.0\.2 is not a host address of 10\.77\.1\.0/24; choose .*",
+        r"node2: network_storage_address: 10\.99\.0\.2 is not a host address of 10\.91\.1\.0/24; choose .*",
         put("nodes.hosts.node2", network_storage_address="10.99.0.2"),
     ),
     Case(
         "invalid address",
-        r"web1: vm_nics\[0\]\.address: '10\.77\.0\.300' is not an address; write .*",
-        put(WEB, vm_nics=nic(address="10.77.0.300")),
+        r"web1: vm_nics\[0\]\.address: '10\.91\.0\.300' is not an address; write .*",
+        put(WEB, vm_nics=nic(address="10.91.0.300")),
     ),
     Case(
         "network with host bits",
-        r"node1, node2, node3: network_storage\.cidr: '10\.77\.1\.1/24' has host bits set; did you mean .*",
-        put(f"{NODES}.network_storage", cidr="10.77.1.1/24"),
+        r"node1, node2, node3: network_storage\.cidr: '10\.91\.1\.1/24' has host bits set; did you mean .*",
+        put(f"{NODES}.network_storage", cidr="10.91.1.1/24"),
     ),
     Case(
         "unknown network",
@@ -213,7 +195,7 @@ CASES = (
     Case(
         "image with a wrong checksum",
         r"vm_images\.badinput\.checksum: \S+ has sha256:\w{64}, not sha256:0{64}; download .* correct the checksum\.",
-        image(path="IMAGE", checksum=f"sha256:{'0' * 64}"),
+        image(path=str(ROOT / "build/lab/guest-tiny.img"), checksum=f"sha256:{'0' * 64}"),
     ),
     Case(
         "file that is no image",
@@ -237,7 +219,7 @@ CASES = (
         r"All VMs together need .* vcpus, but the cluster has only .* for VMs; make .*",
         all_of(
             put(NODES, libvirt_cpu_overcommit=2),
-            *(put(f"vms.hosts.big{n}", ansible_host=f"10.77.0.{200 + n}", vm_vcpus=3) for n in range(9)),
+            *(put(f"vms.hosts.big{n}", ansible_host=f"10.91.0.{200 + n}", vm_vcpus=3) for n in range(9)),
         ),
     ),
     Case("a missing node", r"node3 is a running node of this cluster, .*; add .*", without("nodes.hosts", "node3")),
@@ -264,7 +246,7 @@ CASES = (
     ),
     Case(
         "removing a pool in use",
-        r"ceph_pools\.vms: the pool is not empty \(base\.debian-13\..*\); .*",
+        r"ceph_pools\.vms: the pool is not empty \(base\.tiny\..*\); .*",
         put(f"{NODES}.ceph_pools.vms", state="absent"),
         arguments=("--check",),
     ),
@@ -281,23 +263,23 @@ CASES = (
     ),
     Case(
         "all nodes down",
-        r"node\d \(10\.77\.0\.24\d\) does not answer over SSH: .*; start it or correct ansible_host, .*",
-        all_of(*(put(f"nodes.hosts.node{n}", ansible_host=f"10.77.0.24{n}") for n in (1, 2, 3))),
+        r"node\d \(10\.91\.0\.24\d\) does not answer over SSH: .*; start it or correct ansible_host, .*",
+        all_of(*(put(f"nodes.hosts.node{n}", ansible_host=f"10.91.0.24{n}") for n in (1, 2, 3))),
         count=3,
     ),
     Case(
         "one node down",
-        r"node3 \(10\.77\.0\.243\) does not answer over SSH: .*; start it or correct ansible_host, .*",
-        put("nodes.hosts.node3", ansible_host="10.77.0.243"),
+        r"node3 \(10\.91\.0\.243\) does not answer over SSH: .*; start it or correct ansible_host, .*",
+        put("nodes.hosts.node3", ansible_host="10.91.0.243"),
     ),
     Case(
         "BMC that does not answer",
-        r"node2: ha_bmc: 10\.77\.0\.1 port 6299: does not answer.*; correct ha_bmc, or the settings of the BMC\.",
+        r"node2: ha_bmc: 10\.91\.0\.1 port 6299: does not answer.*; correct ha_bmc, or the settings of the BMC\.",
         put("nodes.hosts.node2.ha_bmc", port=6299),
     ),
     Case(
         "BMC that refuses the password",
-        r"node2: ha_bmc: 10\.77\.0\.1 port 6232: .*password.*; correct ha_bmc, or the settings of the BMC\.",
+        r"node2: ha_bmc: 10\.91\.0\.1 port 6232: .*password.*; correct ha_bmc, or the settings of the BMC\.",
         put("nodes.hosts.node2.ha_bmc", password="wrong"),
     ),
     Case(
@@ -327,7 +309,9 @@ CASES = (
             put(WEB, vm_nodes=["node1", "node2"], vm_nics=[{"network": "dmz", "address": "dhcp"}]),
         ),
     ),
-    # On the lab without a cluster.
+)
+# On stock servers. Wrong clocks are left to unit tests, because a container can't set its clock.
+BARE = (
     Case(
         "mounted disk",
         rf"node2: {DISK} is mounted on /mnt; .*",
@@ -372,15 +356,13 @@ CASES = (
     ),
     Case(
         "login as an unknown user",
-        r"node2 \(10\.77\.0\.12\) refuses the login as nobody: .*; check ansible_user.*",
+        r"node2 \(10\.91\.0\.12\) refuses the login as nobody: .*; check ansible_user.*",
         put("nodes.hosts.node2", ansible_user="nobody"),
-        damage="true",
     ),
     Case(
         "node down",
-        r"node2 \(10\.77\.0\.99\) does not answer over SSH: .*; start it or correct .*",
-        put("nodes.hosts.node2", ansible_host="10.77.0.99"),
-        damage="true",
+        r"node2 \(10\.91\.0\.99\) does not answer over SSH: .*; start it or correct .*",
+        put("nodes.hosts.node2", ansible_host="10.91.0.99"),
     ),
     Case(
         "wrong root password",
@@ -390,18 +372,14 @@ CASES = (
             without("all.vars", "ansible_ssh_private_key_file"), put("all.vars", ansible_ssh_args="-o ControlPath=none")
         ),
         arguments=("--connection-password-file", "PASSWORD"),
-        damage="true",
         count=3,
     ),
 )
 
-# The cases assume a lab whose addresses begin like this; others are converted.
-WRITTEN = "10.77"
-
 CALLS = (
     Call(
         "ceph_pool: removing a pool in use",
-        r"Pool vms is not empty \(base\.debian-13\..*\); remove its images first, or set force: true .*",
+        r"Pool vms is not empty \(base\.tiny\..*\); remove its images first, or set force: true .*",
         "ceph_pool",
         {"name": "vms", "state": "absent"},
     ),
@@ -418,140 +396,3 @@ CALLS = (
         {"pool": "vms", "name": "db1.disk1", "size": "1GiB"},
     ),
 )
-
-
-class Lab:
-    """A running lab and its inventory."""
-
-    def __init__(self, inventory: Path, work: Path) -> None:
-        """Read the inventory; make its paths absolute, because its variants are in another directory."""
-        self.path, self.work = inventory, work
-        text = inventory.read_text(encoding="utf-8").replace("{{ inventory_dir }}", str(inventory.parent.resolve()))
-        self.inventory: Object = yaml.safe_load(text.replace("inventory_dir", f"'{inventory.parent.resolve()}'"))
-        # The group of all hosts may have another name.
-        self.inventory = {"all": self.inventory.pop(next(iter(self.inventory))), **self.inventory}
-        address = self.inventory["nodes"]["hosts"]["node1"]["ansible_host"]
-        self.network = ".".join(address.split(".")[:2])
-        self.extra: dict[str, str] = {}
-
-    def run(self, *command: str) -> tuple[int, str]:
-        """Run an Ansible command; return its exit status and output."""
-        # `judge` looks for the tasks that ran.
-        environment = os.environ | {"ANSIBLE_STDOUT_CALLBACK": "default"}
-        done = subprocess.run(command, cwd=ROOT, env=environment, text=True, stdout=-1, stderr=-2, check=False)
-        return done.returncode, done.stdout
-
-    def shell(self, node: str, command: str) -> str:
-        """Run a command on a node, which may lack Python."""
-        status, output = self.run("ansible", node, "-i", str(self.path), "-m", "ansible.builtin.raw", "-a", command)
-        if status:
-            raise SystemExit(f"{command}: {output}")
-        return output.partition("\n")[2]
-
-    def variant(self, case: Case) -> Path:
-        """Write the inventory with a bad input and return its path."""
-        inventory = copy.deepcopy(self.inventory)
-        case.change(inventory)
-        text = yaml.safe_dump(inventory, sort_keys=False, width=1000).replace(*case.text).replace(WRITTEN, self.network)
-        path = self.work / case.name.replace(" ", "-").replace("'", "")
-        path.write_text(self.fill(text), encoding="utf-8")
-        return path
-
-    def fill(self, text: str) -> str:
-        """Replace the placeholders of `extra`."""
-        for name, value in self.extra.items():
-            text = text.replace(name, value)
-        return text
-
-    def try_case(self, case: Case) -> list[str]:
-        """Run site.yml with a bad input; return the sentences that it prints, and what is wrong with them."""
-        if case.damage:
-            self.shell("node2", self.fill(case.damage))
-        try:
-            arguments = [self.fill(argument) for argument in case.arguments]
-            # Several cases run at once.
-            arguments += ["-e", "cluster_lock=false"]
-            status, output = self.run(*command_line(self.variant(case), "site", *arguments))
-        finally:
-            if case.damage:
-                self.shell("node2", case.repair)
-        return judge(case, status, output.replace(self.network, WRITTEN))
-
-    def try_call(self, call: Call) -> list[str]:
-        """Call a module on node1; return the same as try_case()."""
-        arguments = ("-m", f"cairn.hci.{call.module}", "-a", json.dumps(call.options), "--check")
-        status, output = self.run("ansible", "node1", "-i", str(self.path), *arguments)
-        return judge(call, status, output)
-
-
-def messages(output: str) -> list[str]:
-    """Return the lines of the failed tasks' messages."""
-    found = []
-    for match in re.finditer(
-        r"^(?:fatal: .* => |\S+ \| FAILED! => )\n?((?:[ {].*\n|\}\n|\n(?= ))*)", output, re.MULTILINE
-    ):
-        found += str(yaml.safe_load(match[1])["msg"]).splitlines()
-    return [line for line in found if line != "Nothing was changed."]
-
-
-def judge(case: Case | Call, status: int, output: str) -> list[str]:
-    """Return the sentences, followed by what is wrong with them."""
-    found = messages(output)
-    wrong = [] if status else ["! exit status 0"]
-    wrong += [f"! not expected: {one}" for one in found if not re.fullmatch(case.sentence, one)]
-    if len(found) != getattr(case, "count", 1):
-        wrong.append(f"! {len(found)} sentences")
-    if re.search(r"Traceback|MODULE FAILURE|[Uu]nexpected", output):
-        wrong.append("! a traceback or an unexpected error")
-    # The manager's inventory is compared first.
-    roles = set(re.findall(r"^TASK \[cairn\.hci\.(\w+)", output, re.MULTILINE)) - {"manager", "preflight"}
-    if roles or re.search(r"changed(=[1-9]|: true)", output):
-        wrong.append(f"! not stopped before {', '.join(sorted(roles)) or 'a change'}")
-    return [*found, *wrong]
-
-
-def run(name: str, attempt: Callable[[Any], list[str]], case: Case | Call) -> bool:
-    """Run a case and print its result."""
-    lines = attempt(case)
-    good = not any(line.startswith("! ") for line in lines)
-    print(f"{'ok' if good else 'FAILED':7} {name}", *(f"        {line}" for line in lines), sep="\n", flush=True)
-    return good
-
-
-def main() -> int:
-    """Run the chosen cases."""
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("inventory", type=Path)
-    parser.add_argument("--bare", type=Path)
-    parser.add_argument("cases", nargs="*")
-    options = parser.parse_args()
-
-    def chosen(name: str) -> bool:
-        return not options.cases or any(part in name for part in options.cases)
-
-    with tempfile.TemporaryDirectory() as work, ThreadPoolExecutor(max_workers=3) as pool:
-        lab = Lab(options.inventory, Path(work))
-        lab.extra["IMAGE"] = next(iter(lab.inventory["all"]["vars"]["vm_images"].values()))["path"]
-        attempts: list[tuple[Callable[[Any], list[str]], Case | Call]] = []
-        attempts += [(lab.try_case, case) for case in CASES if not case.damage]
-        attempts += [(lab.try_call, call) for call in CALLS]
-        results = [pool.submit(run, case.name, attempt, case) for attempt, case in attempts if chosen(case.name)]
-        damaging = [case for case in CASES if case.damage and chosen(case.name)]
-        good = all(bare_results(options.bare, lab, damaging)) if options.bare else True
-        good &= not [result for result in results if not result.result()]
-    print(f"{len(results) + len(damaging if options.bare else [])} cases" + ("" if good else ", not all passed"))
-    return 0 if good else 1
-
-
-def bare_results(inventory: Path, cluster: Lab, cases: Iterable[Case]) -> list[bool]:
-    """Run the cases that damage a node, one after another."""
-    lab = Lab(inventory, cluster.work)
-    password = cluster.work / "password"
-    password.write_text("wrong\n", encoding="utf-8")
-    label = cluster.shell("node1", "head -c 4096 /dev/disk/by-id/nvme-LAB_node1_1 | base64 -w0")
-    lab.extra = {"PASSWORD": str(password), "LABEL": label.strip()}
-    return [run(case.name, lab.try_case, case) for case in cases]
-
-
-if __name__ == "__main__":
-    sys.exit(main())

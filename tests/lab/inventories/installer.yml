@@ -1,4 +1,15 @@
 # Only for the lab: three machines without an operating system, of which bootstrap.yml knows nothing but their addresses.
+lab:
+  children: {nodes: }
+  vars:
+    lab_name: installer
+    lab_environment:
+      LAB_DRIVER: qemu
+      LAB_OSD_SIZE: 120G
+      LAB_MEMORY: 6500M
+      LAB_SSH_TIMEOUT: 120
+      ANSIBLE_TIMEOUT: 120
+      ANSIBLE_SSH_ARGS: -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
 nodes:
   hosts:
     node1:

@@ -2,8 +2,16 @@
 all:
   vars:
     ansible_user: root
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../../../build/lab/id_ed25519"
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
+lab:
+  children: {nodes: }
+  vars:
+    lab_name: fourth
+    lab_environment:
+      LAB_OSD_SIZE: 120G
+      LAB_MEMORY: 6500M
+      LAB_SSH_TIMEOUT: 120
 nodes:
   hosts:
     node1: {ansible_host: 10.87.0.11}

@@ -1,11 +1,12 @@
-# Like the demo's lab, but with five nodes and other networks. The last node has an older processor.
+# Like the demo's lab, but with five nodes, other networks and tiny guests. The last node has an older processor.
 lab:
   children: {nodes: , vms: }
   vars:
+    lab_name: nodes
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
     vm_images:
-      debian-13: {path: "{{ inventory_dir }}/../../build/lab/guest-debian-13.qcow2"}
+      tiny: {path: "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}
 nodes:
   hosts:
     node1: {ansible_host: 10.93.0.11, ha_bmc: {address: 10.93.0.1, port: 6231, user: admin, password: Power-of-node1}}
@@ -24,8 +25,9 @@ vms:
     web1: {ansible_host: 10.93.0.101, vm_disks: [{size: 4GiB}]}
     db1: {ansible_host: 10.93.0.102, vm_disks: [{size: 4GiB}]}
   vars:
-    ansible_user: debian
-    vm_image: debian-13
+    ansible_user: root
+    vm_image: tiny
     vm_vcpus: 1
-    vm_memory: 384MiB
+    vm_memory: 128MiB
+    vm_wait: 0
     vm_nics: [{network: lan}]

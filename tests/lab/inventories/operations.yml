@@ -1,0 +1,39 @@
+# Like the demo's lab, but with other networks and tiny guests. The last node has two disks.
+lab:
+  children: {nodes: , vms: , manager: }
+  vars:
+    lab_name: operations
+    lab_environment: {LAB_SSH_TIMEOUT: 20}
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
+    ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
+    vm_images:
+      tiny: {path: "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}
+nodes:
+  hosts:
+    node1: {ansible_host: 10.131.0.11, ha_bmc: {address: 10.131.0.1, port: 6231, user: admin, password: Power-of-node1}}
+    node2: {ansible_host: 10.131.0.12, ha_bmc: {address: 10.131.0.1, port: 6232, user: admin, password: Power-of-node2}}
+    node3:
+      ansible_host: 10.131.0.13
+      ha_bmc: {address: 10.131.0.1, port: 6233, user: admin, password: Power-of-node3}
+      ceph_osd_devices: [/dev/disk/by-id/nvme-LAB_spare, /dev/disk/by-id/nvme-*]
+  vars:
+    ansible_user: root
+    network_bridges: {lan: {ports: [eno1]}}
+    network_storage: {interface: eno2, cidr: 10.131.1.0/24}
+    ceph_osd_devices: [/dev/disk/by-id/nvme-*]
+    ceph_osd_memory: 1GiB
+vms:
+  hosts:
+    web1: {ansible_host: 10.131.0.101, vm_memory: 256MiB, vm_disks: [{size: 4GiB}]}
+    web2: {ansible_host: 10.131.0.102}
+    db1: {ansible_host: 10.131.0.103, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
+  vars:
+    ansible_user: root
+    vm_image: tiny
+    vm_vcpus: 1
+    vm_memory: 128MiB
+    vm_wait: 0
+    vm_nics: [{network: lan}]
+manager:
+  hosts:
+    console: {ansible_host: 10.131.0.10, ansible_user: root}
