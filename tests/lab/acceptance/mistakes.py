@@ -367,10 +367,8 @@ BARE = (
     Case(
         "wrong root password",
         r"node\d \(\S+\) refuses the login as root: .*; check ansible_user, and the password \(-k\) or the key\.",
-        # Don't reuse an SSH connection of the case before.
-        all_of(
-            without("all.vars", "ansible_ssh_private_key_file"), put("all.vars", ansible_ssh_args="-o ControlPath=none")
-        ),
+        # Neither the lab's key nor an SSH connection of the case before may let root in.
+        put(NODES, ansible_ssh_args="-o ControlPath=none -o PubkeyAuthentication=no"),
         arguments=("--connection-password-file", "PASSWORD"),
         count=3,
     ),

@@ -16,7 +16,7 @@ from tests.lab.operations.pings import pinging
 
 pytestmark = [pytest.mark.lab("operations"), pytest.mark.number(12)]
 
-BUSY = "nohup sh -c 'while :; do dd if=/dev/zero of=/tmp/x bs=1M count=48; sync; done' >/dev/null 2>&1 & echo $!"
+BUSY = "sh -c 'while :; do dd if=/dev/zero of=/tmp/x bs=1M count=48; sync; done' </dev/null >/dev/null 2>&1 & echo $!"
 STARTED = "systemctl show -p ActiveEnterTimestampMonotonic libvirtd"
 DOMAIN = "<domain type='qemu'><name>alone</name><memory unit='MiB'>32</memory><os><type>hvm</type></os></domain>"
 BOOT_SECONDS = 180.0
