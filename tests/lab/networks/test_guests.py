@@ -19,17 +19,23 @@ from tests.lab.networks.stand_ins import BALANCER, GAP, ON_LAN, PLACES
 pytestmark = pytest.mark.lab("networks")
 
 FAR, NEAR = "10.97.0.61", "10.97.0.102"
-BOOT_SECONDS = 1800
 TINY = {"ansible_user": "root", "vm_image": "tiny", "vm_wait": 0}
-DEBIAN = {"ansible_user": "debian", "vm_image": "debian-13", "vm_memory": "384MiB", "vm_wait": BOOT_SECONDS}
+DEBIAN = {
+    "ansible_user": "debian",
+    "vm_image": "debian-13",
+    "vm_memory": "384MiB",
+    "vm_disks": [{"size": "4GiB"}],
+    "vm_wait": 1800,
+}
+# In isolated networks, guests need leases of both families.
 GUESTS = {
-    "far1": TINY | {"vm_nics": [{"network": "blue", "floating": FAR}]},
+    "far1": DEBIAN | {"vm_nics": [{"network": "blue", "floating": FAR}]},
     "near1": TINY | {"vm_nics": [{"network": "lan", "address": NEAR, "groups": ["bound"]}], "ansible_host": NEAR},
     # Ansible reaches it only through a node.
-    "deep1": DEBIAN | {"vm_nics": [{"network": "green"}], "vm_disks": [{"size": "4GiB"}]},
+    "deep1": DEBIAN | {"vm_nics": [{"network": "green"}]},
 }
 # Pings an address from the guest's own one, and then from one that it has taken.
-FORGE = "ping -c 3 {0}; ip address add {1}/32 dev lo; ping -c 3 -I {1} {0}; ip address del {1}/32 dev lo"
+FORGE = "sudo sh -c 'ping -c 3 {0}; ip address add {1}/32 dev lo; ping -c 3 -I {1} {0}; ip address del {1}/32 dev lo'"
 # Prints who answers on a TCP port.
 ASK = "timeout 5 bash -c 'head -c 3 < /dev/tcp/{}/{}' || echo nobody"
 VARIABLES = ("isolated", "routers", "security_groups", "balancers", "dns", "bgp")
@@ -52,7 +58,7 @@ def guest(site, net):
         groups["bound"] = {"allow": ["tcp/22", "icmp"], "antispoofing": True}
         site.tree["vms"]["hosts"] |= {name: own | {"vm_power": "running"} for name, own in GUESTS.items()}
         site.succeed("site")
-        wait(lambda: [f"{name} does not answer" for name in GUESTS if "Linux" not in run(name, "uname")], 300)
+        wait(lambda: [] if "Linux" in run("near1", "uname") else ["near1 does not answer"], 300)
     return run
 
 
@@ -114,7 +120,7 @@ def test_packets_with_a_forged_address_do_not_arrive(net, guest, name, target, t
     before = pings()
     sent = guest(name, FORGE.format(net.addresses[target], taken))
     assert sent.count("3 packets transmitted") == 2
-    assert "3 packets received" in sent
+    assert re.search("3 (packets )?received", sent)
     assert pings() - before == 3
 
 

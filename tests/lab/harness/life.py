@@ -1,19 +1,38 @@
-"""What the steps of data.py do with any VM: read its console, move it, kill its node, restore it, remove it."""
+"""What tests do with any VM: read its console, move it, kill its node, restore it, remove it."""
 
 from __future__ import annotations
 
 import re
 import time
 
-from nodes import FENCED_SECONDS, Site
-
 from tests.lab.harness.basics import expect, wait
+from tests.lab.harness.machines import Machines
+from tests.lab.harness.site import FENCED_SECONDS, Site
 
-# An emulated guest takes minutes to start.
-BOOT_SECONDS = 1200.0
-COPY_SECONDS = 1800.0
+# An emulated Debian takes minutes to start.
+BOOT_SECONDS = 1200
+COPY_SECONDS = 1800
+BACK_SECONDS = 600
 LOG = "/var/log/libvirt/qemu/{}-console.log"
 LOGIN = "login:"
+DEBIAN = "office1"
+
+
+def declare_debian(site: Site) -> None:
+    """Add a Debian guest with two disks to the inventory `data`."""
+    site.tree["vms"]["hosts"][DEBIAN] = {
+        "ansible_host": "10.94.0.104",
+        "vm_image": "debian-13",
+        "vm_memory": "384MiB",
+        "vm_disks": [{"size": "4GiB"}, {"size": "2GiB"}],
+        "vm_wait": BOOT_SECONDS,
+    }
+
+
+def await_cloud_init(site: Site) -> None:
+    """Wait until the Debian guest has finished its first boot."""
+    status = Machines(site.path).ask(DEBIAN, "sudo cloud-init status --wait")
+    expect("status:" in status, f"cloud-init in {DEBIAN} says {status!r}")
 
 
 def home(site: Site, vm: str) -> str:
@@ -42,29 +61,37 @@ def shows(site: Site, vm: str, text: str = LOGIN) -> float:
     return wait(silent, BOOT_SECONDS)
 
 
-def end_witness(site: Site) -> None:
-    """Stop the witnesses for good: they would slow down every later boot."""
-    for guest in site.cluster.guests:
-        site.cluster.on(guest, "sudo systemctl disable --now witness", seconds=BOOT_SECONDS)
-
-
 def incomplete(site: Site) -> list[str]:
     """Return the disks that are still being copied from a backup."""
     names = site.cluster.ask("rados -p vms listomapkeys cairn.restore").split()
     return [f"{name} is still being copied" for name in names]
 
 
-def move_and_kill(site: Site, vm: str) -> float:
-    """Migrate a VM, and cut the power of its new node; return the seconds until another one runs it."""
+def bring_back(site: Site) -> None:
+    """Start the nodes that are off, and wait until Pacemaker and Ceph have them again."""
+
+    def missing() -> list[str]:
+        online = {node.get("name") for node in site.cluster.crm_mon().iterfind("nodes/node[@online='true']")}
+        members, osds = online & set(site.monitors()), site.ask("osd stat")
+        down = [] if osds and osds["num_up_osds"] == osds["num_osds"] else ["an OSD is down"]
+        return [f"{node} is not back" for node in site.hosts if node not in members] + down
+
+    site.cluster.heal()
+    wait(missing, BACK_SECONDS)
+
+
+def move_and_kill(site: Site, vm: str, text: str = LOGIN) -> float:
+    """Migrate a VM, and cut the power of its new node; return the seconds until it shows a text on another one."""
     before = home(site, vm)
     # The first node has the repository.
     node = next(name for name in reversed(site.hosts) if name != before)
-    site.succeed("vm/migrate", "-e", f"vms={vm}", "-e", f"to={node}")
+    site.succeed("vm/migrate", vms=vm, to=node)
     expect(home(site, vm) == node, f"{vm} has not moved to {node}")
     clear_console(site, vm)
     site.cluster.kill(node)
     seconds = wait(lambda: [f"{vm} does not run elsewhere"] if home(site, vm) in {"", node} else [], FENCED_SECONDS)
-    site.cluster.heal()
+    seconds += shows(site, vm, text)
+    bring_back(site)
     return seconds
 
 
@@ -79,15 +106,15 @@ def remove(site: Site, vm: str) -> None:
 
 def live_through(site: Site, vm: str, text: str) -> str:
     """Let a VM migrate, fail over, be deleted, and come back from its backup. It shows the text after each start."""
-    failover = move_and_kill(site, vm) + shows(site, vm, text)
-    site.succeed("vm/backup", "-e", f"vms={vm}")
+    failover = move_and_kill(site, vm, text)
+    site.succeed("vm/backup", vms=vm)
     remove(site, vm)
     clear_console(site, vm)
     start = time.monotonic()
-    site.succeed("vm/restore", "-e", f"vm={vm}", "-e", f"new_name={vm}")
+    site.succeed("vm/restore", vm=vm, new_name=vm)
     site.adopt()
     shows(site, vm, text)
     restore = time.monotonic() - start
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, vm)
-    return f"migrated; up {failover:.0f} s after its node's loss, and {restore:.0f} s after 'restore'"
+    return f"up {failover:.0f} s after its node's loss, and {restore:.0f} s after 'restore'"

@@ -1,11 +1,12 @@
-# One of two clusters on one server each, for tests/acceptance/data_mirror.py. The other one is in the file west.
+# One of two clusters on one server each. The other one is west.yml.
 lab:
   children: {nodes: , vms: }
   vars:
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../build/lab/id_ed25519"
+    lab_name: east
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
     vm_images:
-      counter: {path: "{{ inventory_dir }}/../../../build/lab/counter.raw"}
+      counter: {path: "{{ inventory_dir }}/counter.raw"}
 nodes:
   hosts:
     east1: {ansible_host: 10.95.0.11}
@@ -24,7 +25,7 @@ nodes:
     mirror_interval: 60
 vms:
   hosts:
-    # Its system is a boot sector that writes to both disks; data_mirror.py creates it.
+    # Its system is a boot sector that writes to both disks; tests/lab/mirror/counter.py creates it.
     db1: {ansible_host: 10.95.0.101, vm_mirror: true, vm_wait: 0}
   vars:
     vm_memory: 64MiB

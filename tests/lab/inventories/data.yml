@@ -1,10 +1,13 @@
-# The cluster whose data tests/acceptance/data.py loses. It works on a copy in build/data.
+# The cluster whose data the tests lose and bring back. Those that need Debian in a guest add one.
 lab:
   children: {nodes: , vms: }
   vars:
+    lab_name: data
+    lab_environment: {LAB_SSH_TIMEOUT: 20}
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
     vm_images:
+      tiny: {path: "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}
       debian-13: {path: "{{ inventory_dir }}/../../build/lab/guest-debian-13.qcow2"}
 nodes:
   hosts:
@@ -19,13 +22,14 @@ nodes:
     ceph_osd_memory: 1GiB
 vms:
   hosts:
-    web1: {ansible_host: 10.94.0.101, vm_disks: [{size: 4GiB}]}
-    db1: {ansible_host: 10.94.0.103, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
+    web1: {ansible_host: 10.94.0.101, ansible_user: root, vm_disks: [{size: 1GiB}]}
+    db1: {ansible_host: 10.94.0.103, ansible_user: root, vm_disks: [{size: 1GiB}, {size: 2GiB}]}
   vars:
     ansible_user: debian
-    vm_image: debian-13
+    vm_image: tiny
     vm_vcpus: 1
-    vm_memory: 384MiB
+    vm_memory: 128MiB
+    vm_wait: 0
     vm_nics: [{network: lan}]
-    vm_backup_test: never # One step asks for it.
-    vm_prefer: [node1] # It has the repository, so no step kills it.
+    vm_backup_test: never # One test asks for it.
+    vm_prefer: [node1] # It has the repository, so no test kills it.

@@ -1,8 +1,9 @@
-# One of two clusters on one server each, for tests/acceptance/data_mirror.py. The other one is in the file east.
+# One of two clusters on one server each. The other one is east.yml.
 lab:
   children: {nodes: , vms: }
   vars:
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../build/lab/id_ed25519"
+    lab_name: west
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
 nodes:
   hosts:

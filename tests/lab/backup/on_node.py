@@ -1,4 +1,4 @@
-"""Runs on a node: `python3 - VERB ARGUMENT...` changes disks and settings for data_backup.py."""
+"""Runs on a node: `python3 - VERB ARGUMENT...` changes disks and settings for test_backup.py."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from typing import Any
 CODE = "/usr/local/lib/cairn/python"
 RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
 SETTINGS = Path("/etc/cairn/backup.json")
-KEPT = Path("/etc/cairn/backup.json.kept")  # the settings that site.yml has written
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.
 BROKEN = Path("/run/cairn-broken/rbd.py")
@@ -64,13 +63,7 @@ def request(ioctx: Any, name: str) -> None:
 
 
 def choose(_ioctx: Any, *names: str) -> None:
-    """Change the settings, so that exactly these VMs are backed up; without any, those of the inventory are."""
-    if not KEPT.exists():
-        KEPT.write_text(SETTINGS.read_text())
-    if not names:
-        SETTINGS.write_text(KEPT.read_text())
-        KEPT.unlink()
-        return
+    """Change the settings, so that exactly these VMs are backed up until site.yml runs again."""
     vms = {name: {"backup": "daily", "keep": {"daily": 7}, "inventory": {}} for name in names}
     SETTINGS.write_text(json.dumps(json.loads(SETTINGS.read_text()) | {"vms": vms}))
 

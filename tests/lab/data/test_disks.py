@@ -1,0 +1,151 @@
+"""The disks of running VMs are rolled back, moved, cloned and grown."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import time
+
+import pytest
+
+from tests.lab.harness.basics import wait
+from tests.lab.harness.life import BOOT_SECONDS, DEBIAN, await_cloud_init, declare_debian, home, remove
+from tests.lab.harness.machines import Machines
+from tests.lab.harness.pair import Pair
+
+pytestmark = pytest.mark.lab("data")
+
+VM, SNAPSHOT, POOL, CLONE = "db1", "before", "fast", f"{DEBIAN}-clone"
+GROW_SECONDS = 180
+# Ends the module as soon as the disks are being rolled back.
+KILL = rb"""
+import subprocess, rados, rbd
+ceph = rados.Rados(conffile="/etc/ceph/ceph.conf")
+ceph.connect()
+pool = ceph.open_ioctx("vms")
+while not any(name.endswith(".cairn-rollback") for name in rbd.RBD().list(pool)):
+    pass
+# Ansible sends a module to Python's standard input, so its process has no other name.
+subprocess.run(["pkill", "-9", "-fx", "/usr/bin/python3[.0-9]*"])
+"""
+
+
+@pytest.fixture
+def pair(lab):
+    return Pair(lab.inventory, VM)
+
+
+@pytest.fixture
+def moment(pair, play):
+    """Take a snapshot while the guest writes; return the numbers of its records before and after that."""
+    least = pair.start()
+    assert "were not frozen" not in play("vm/snapshot", vms=VM, snapshot=SNAPSHOT)
+    return least, pair.further()
+
+
+@pytest.fixture
+def debian(site):
+    """The machines, with a Debian guest among them."""
+    if DEBIAN not in site.tree["vms"]["hosts"]:
+        declare_debian(site)
+        site.succeed("site", "--tags", "vm")
+        await_cloud_init(site)
+    return Machines(site.path)
+
+
+def inside(site, vm, *words):
+    """Run a command in a guest through its agent, because its address is unknown."""
+    node, started, answer = home(site, vm), {}, {}
+    assert node, f"{vm} does not run"
+
+    def ask(command, **arguments):
+        text = json.dumps({"execute": command, "arguments": arguments})
+        done = site.cluster.on(node, f"virsh qemu-agent-command {vm} '{text}'")
+        return json.loads(done.stdout.strip() or b"{}").get("return") or {}
+
+    def silent():
+        if not started:
+            started.update(ask("guest-exec", path=words[0], arg=list(words[1:]), **{"capture-output": True}))
+        if started:
+            answer.update(status := ask("guest-exec-status", **started))
+            # The agent may have given its only answer too late.
+            if not status:
+                started.clear()
+        return [] if answer.get("exited") else [f"the agent of {vm} does not answer"]
+
+    wait(silent, BOOT_SECONDS)
+    return base64.b64decode(answer.get("out-data", "")).decode().strip()
+
+
+@pytest.mark.number(41)
+def test_a_rollback_returns_both_disks_to_the_moment_of_the_snapshot(pair, moment, play):
+    assert f"{VM} {SNAPSHOT} " in play("vm/snapshots", vms=VM)
+    play("vm/rollback", vm=VM, snapshot=SNAPSHOT)
+    play("vm/remove_snapshot", vm=VM, snapshot=SNAPSHOT)
+    assert f"{VM} {SNAPSHOT} " not in play("vm/snapshots", vms=VM)
+    pair.expect_one_moment(*moment)
+
+
+@pytest.mark.number(42)
+def test_a_killed_rollback_keeps_the_vm_off_until_another_run_finishes_it(pair, moment, site, cluster):
+    for node in site.hosts:
+        cluster.run(node, 'systemd-run --quiet --collect --unit=cairn-kill python3 -c "$(cat)"', stdin=KILL)
+    status = site.play("vm/rollback", vm=VM, snapshot=SNAPSHOT).status
+    for node in site.hosts:
+        cluster.on(node, "systemctl stop cairn-kill")
+    assert status, "the rollback was not interrupted"
+    site.refuse("is being rolled back or renamed", "site")
+    site.succeed("vm/rollback", vm=VM, snapshot=SNAPSHOT)
+    site.succeed("vm/remove_snapshot", vm=VM, snapshot=SNAPSHOT)
+    pair.expect_one_moment(*moment)
+
+
+@pytest.mark.number(58)
+def test_disks_move_to_another_pool_and_back_while_the_guest_writes(site, cluster, record_property):
+    values = site.tree["nodes"]["vars"]
+    values["ceph_pools"] = {"vms": {}, POOL: {}}
+    for pool, other in ((POOL, "vms"), ("vms", POOL)):
+        for disk in site.tree["vms"]["hosts"][VM]["vm_disks"]:
+            disk["pool"] = pool
+        record_property(f"disks moved to the pool {pool}", site.undisturbed(lambda: site.succeed("site")))
+        assert not [name for name in cluster.ask(f"rbd ls {other}").split() if name.startswith(f"{VM}.disk")]
+    values["ceph_pools"] = {"vms": {}, POOL: {"state": "absent", "force": True}}
+    site.succeed("site", "--tags", "ceph")
+
+
+@pytest.mark.number(69)
+def test_the_file_system_of_a_running_guest_grows_with_its_disk(site, debian):
+    def size():
+        return int(debian.ask(DEBIAN, "df --output=size --block-size=1M / | tail -n 1") or 0)
+
+    before, disk = size(), site.tree["vms"]["hosts"][DEBIAN]["vm_disks"][0]
+    assert before
+    disk["size"] = f"{int(disk['size'].removesuffix('GiB')) + 1}GiB"
+    site.succeed("site", "--tags", "vm")
+    wait(lambda: [] if size() > before else [f"/ still has {before} MiB"], GROW_SECONDS)
+
+
+@pytest.mark.number(43)
+@pytest.mark.usefixtures("debian")
+def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(site, cluster, record_property):
+    start = time.monotonic()
+    site.succeed("vm/clone", vm=DEBIAN, new_name=CLONE)
+    record_property("a VM cloned and started", f"{time.monotonic() - start:.0f} s")
+    site.adopt()
+    # cloud-init sets the name after the agent has started.
+    wait(lambda: [] if inside(site, CLONE, "/usr/bin/hostname") == CLONE else ["it has another name"], BOOT_SECONDS)
+    for file in ("/etc/machine-id", "/etc/ssh/ssh_host_ed25519_key.pub"):
+        assert inside(site, CLONE, "/usr/bin/cat", file) != inside(site, DEBIAN, "/usr/bin/cat", file)
+
+    hosts = site.tree["vms"]["hosts"]
+    own, hosts[DEBIAN] = hosts[DEBIAN], hosts[DEBIAN] | {"vm_state": "absent", "vm_delete_disks": True}
+    site.refuse(f"{DEBIAN} can't be removed while .*{CLONE}", "site")
+    hosts[DEBIAN] = own
+    remove(site, CLONE)
+
+    # Each disk of the clone is in the trash now, and the refusal says what to do.
+    for _disk in own["vm_disks"]:
+        site.refuse("rbd trash rm", "vm/remove_snapshot", vm=DEBIAN, snapshot=f"clone-{CLONE}")
+        cluster.ask(re.findall(r"rbd trash rm [\w/]+", " ".join(site.shown.split()))[0])
+    site.succeed("vm/remove_snapshot", vm=DEBIAN, snapshot=f"clone-{CLONE}")
