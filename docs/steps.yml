@@ -19,6 +19,7 @@ module:
   - restored_vm
   - server_info
   - site_run
+  - tiny_guest
 filter:
   - balance_table
   - benchmark_table

@@ -124,31 +124,15 @@ def _size(root: Path) -> int:
     return max(SIZE, used * 3 // 2 * disk.MIB)
 
 
-def ensure() -> list[Path]:
-    """Put the images and their checksums in build/lab: the plain one and, if set, the one with LAB_GUEST_PACKAGES."""
-    host.require(*disk.GRUB, commands={**host.PACKAGE_OF, **TOOLS})
-    wanted = {NAME: PACKAGES}
-    if further := rootfs.further("LAB_GUEST_PACKAGES", RELEASE):
-        wanted[NAME_WITH_PACKAGES] = [*PACKAGES, *further]
-    return [_ensure(host.BUILD / name, packages) for name, packages in wanted.items()]
-
-
-def _ensure(image: Path, packages: list[str]) -> Path:
-    """Copy an image from the cache; build it first if this machine has none of its recipe."""
-    cached = host.CACHE / "guest" / f"{_recipe(packages)}.qcow2"
+def ensure(packages: list[str]) -> Path:
+    """Return the image with further packages in the cache; build it first if this machine has none of its recipe."""
+    cached = host.CACHE / "guest" / f"{_recipe([*PACKAGES, *packages])}.qcow2"
     with host.locked(host.CACHE / "guest.lock"):
         if not cached.exists():
-            host.say(f"building {image.name} (once per machine)")
-            _build(cached, packages)
-    if not image.exists() or image.stat().st_mtime != cached.stat().st_mtime:
-        host.BUILD.mkdir(parents=True, exist_ok=True)
-        temporary = image.with_suffix(".new")
-        shutil.copy2(cached, temporary)
-        with temporary.open("rb") as handle:
-            digest = hashlib.file_digest(handle, "sha256").hexdigest()
-        Path(f"{image}.sha256").write_text(f"{digest}  {image.name}\n")
-        temporary.rename(image)
-    return image
+            host.require(*disk.GRUB, commands={**host.PACKAGE_OF, **TOOLS})
+            host.say(f"building {NAME_WITH_PACKAGES if packages else NAME} (once per machine)")
+            _build(cached, [*PACKAGES, *packages])
+    return cached
 
 
 def _build(target: Path, packages: list[str]) -> None:

@@ -143,13 +143,18 @@ def read_variables(path: Path) -> dict[str, Any]:
     return variables
 
 
-def _ansible_inventory(*arguments: str | Path) -> dict[str, Any]:
+def ansible(name: str) -> Path:
+    """Return one of Ansible's commands."""
     places: list[str | Path] = [Path(sys.executable).parent, REPOSITORY / "build/venv/bin", *os.get_exec_path()]
-    tools = (Path(place) / "ansible-inventory" for place in places)
+    tools = (Path(place) / name for place in places)
     command = next((tool for tool in tools if os.access(tool, os.X_OK)), None)
     if not command:
-        raise LabError("ansible-inventory is not installed; run the lab through make")
-    listed: dict[str, Any] = run_json(command, *arguments, "--list")
+        raise LabError(f"{name} is not installed; run the lab through make")
+    return command
+
+
+def _ansible_inventory(*arguments: str | Path) -> dict[str, Any]:
+    listed: dict[str, Any] = run_json(ansible("ansible-inventory"), *arguments, "--list")
     return listed
 
 

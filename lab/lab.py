@@ -15,8 +15,8 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-import guest_image
 import host
+import images
 import network
 import plan as planning
 import snapshots
@@ -194,7 +194,7 @@ def parser() -> argparse.ArgumentParser:
     for verb, text in (
         ("up", "create and boot the lab"),
         ("status", "show the state of the nodes"),
-        ("guest-image", "build the cloud image for the lab's VMs"),
+        ("guest-image", "build the images that the inventory names for its VMs"),
     ):
         verbs.add_parser(verb, help=text, parents=[common])
     command = verbs.add_parser("down", help="remove the lab", parents=[common])
@@ -254,7 +254,7 @@ def act_on(lab: Lab, nodes: list[Machine], options: argparse.Namespace) -> None:
 def act(options: argparse.Namespace) -> int:
     """Run a command of the command line and return the exit status."""
     if options.verb == "guest-image":
-        print(*guest_image.ensure(), sep="\n")
+        print(*images.ensure(*images.named(host.read_inventory(options.inventory))), sep="\n")
         return 0
     lab = Lab(options.inventory)
     verb = options.verb

@@ -77,6 +77,7 @@ action_groups:
     - server_info
     - settle
     - site_run
+    - tiny_guest
     - tls_certificate
     - tls_certificate_info
     - trace

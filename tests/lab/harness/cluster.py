@@ -30,7 +30,7 @@ OFF_SECONDS = 300.0
 SSH_SECONDS = 600.0
 SSH_FAILED = 255  # ssh's exit status if it can't connect
 FILE = "/var/lib/witness"
-PROGRAM = "/usr/local/lib/witness.py"
+PROGRAM = "/usr/local/lib/witness"
 # Without the default dependencies, it starts to write before cloud-init and the network are ready.
 UNIT = """\
 [Unit]
@@ -39,11 +39,18 @@ After=systemd-remount-fs.service
 Conflicts=shutdown.target
 Before=shutdown.target
 [Service]
-ExecStart=/usr/bin/python3 -IS {program} {file} {name} {address} {port} {period}
+ExecStart=/bin/bash -eu {program} {file} {arguments}
 Restart=always
 [Install]
 WantedBy=sysinit.target
 """
+# The tiny guest always runs the witness, and starts it again with the arguments from this file.
+INSTALL_IN_TINY = 'echo {arguments} > "/data/witness.$(hostname)" && sync && service restart-witness'
+# cloud-init has done its work; without it, emulated guests boot twice as fast.
+INSTALL_IN_DEBIAN = (
+    "touch /etc/cloud/cloud-init.disabled && cat > {program} && printf %s {unit} > /etc/systemd/system/witness.service"
+    " && systemctl daemon-reload && systemctl enable -q witness && systemctl restart witness && sync"
+)
 BLOCK = 4096
 
 
@@ -132,15 +139,12 @@ class Cluster:
             list(pool.map(lambda name: self._install_witness(name, period), self.guests))
 
     def _install_witness(self, name: str, period: float) -> None:
-        unit = UNIT.format(program=PROGRAM, file=FILE, name=name, address=self.lab.gateway, port=PORT, period=period)
-        # cloud-init has done its work; without it, emulated guests boot twice as fast.
-        script = (
-            f"touch /etc/cloud/cloud-init.disabled && cat > {PROGRAM}"
-            f" && printf %s {shlex.quote(unit)} > /etc/systemd/system/witness.service"
-            " && systemctl daemon-reload && systemctl enable -q witness && systemctl restart witness && sync"
-        )
-        program = Path(witness.__file__).read_bytes()
-        done = self._login(name, f"sudo sh -c {shlex.quote(script)}", stdin=program)
+        arguments = f"{period} {name} {self.lab.gateway} {PORT}"
+        unit = UNIT.format(program=PROGRAM, file=FILE, arguments=arguments)
+        tiny = INSTALL_IN_TINY.format(arguments=arguments)
+        debian = INSTALL_IN_DEBIAN.format(program=PROGRAM, unit=shlex.quote(unit))
+        script = f"if [ -d /run/systemd ]; then {debian}; else {tiny}; fi"
+        done = self._login(name, f"sudo sh -c {shlex.quote(script)}", stdin=witness.SCRIPT.read_bytes())
         if done.returncode:
             raise Failure(f"{name}: cannot install the witness: {done.stderr.decode().strip()}")
         # Otherwise, its first record would look like a restart of the guest. Earlier ones may be of an old witness.

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
 from pathlib import Path
@@ -52,22 +51,6 @@ def test_a_record_is_read_back_as_it_was_written() -> None:
 )
 def test_what_was_acknowledged_is_in_the_file(data: bytes, first: int, wrong: list[str]) -> None:
     assert lost(ACKS, data, first) == wrong
-
-
-@pytest.mark.parametrize("tail", [b"", b"0000", bytes(witness.SIZE)])
-def test_the_witness_goes_on_after_the_last_whole_record(tmp_path: Path, tail: bytes) -> None:
-    (tmp_path / "file").write_bytes(FILE + tail)
-    file = os.open(tmp_path / "file", os.O_RDWR)
-    assert witness.recover(file) == 4
-    os.close(file)
-    assert (tmp_path / "file").read_bytes() == FILE
-
-
-@pytest.mark.parametrize(
-    ("period", "took", "rest"), [(0.125, 0.015, 0.11), (0.125, 0.05, 0.3), (0.125, 30, 0.5), (1, 0.2, 0.8)]
-)
-def test_the_witness_leaves_a_slow_machine_time_for_other_work(period: float, took: float, rest: float) -> None:
-    assert witness.rest(period, took) == pytest.approx(rest)
 
 
 def test_a_stall_is_the_longest_silence() -> None:
