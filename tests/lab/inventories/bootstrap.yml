@@ -1,6 +1,6 @@
 # Only for the lab: three stock servers, of which bootstrap.yml knows nothing but their addresses and passwords.
 lab:
-  children: {nodes: }
+  children: {nodes: {}}
   vars:
     lab_name: bootstrap
     lab_environment:

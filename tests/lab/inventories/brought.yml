@@ -1,6 +1,6 @@
 # Only for the lab: the servers of tests/lab/brought/hosts.ini.
 lab:
-  children: {nodes: }
+  children: {nodes: {}}
   vars:
     lab_name: brought
 nodes:

@@ -5,7 +5,7 @@ all:
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
 lab:
-  children: {nodes: }
+  children: {nodes: {}}
   vars:
     lab_name: fourth
     lab_environment:

@@ -1,6 +1,6 @@
 # Only for the lab: three machines without an operating system, of which bootstrap.yml knows nothing but their addresses.
 lab:
-  children: {nodes: }
+  children: {nodes: {}}
   vars:
     lab_name: installer
     lab_environment:

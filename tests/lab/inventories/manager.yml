@@ -1,6 +1,6 @@
 # Like the demo's lab, but with other networks. The console makes its new VM like these, so they are real systems.
 lab:
-  children: {nodes: , vms: , manager: }
+  children: {nodes: {}, vms: {}, manager: {}}
   vars:
     lab_name: manager
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

@@ -1,6 +1,6 @@
 # Like the demo's lab, but with five nodes, other networks and tiny guests. The last node has an older processor.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: nodes
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

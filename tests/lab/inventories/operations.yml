@@ -1,6 +1,6 @@
 # Like the demo's lab, but with other networks and tiny guests. The last node has two disks.
 lab:
-  children: {nodes: , vms: , manager: }
+  children: {nodes: {}, vms: {}, manager: {}}
   vars:
     lab_name: operations
     lab_environment: {LAB_SSH_TIMEOUT: 20}
