@@ -254,7 +254,7 @@ def act_on(lab: Lab, nodes: list[Machine], options: argparse.Namespace) -> None:
 def act(options: argparse.Namespace) -> int:
     """Run a command of the command line and return the exit status."""
     if options.verb == "guest-image":
-        print(*images.ensure(*images.named(host.read_inventory(options.inventory))), sep="\n")
+        print(*images.ensure(*images.named(read_settings(options.inventory))), sep="\n")
         return 0
     lab = Lab(options.inventory)
     verb = options.verb

@@ -27,11 +27,7 @@ from stock import empty
 SYSTEM_SIZE = 16 * 1024 * disk.MIB
 LABEL = "lab"
 # Three nodes of this size fit into 16 GiB.
-MEMORY = os.environ.get("LAB_MEMORY", "5G")
-CPUS = os.environ.get("LAB_CPUS")
-CPU = os.environ.get("LAB_CPU")
-# The boot device: "disk" or "network".
-BOOT = os.environ.get("LAB_BOOT", "disk")
+MEMORY = "5G"
 # Disks with these names are NVMe disks.
 NVME = ("/dev/disk/by-id/nvme-", "/dev/nvme")
 # For these names of the lab's plan, udev creates links from model and serial number anyway.
@@ -84,14 +80,15 @@ def hardware(features: str = "") -> list[str]:
     ``features`` are changes of the processor, such as ``avx2=off``.
     """
     more = f",{features}" if features else ""
+    cpu, cpus = os.environ.get("LAB_CPU"), os.environ.get("LAB_CPUS")
     flags = re.search(r"^flags\s*:.*\b(vmx|svm)\b", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
     if flags and os.access("/dev/kvm", os.R_OK | os.W_OK):
         iommu = "intel-iommu" if flags[1] == "vmx" else "amd-iommu"
-        kvm = ["-accel", "kvm", "-machine", "kernel-irqchip=split", "-cpu", (CPU or "host") + more, "-smp", CPUS or "2"]
+        kvm = ["-accel", "kvm", "-machine", "kernel-irqchip=split", "-cpu", (cpu or "host") + more, "-smp", cpus or "2"]
         return [*kvm, "-device", f"{iommu},intremap=on"]
     # With several emulated CPUs, one may execute code that another is patching; then the kernel dies with "int3".
     # Five-level page tables (la57) are slow under emulation, and cmpxchg16b (cx16) has made kernels panic (QEMU 7.2).
-    tcg = ["-accel", "tcg,thread=multi", "-cpu", (CPU or "max,la57=off,cx16=off") + more, "-smp", CPUS or "1"]
+    tcg = ["-accel", "tcg,thread=multi", "-cpu", (cpu or "max,la57=off,cx16=off") + more, "-smp", cpus or "1"]
     return [*tcg, "-device", "amd-iommu,intremap=on"]
 
 
@@ -108,8 +105,8 @@ class QemuDriver(Driver):
 
     def create(self, machines: Sequence[Machine], gateway: ipaddress.IPv4Address) -> None:
         """Create the disks and root file systems of machines, without starting them."""
-        if BOOT not in ("disk", "network"):
-            raise LabError(f"LAB_BOOT={BOOT} is unknown; use disk or network")
+        if (boot := os.environ.get("LAB_BOOT", "disk")) not in ("disk", "network"):
+            raise LabError(f"LAB_BOOT={boot} is unknown; use disk or network")
         commands = {"qemu-system-x86_64": "qemu-system-x86", **disk.TOOLS}
         host.require(*disk.GRUB, "ipxe-qemu", commands=commands)
         if any(machine.empty for machine in machines):
@@ -203,7 +200,8 @@ class QemuDriver(Driver):
     def _command(self, node: Machine) -> list[str]:
         directory, place = self.directory(node), self.plan.number(node)
         command = ["qemu-system-x86_64", "-name", f"lab-{self.plan.lab_id}-{place}", "-machine", "q35,graphics=off"]
-        command += [*hardware(node.cpu), "-m", MEMORY, "-nodefaults", "-display", "none", "-serial", "stdio"]
+        command += [*hardware(node.cpu), "-m", os.environ.get("LAB_MEMORY", MEMORY)]
+        command += ["-nodefaults", "-display", "none", "-serial", "stdio"]
         command += ["-qmp", f"unix:{self._monitor(node)},server=on,wait=off", "-device", "virtio-rng-pci"]
         command += ["-device", "virtio-balloon-pci,free-page-reporting=on"]
         # The chipset's own watchdog works, too, because the kernel may choose that one for /dev/watchdog.
@@ -226,7 +224,7 @@ class QemuDriver(Driver):
         command = []
         for number, nic in enumerate(self.cables(node)):
             address = network.nic_mac(self.plan.lab_id, self.plan.number(node), number)
-            first = BOOT == "network" and not number
+            first = os.environ.get("LAB_BOOT") == "network" and not number
             boot = "bootindex=0" if first else "romfile="
             if node.empty:
                 boot = f"id=nic{number},{empty.card_options(node.empty, number)}"

@@ -9,9 +9,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
-from tests.lab.harness.machines import Machines
+from tests.lab.harness.machines import BOOT_SECONDS, Machines
 
-BOOT_SECONDS = 300
 SECTOR = 512
 # The cloud-init seed is read-only.
 DISKS = 'for disk in /sys/block/[sv]d*; do [ "$(cat $disk/ro)" = 1 ] || cat $disk/size; done'

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lab.ci.guests import BOOT_SECONDS
 from tests.lab.harness.basics import wait
-from tests.lab.harness.machines import Machines
+from tests.lab.harness.machines import BOOT_SECONDS, Machines
 
 pytestmark = pytest.mark.lab("default")
 FOLDER = "/var/tmp/exports"
-TINY = {"ansible_user": "root", "vm_wait": 0}
 
 
 @pytest.fixture

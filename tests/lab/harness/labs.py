@@ -77,6 +77,10 @@ class Lab:
 
     def snapshot(self) -> None:
         """Keep the machines and the folder of the inventory, and start the cluster again."""
+        machines = Machines(self.inventory)
+        for name in (*machines.guests, *machines.nodes):
+            if "ansible_host" in machines.variables[name]:
+                machines.ask(name, "sync")
         self("snapshot", SNAPSHOT)
         shutil.copytree(self.inventory.parent, self._kept)
         self("start")

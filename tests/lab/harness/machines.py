@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+import base64
+import json
+import shlex
 import subprocess
 from pathlib import Path
 from typing import Any
 
 from host import read_inventory, run, ssh_command
 from plan import group_hosts
+
+from tests.lab.harness.basics import wait
+
+BOOT_SECONDS = 900
 
 
 class Machines:
@@ -33,6 +40,27 @@ class Machines:
         """Run a command that may fail, and return its output without the space around it."""
         line = [*self.login(name), command]
         return subprocess.run(line, input=stdin, capture_output=True, text=True, check=False).stdout.strip()
+
+    def inside(self, vm: str, command: str) -> str:
+        """Run a command through the agent of a guest, which may still boot and needs no address; return its output."""
+        node, started, answer = self.where()[vm], {}, {}
+
+        def ask(request: str, arguments: dict[str, Any]) -> dict[str, Any]:
+            text = shlex.quote(json.dumps({"execute": request, "arguments": arguments}))
+            return json.loads(self.ask(node, f"virsh qemu-agent-command {vm} {text}") or "{}").get("return", {})
+
+        def silent() -> list[str]:
+            if not started:
+                started.update(ask("guest-exec", {"path": "/bin/sh", "arg": ["-c", command], "capture-output": True}))
+            if started:
+                answer.update(status := ask("guest-exec-status", started))
+                # The agent may have given its only answer too late.
+                if not status:
+                    started.clear()
+            return [] if answer.get("exited") else [f"the agent of {vm} does not answer"]
+
+        wait(silent, BOOT_SECONDS)
+        return base64.b64decode(answer.get("out-data", "")).decode().strip()
 
     def boot(self, name: str) -> str:
         """Return the boot ID of a host; empty if it does not answer."""

@@ -80,7 +80,7 @@ def test_a_disk_has_the_name_of_the_inventory_where_udev_gives_no_such_name(
 def test_the_first_nic_may_be_what_a_node_starts_from(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, boot: str, first: str
 ) -> None:
-    monkeypatch.setattr(qemu, "BOOT", boot)
+    monkeypatch.setenv("LAB_BOOT", boot)
     cards = devices(tmp_path, "virtio-net-pci", network_bridges={"lan": {"ports": ["eno1", "eno2"]}})
     assert [card.rpartition(",")[2] for card in cards] == [first, "romfile="]
 
