@@ -2,7 +2,7 @@
 
 So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs have
 no operating system. Only five nodes (or MEMBERS) are full members, because each of those processes every change of the
-CIB. The lab stays, with the inventory build/growth/hosts.
+CIB. The lab stays, with the inventory build/lab-growth/hosts.
 """
 
 from __future__ import annotations
@@ -18,30 +18,12 @@ from itertools import pairwise
 import yaml
 from _bench import ROOT, Bench, Object
 
-HOSTS = ROOT / "build/growth/hosts"
+SOURCE = ROOT / "tests/lab/inventories/growth.yml"
+HOSTS = ROOT / "build/lab-growth/hosts"
 MEMBERS = int(os.environ.get("MEMBERS", "5"))
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
-FIRST = ["node1", "node2", "node3"]
-SHARED: Object = {
-    "ansible_user": "root",
-    "ansible_ssh_private_key_file": str(ROOT / "build/lab/id_ed25519"),
-    "ansible_ssh_common_args": "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR",
-    "network_bridges": {"lan": {"ports": ["eno1"]}},
-    "network_storage": {"interface": "eno2", "cidr": "10.116.1.0/24"},
-    "ceph_monitors": FIRST,
-    "ceph_osd_memory": "1GiB",
-    "ha_members_max": MEMBERS,
-    # All nodes share a few processors.
-    "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60",
-    "ceph_timeout": 300,
-    "ha_token_ms": 20000,
-    "ha_remote_timeout": 60,
-    "ha_storage_timeout": 10,
-    "network_rollback_timeout": 300,
-    "verify_timeout": 900,
-}
-VMS = {"hosts": {"vm[1:10]": None}, "vars": {"vm_memory": "64MiB", "vm_disks": [{"size": "16MiB"}], "vm_wait": 0}}
+WITH_DISKS = 3
 
 
 def node(number: int) -> Object:
@@ -49,15 +31,17 @@ def node(number: int) -> Object:
     return {
         "ansible_host": f"10.116.0.{10 + number}",
         "ha_bmc": {"address": "10.116.0.1", "port": 6230 + number, "user": "admin", "password": f"Power-of-{number}"},
-        "ceph_osd_devices": ["/dev/disk/by-id/nvme-*"] if number <= len(FIRST) else [],
+        "ceph_osd_devices": ["/dev/disk/by-id/nvme-*"] if number <= WITH_DISKS else [],
     }
 
 
 def lab(verb: str, count: int) -> None:
     """Write the inventory, and run a command of lab.py."""
-    hosts = {f"node{number}": node(number) for number in range(1, count + 1)}
+    tree = yaml.safe_load(SOURCE.read_text())
+    tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
+    tree["nodes"]["vars"]["ha_members_max"] = MEMBERS
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
-    HOSTS.write_text(yaml.safe_dump({"nodes": {"hosts": hosts, "vars": SHARED}, "vms": VMS}, sort_keys=False))
+    HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
     packages = {"LAB_PACKAGES": "roles,pacemaker-remote" if count > MEMBERS else "roles"}
     subprocess.run((sys.executable, "lab/lab.py", verb, "-i", HOSTS), cwd=ROOT, env=os.environ | packages, check=True)
 
@@ -89,9 +73,7 @@ def grow(bench: Bench, before: int, count: int) -> None:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("growth")
-    os.environ.setdefault("LAB_SSH_TIMEOUT", "60")
-    os.environ.setdefault("ANSIBLE_TIMEOUT", "60")
-    lab("down", len(FIRST))
+    lab("down", WITH_DISKS)
     for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())]):
         grow(bench, before, count)
         bench.finish()

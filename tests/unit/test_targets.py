@@ -18,10 +18,10 @@ def test_the_table_has_every_target_once() -> None:
 
 
 def test_the_second_year_repairs_with_commands_of_the_handbook() -> None:
-    tree = ast.parse((ROOT / "tests/acceptance/years/second.py").read_text())
-    calls = [one for one in ast.walk(tree) if isinstance(one, ast.Call) and ast.unparse(one.func) == "follow"]
+    tree = ast.parse((ROOT / "tests/lab/second_year/test_events.py").read_text())
+    calls = [one for one in ast.walk(tree) if isinstance(one, ast.Call) and ast.unparse(one.func) == "year.follow"]
     assert calls
     for call in calls:
-        page, *commands = map(ast.literal_eval, call.args[1:])
+        page, *commands = map(ast.literal_eval, call.args)
         text = (ROOT / f"docs/handbook/{page}.md").read_text()
         assert [command for command in commands if command not in text] == [], page

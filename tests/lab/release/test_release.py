@@ -1,6 +1,6 @@
 """Today's code takes over a cluster of a release, with what it stored. Its VMs have no system, to save time.
 
-RELEASE=0.1 chooses another release than the newest. tests/lab/years/upgrade does the same on Debian 12, with guests
+RELEASE=0.1 chooses another release than the newest. years/test_upgrade.py does the same on Debian 12, with guests
 that write. tests/unit/releases opens what needs no cluster.
 """
 

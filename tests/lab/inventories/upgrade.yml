@@ -1,11 +1,14 @@
-# Like the demo's lab, but with other networks. The test installs Debian 12 on it.
+# Like the demo's lab, but with other networks, tiny guests, and a stock Debian 12.
 lab:
   children: {nodes: , vms: }
   vars:
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../../build/lab/id_ed25519"
+    lab_name: upgrade
+    # With less patience, the retries of a login can keep a busy guest from ever answering.
+    lab_environment: {LAB_RELEASE: bookworm, LAB_PACKAGES: "", LAB_SSH_TIMEOUT: 60}
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
     vm_images:
-      debian-13: {path: "{{ inventory_dir }}/../../../../build/lab/guest-debian-13.qcow2"}
+      tiny: {path: "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}
 nodes:
   hosts:
     node1: {ansible_host: 10.96.0.11, ha_bmc: {address: 10.96.0.1, port: 6231, user: admin, password: Power-of-node1}}
@@ -24,8 +27,9 @@ vms:
     # It runs on node1, and must be able to go back. Emulated guests otherwise get all that their QEMU offers, as with host-passthrough.
     db1: {ansible_host: 10.96.0.103, vm_cpu_model: qemu64, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
   vars:
-    ansible_user: debian
-    vm_image: debian-13
+    ansible_user: root
+    vm_image: tiny
     vm_vcpus: 1
-    vm_memory: 384MiB
+    vm_memory: 128MiB
+    vm_wait: 0
     vm_nics: [{network: lan}]

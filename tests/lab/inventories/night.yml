@@ -2,7 +2,8 @@
 lab:
   children: {nodes: , vms: }
   vars:
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../../build/lab/id_ed25519"
+    lab_name: night
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
 nodes:
   hosts:

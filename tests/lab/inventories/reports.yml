@@ -1,8 +1,9 @@
-# The lab of reports.py. Its VMs have no operating system.
+# Two groups of VMs, which have no operating system.
 lab:
   children: {nodes: , vms: }
   vars:
-    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../../../build/lab/id_ed25519"
+    lab_name: reports
+    ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
     ansible_ssh_common_args: -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR
 nodes:
   hosts:

@@ -1,0 +1,28 @@
+"""Pacemaker's scheduler and our planner with up to 100 nodes. They need no lab."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+from tests.lab.harness import ROOT
+
+
+@pytest.mark.number(321)
+def test_pacemaker_would_restart_only_the_vms_of_a_lost_node():
+    done = subprocess.run((sys.executable, "benchmarks/scheduler.py"), cwd=ROOT, check=False)
+    assert not done.returncode
+
+
+@pytest.mark.number(322)
+def test_the_planner_is_no_worse_than_hbal_and_evens_out_100_nodes():
+    """The benchmark also fails on a slow machine, so its figures count instead of its exit status."""
+    file = ROOT / "build/bench/balance.json"
+    file.unlink(missing_ok=True)
+    subprocess.run((sys.executable, "benchmarks/balance.py"), cwd=ROOT, check=False)
+    assert file.exists(), "the benchmark has ended early, as it does if a plan leaves an imbalance"
+    figures = {one["metric"]: one["value"] for one in json.loads(file.read_text())}
+    assert figures["clusters where hbal is better"] == 0
