@@ -17,7 +17,11 @@ from tests.lab.harness.basics import recreate, wait
 from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.labs import Lab
 
-pytestmark = [pytest.mark.lab("external", start="stock"), pytest.mark.story, pytest.mark.usefixtures("lab", "their_lab")]
+pytestmark = [
+    pytest.mark.lab("external", start="stock"),
+    pytest.mark.story,
+    pytest.mark.usefixtures("lab", "their_lab"),
+]
 
 THEIRS, NODE, GUEST = "10.111.2.11", "10.111.0.11", "web1"
 FILES = Lab("external").inventory.parent

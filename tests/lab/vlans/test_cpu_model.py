@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from pathlib import Path
+import pytest
 
-from tests.lab.harness.basics import play
+pytestmark = [pytest.mark.lab("vlans"), pytest.mark.number(35), pytest.mark.timeout(4 * 3600)]
 
 USABLE = "virsh domcapabilities --virttype kvm --xpath \"//model[@usable='yes']/text()\""
 
 
-def test_a_model_that_one_node_lacks_is_refused(inventory: Path, on: Callable[..., str]) -> None:
-    model = min(set(on("eta", USABLE).split()) - set(on("iota", USABLE).split()))
-    done = play(inventory, "site", "-e", f"vm_cpu_model={model}")
+def test_a_model_that_one_node_lacks_is_refused(host, site):
+    new, old = (set(host(node).check_output(USABLE).split()) for node in ("eta", "iota"))
+    model = min(new - old)
+    done = site.play("site", vm_cpu_model=model)
     assert f"web2: vm_cpu_model: iota can't provide {model}" in done.text
     assert "web1:" not in done.stdout
     assert not done.changed

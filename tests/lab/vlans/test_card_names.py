@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import json
-import subprocess
-from collections.abc import Callable
+
+import pytest
 
 from tests.lab.harness.basics import wait
+from tests.lab.harness.machines import Machines
+
+pytestmark = [pytest.mark.lab("vlans"), pytest.mark.number(35), pytest.mark.timeout(4 * 3600)]
 
 NODE, STORAGE_PEER = "theta", "iota"
 # An emulated node takes minutes to boot.
@@ -16,20 +19,20 @@ BOOT = "cat /proc/sys/kernel/random/boot_id"
 FORGET = "rm /etc/systemd/network/10-eno3.link"
 
 
-def test_a_card_keeps_its_name_and_the_network_returns(on: Callable[..., str]) -> None:
+def test_a_card_keeps_its_name_and_the_network_returns(lab):
+    machines = Machines(lab.inventory)
+
     def macs() -> dict[str, str]:
-        links = json.loads(on(NODE, "ip -json -details link"))
+        links = json.loads(machines.run(NODE, "ip -json -details link"))
         return {link["ifname"]: link.get("permaddr", link["address"]) for link in links if link["ifname"][0] == "e"}
 
     def away() -> list[str]:
-        try:
-            return [f"{NODE} has not booted"] if on(NODE, f"ping -c 1 {STORAGE_PEER} >&2 && {BOOT}") == boot else []
-        except subprocess.CalledProcessError:
-            return [f"{NODE} does not answer, or doesn't reach {STORAGE_PEER} over the storage network"]
+        now = machines.ask(NODE, f"ping -c 1 {STORAGE_PEER} >&2 && {BOOT}")
+        return [f"{NODE} is not back in the storage network"] if now in ("", boot) else []
 
-    cards, boot = macs(), on(NODE, BOOT)
+    cards, boot = macs(), machines.run(NODE, BOOT).strip()
     assert cards.keys() == {"eno1", "eno3", "eno4"}
-    on(NODE, f"{FORGET} && systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
+    machines.run(NODE, f"{FORGET} && systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
     wait(away, SECONDS)
     assert macs() == cards
-    on(NODE, "systemctl is-system-running --wait || true")  # for the next test
+    machines.ask(NODE, "systemctl is-system-running --wait")  # for the next test

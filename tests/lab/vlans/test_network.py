@@ -14,18 +14,23 @@ import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 import qmp
+from host import CACHE
+from plan import lab_id
 from testinfra.host import Host
 
-from tests.lab.harness.basics import play
+from tests.lab.harness.basics import extra_inventory
+from tests.lab.harness.machines import Machines
+
+pytestmark = [pytest.mark.lab("vlans"), pytest.mark.number(35), pytest.mark.timeout(4 * 3600)]
 
 JUMBO = 9000 - 28  # payload without the headers of IPv4 and ICMP
-LAB = Path.home() / ".cache/cairn-lab/labs"
+NAMES = ("eta", "theta", "iota")
 PINGS = 600  # enough to still run when the link fails
 PAUSE = 0.1  # seconds
 DISCARD = 9  # a TCP port without a service
@@ -36,12 +41,16 @@ SILENT_AT_LEAST = 15
 SILENT_AT_MOST = ROLLBACK + 30
 
 
-@pytest.fixture(scope="session")
-def nodes(request: pytest.FixtureRequest) -> list[Host]:
-    """Return the nodes, the one with a single card last. testinfra would sort them."""
-    inventory = request.config.option.ansible_inventory
-    names = ("eta", "theta", "iota")
-    return [Host.get_host(f"ansible://{name}", ansible_inventory=inventory, force_ansible=True) for name in names]
+@pytest.fixture
+def nodes(host):
+    """The nodes, the one with a single card last."""
+    return [host(name) for name in NAMES]
+
+
+@pytest.fixture
+def variables(lab):
+    """The variables of each node in the inventory."""
+    return Machines(lab.inventory).variables
 
 
 def link(node: Host, name: str) -> dict[str, Any]:
@@ -50,21 +59,16 @@ def link(node: Host, name: str) -> dict[str, Any]:
     return found
 
 
-def variables(node: Host) -> dict[str, Any]:
-    """Return a node's variables in the inventory."""
-    found: dict[str, Any] = node.ansible.get_variables()
-    return found
-
-
-def test_the_bridge_is_on_the_bond(nodes: list[Host]) -> None:
-    for node in nodes[:2]:
+def test_the_bridge_is_on_the_bond(host, variables):
+    for name in NAMES[:2]:
+        node = host(name)
         assert link(node, "bond0")["master"] == "lan"
         assert {link(node, port)["master"] for port in ("eno1", "eno3")} == {"bond0"}
         addresses = [entry["local"] for entry in link(node, "lan")["addr_info"]]
-        assert variables(node)["ansible_host"] in addresses
+        assert variables[name]["ansible_host"] in addresses
 
 
-def test_storage_has_a_vlan_of_the_only_card(nodes: list[Host]) -> None:
+def test_storage_has_a_vlan_of_the_only_card(nodes):
     node = nodes[2]
     links = json.loads(node.check_output("ip -json -details link"))
     assert [one["ifname"] for one in links if one["ifname"].startswith("eno")] == ["eno1"]
@@ -76,8 +80,8 @@ def test_storage_has_a_vlan_of_the_only_card(nodes: list[Host]) -> None:
         node.check_output(f"ping -q -c 3 -i 0.2 -W 5 -I san {address}")
 
 
-def test_large_packets_reach_every_node_in_one_piece(nodes: list[Host]) -> None:
-    interface = variables(nodes[0])["network_storage"]["interface"]
+def test_large_packets_reach_every_node_in_one_piece(nodes, variables):
+    interface = variables["eta"]["network_storage"]["interface"]
     addresses = [
         entry["local"] for node in nodes for entry in link(node, interface)["addr_info"] if entry["family"] == "inet"
     ]
@@ -102,7 +106,7 @@ def guest(node: Host, address: str, vlan: int) -> Iterator[str]:
         node.check_output(f"ip netns delete {name}")
 
 
-def test_vlans_keep_guests_apart(nodes: list[Host]) -> None:
+def test_vlans_keep_guests_apart(nodes):
     here, there = nodes[:2]
     with guest(here, "198.18.20.1", 20) as mine, guest(there, "198.18.20.2", 20), guest(there, "198.18.20.3", 30):
         ping = f"ip netns exec {mine} ping -q -c 3 -i 0.3 -W 3"
@@ -110,19 +114,10 @@ def test_vlans_keep_guests_apart(nodes: list[Host]) -> None:
         assert here.run(f"{ping} 198.18.20.3").rc == 1
 
 
-def case(node: Host) -> tuple[Path, str]:
-    """Return the QEMU monitor of a node, and the name of its first NIC there; the MAC address identifies it."""
-    mac = link(node, "eno1")["permaddr" if "permaddr" in link(node, "eno1") else "address"]
-    for file in LAB.glob("*/nodes/*/node.json"):
-        spec = json.loads(file.read_text(encoding="utf-8"))
-        if any(f"mac={mac}," in word for word in spec["command"]):
-            return Path(spec["qmp"]), next(nic["link"] for nic in spec["nics"] if nic["name"] == "eno1")
-    raise AssertionError(f"no machine of the lab has the NIC {mac}")
-
-
-def test_a_bond_survives_the_loss_of_an_interface(nodes: list[Host]) -> None:
-    monitor, nic = case(nodes[0])
-    address = variables(nodes[0])["ansible_host"]
+def test_a_bond_survives_the_loss_of_an_interface(nodes, variables):
+    machine = json.loads((CACHE / "labs" / lab_id("vlans") / "nodes/eta/node.json").read_text())
+    monitor, nic = Path(machine["qmp"]), next(one["link"] for one in machine["nics"] if one["name"] == "eno1")
+    address = variables["eta"]["ansible_host"]
     with ThreadPoolExecutor() as pool:
         ping = pool.submit(nodes[1].check_output, f"ping -q -c {PINGS} -i {PAUSE} -W 2 {address}")
         while nodes[1].run("pgrep -x ping").rc:
@@ -167,23 +162,18 @@ class Probe:
         self._thread.join()
 
 
-def test_a_change_that_cuts_the_node_off_is_taken_back(
-    inventory: Path, nodes: list[Host], capsys: pytest.CaptureFixture[str], tmp_path: Path
-) -> None:
-    node, known = nodes[0], variables(nodes[0])
+def test_a_change_that_cuts_the_node_off_is_taken_back(host, variables, site, record_property):
+    node, known = host("eta"), variables["eta"]
     # eno4 connects the nodes with each other, but not with the controller.
     wrong = known["network_bridges"]
     wrong["lan"]["ports"], wrong["dmz"]["ports"] = ["eno4"], ["bond0"]
     # Not with -e, which would also apply to the node with a single card.
     own = {"network_bridges": wrong, "network_rollback_timeout": ROLLBACK}
-    (tmp_path / "wrong.json").write_text(json.dumps({"all": {"hosts": {known["inventory_hostname"]: own}}}))
-    probe = Probe(known["ansible_host"])
-    done = play(inventory, "site", "--limit", known["inventory_hostname"], "-i", str(tmp_path / "wrong.json"))
-    probe.close()
-    with capsys.disabled():
-        print(f"\n{known['inventory_hostname']} was unreachable for {probe.silence:.0f} s")
-    assert done.status == 2, done.stdout[-3000:]
-    assert "was rolled back to the previous configuration" in done.stdout, done.stdout[-3000:]
+    with extra_inventory({"all": {"hosts": {"eta": own}}}) as more, closing(Probe(known["ansible_host"])) as probe:
+        done = site.play("site", "--limit", "eta", "-i", more)
+    record_property("a node is back after a network change that cuts it off", f"{probe.silence:.0f} s")
+    assert done.status == 2
+    assert "was rolled back to the previous configuration" in done.text
     assert SILENT_AT_LEAST < probe.silence <= SILENT_AT_MOST
     assert link(node, "bond0")["master"] == "lan"
     assert link(node, "eno4")["master"] == "dmz"

@@ -6,14 +6,17 @@ Network namespaces take the places of two VMs, and of the site's gateway in that
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Callable
 
 import pytest
 
+from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
+from tests.lab.harness.machines import Machines
 
-STAND_IN = Path(__file__).resolve().parents[3] / "tests/acceptance/networks/stand_in.py"
+pytestmark = [pytest.mark.lab("ovn"), pytest.mark.number(85), pytest.mark.timeout(4 * 3600)]
+
+STAND_IN = ROOT / "tests/lab/harness/files/stand_in.py"
 PROGRAM = "/usr/local/lib/stand_in.py"
 NB = "set -a; . /etc/default/ovn-nbctl; ovn-nbctl --no-leader-only"
 GATEWAY, ROUTER, FLOATING = "198.18.30.1", "198.18.30.50", "198.18.30.60"
@@ -53,37 +56,37 @@ class StandIns:
         wait(lambda: [] if text in (found := self.run(name, command)) else [f"{name}: {found}"], SECONDS)
 
 
-@pytest.fixture(scope="module")
-def vms(on: Callable[..., str]) -> Iterator[StandIns]:
+@pytest.fixture
+def vms(lab):
     """The namespaces."""
-    found = StandIns(on)
+    found = StandIns(Machines(lab.inventory).run)
     yield found
     for name, node in found.places.items():
-        on(node, f"python3 {PROGRAM} stop {name}")
+        found.on(node, f"python3 {PROGRAM} stop {name}")
 
 
-def test_the_kernel_switches_the_packets(on: Callable[..., str]) -> None:
+def test_the_kernel_switches_the_packets(host):
     for node in NODES:
-        assert on(node, "ovs-appctl dpctl/dump-dps").split() == ["system@ovs-system"]
+        assert host(node).check_output("ovs-appctl dpctl/dump-dps").split() == ["system@ovs-system"]
 
 
-def test_jumbo_frames_pass_the_tunnel_in_one_piece(vms: StandIns) -> None:
+def test_jumbo_frames_pass_the_tunnel_in_one_piece(vms):
     assert f"mtu {MTU}" in vms.run("web2", "ip link show web2")
     vms.until("web2", f"ping -c 3 -W 5 -M do -s {MTU - HEADERS} {vms.addresses['web1']}", "3 received")
 
 
-def test_the_way_out_is_in_the_vlan(vms: StandIns) -> None:
+def test_the_way_out_is_in_the_vlan(vms):
     vms.until("web2", f"python3 {PROGRAM} ask {GATEWAY} 80", "site\n")
     assert ROUTER in vms.run("site", "ip neighbour")
     assert vms.on("eta", f"{NB} get {ROUTER_PORT} status:hosting-chassis").split() == ["eta"]
 
 
-def test_a_floating_address_leads_in_as_far_as_the_group_allows(vms: StandIns) -> None:
+def test_a_floating_address_leads_in_as_far_as_the_group_allows(vms):
     vms.until("site", f"python3 {PROGRAM} ask {FLOATING} 80", "web1\n")
     assert "timed out" in vms.run("site", f"python3 {PROGRAM} ask {FLOATING} 22")
     assert "web1" in vms.run("site", f"python3 {PROGRAM} ask {FLOATING} 80")
 
 
-def test_a_vm_learns_that_the_uplink_is_narrower(vms: StandIns) -> None:
+def test_a_vm_learns_that_the_uplink_is_narrower(vms):
     vms.until("web2", f"ping -c 3 -W 5 -M do -s {1500 - HEADERS} {GATEWAY}", "3 received")
     vms.until("web2", f"sh -c 'ping -c 3 -W 5 -M do -s {MTU - HEADERS} {GATEWAY}; ip route get {GATEWAY}'", "mtu 1500")

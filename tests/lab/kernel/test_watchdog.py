@@ -16,6 +16,8 @@ from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.locks import returned
 
+pytestmark = [pytest.mark.lab("kernel", guests="guests", slow=4), pytest.mark.timeout(4 * 3600)]
+
 # An emulated node takes minutes to boot, and so does its guest.
 SECONDS = 1800.0
 # The time until the others consider it dead: twice ha_token_ms, the attempts at its BMC, twice ha_watchdog_timeout.
@@ -29,10 +31,9 @@ LATE_NETWORK = (
 )
 
 
-def resets_itself(
-    cluster: Cluster, fault: Callable[[str], object], events: set[str], capsys: pytest.CaptureFixture[str]
-) -> None:
-    """Inject a fault into a guest's node, and check the order of reset and failover."""
+def resets_itself(cluster: Cluster, fault: Callable[[str], object], events: set[str]) -> str:
+    """Inject a fault into a guest's node, and check the order of reset and failover. Return the figures."""
+    cluster.install_witness()
     wait(cluster.ill, SECONDS)
     guest = next(iter(cluster.guests))
     node, run = cluster.holder(guest), cluster.acks.runs(guest)
@@ -52,27 +53,21 @@ def resets_itself(
     )
     cluster.heal()
     wait(cluster.ill, SECONDS)
-    with capsys.disabled():
-        print(
-            f"\n{node}: {event} after {after:.0f} s; {guest} runs on {cluster.holder(guest)}"
-            f" after {elsewhere:.0f} s, answers after {answered:.0f} s, healthy after {time.monotonic() - start:.0f} s"
-        )
     assert after < elsewhere
     assert cluster.lost(guest) == []
     assert returned(cluster.locks.of[guest], start) == []
+    return f"{event} after {after:.0f} s; its guest runs after {elsewhere:.0f} s, and answers after {answered:.0f} s"
 
 
-def test_a_node_cut_off_with_its_bmc_dead_resets_itself(cluster: Cluster, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_node_cut_off_with_its_bmc_dead_resets_itself(cluster, record_property):
     def fault(node: str) -> None:
         cluster.kill_bmc(node)
         cluster.cable(OUT, (node,))
 
-    resets_itself(cluster, fault, {"RESET", "WATCHDOG"}, capsys)
+    record_property("a node that is cut off", resets_itself(cluster, fault, {"RESET", "WATCHDOG"}))
 
 
-def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(
-    cluster: Cluster, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(cluster, record_property):
     """It joins again, although sbd has to wait long for Corosync."""
 
     def fault(node: str) -> None:
@@ -80,4 +75,4 @@ def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(
         cluster.kill_bmc(node)
         cluster.on(node, "pkill -STOP -x sbd")
 
-    resets_itself(cluster, fault, {"WATCHDOG"}, capsys)
+    record_property("a node whose sbd hangs", resets_itself(cluster, fault, {"WATCHDOG"}))

@@ -1,4 +1,4 @@
-"""Check that guests survive power cuts and reboots of nodes, and crashes of storage VMs."""
+"""OSDs run in storage VMs. Guests survive power cuts and reboots of nodes, and crashes of storage VMs."""
 
 from __future__ import annotations
 
@@ -6,11 +6,12 @@ import json
 import time
 
 import pytest
-from testinfra.host import Host
-from testinfra.utils.ansible_runner import AnsibleRunner
 
 from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import Cluster
+from tests.lab.passthrough_smoke.test_storage_vms import check_storage_vm
+
+pytestmark = [pytest.mark.lab("passthrough", guests="guests", slow=4), pytest.mark.timeout(4 * 3600)]
 
 # An emulated node and its storage VM take about ten minutes to boot before Ceph is healthy again.
 WHOLE_SECONDS = 3600.0
@@ -18,6 +19,14 @@ WHOLE_SECONDS = 3600.0
 NOTICE_SECONDS = 300.0
 # Ceph's default of mon_clock_drift_allowed, and twice mon_timecheck_interval.
 CLOCK_DRIFT, CLOCK_SECONDS = 0.05, 600.0
+
+
+@pytest.fixture
+def cluster(cluster):
+    """It is healthy, and its guest writes records."""
+    cluster.install_witness()
+    wait(cluster.ill, WHOLE_SECONDS)
+    return cluster
 
 
 def osds_down(cluster: Cluster) -> int:
@@ -39,10 +48,12 @@ def boots(cluster: Cluster) -> list[str]:
     return [str(cluster.on(name, "cat /proc/sys/kernel/random/boot_id").stdout.decode()) for name in cluster.nodes]
 
 
-def test_a_guest_writes_on_without_a_node_which_rejoins_by_itself(
-    cluster: Cluster, capsys: pytest.CaptureFixture[str]
-) -> None:
-    wait(cluster.ill, WHOLE_SECONDS)
+@pytest.mark.parametrize(("vm", "node"), [("store1", "delta"), ("store2", "epsilon"), ("store3", "zeta")])
+def test_an_osd_runs_in_each_storage_vm_on_the_disk_of_its_node(host, vm, node):
+    check_storage_vm(host, vm, node)
+
+
+def test_a_guest_writes_on_without_a_node_which_rejoins_by_itself(cluster, record_property):
     guest = next(iter(cluster.guests))
     lost = next(name for name in cluster.nodes if name != cluster.holder(guest))
     run, start = cluster.acks.runs(guest), time.monotonic()
@@ -51,37 +62,27 @@ def test_a_guest_writes_on_without_a_node_which_rejoins_by_itself(
     noticed = time.monotonic()
     wait(lambda: [] if cluster.acks.since(guest, noticed) else [f"{guest} does not write"], NOTICE_SECONDS)
     stall = cluster.acks.stall(guest, start, time.monotonic())
-    again = time.monotonic()
+    record_property("a guest waits after the loss of a node", f"{stall:.1f} s")
     cluster.start(lost)
     wait(cluster.ill, WHOLE_SECONDS)
-    with capsys.disabled():
-        print(
-            f"\n{lost} lost: {guest} paused for {stall:.1f} s; healthy {time.monotonic() - again:.0f} s after its start"
-        )
     assert cluster.acks.runs(guest) == run
     assert cluster.lost(guest) == []
 
 
-def test_a_storage_vm_whose_kernel_panics_starts_again(
-    cluster: Cluster, request: pytest.FixtureRequest, capsys: pytest.CaptureFixture[str]
-) -> None:
-    wait(cluster.ill, WHOLE_SECONDS)
+def test_a_storage_vm_whose_kernel_panics_starts_again(cluster, host, record_property):
     guest = next(iter(cluster.guests))
     run, start = cluster.acks.runs(guest), time.monotonic()
-    inventory = request.config.option.ansible_inventory
-    store = AnsibleRunner(inventory).get_hosts("storage_vms")[0]
     # One second later, so that this command can finish.
     panic = "sudo systemd-run --on-active=1 sh -c 'echo c > /proc/sysrq-trigger'"
-    Host.get_host(f"ansible://{store}", ansible_inventory=inventory, force_ansible=True).check_output(panic)
-    wait(lambda: [] if osds_down(cluster) else [f"the OSD of {store} is not down"], NOTICE_SECONDS)
+    host("store1").check_output(panic)
+    wait(lambda: [] if osds_down(cluster) else ["the OSD of store1 is not down"], NOTICE_SECONDS)
     wait(cluster.ill, WHOLE_SECONDS)
-    with capsys.disabled():
-        print(f"\n{store} panicked: healthy after {time.monotonic() - start:.0f} s")
+    record_property("healthy after the panic of a storage VM", f"{time.monotonic() - start:.0f} s")
     assert cluster.acks.runs(guest) == run
     assert cluster.lost(guest) == []
 
 
-def test_all_is_back_by_itself_when_all_nodes_restart(cluster: Cluster, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_is_back_by_itself_when_all_nodes_restart(cluster, record_property):
     before, start = boots(cluster), time.monotonic()
     for name in cluster.nodes:
         cluster.on(name, "systemctl reboot")
@@ -93,9 +94,7 @@ def test_all_is_back_by_itself_when_all_nodes_restart(cluster: Cluster, capsys: 
         ],
         WHOLE_SECONDS,
     )
-    booted = time.monotonic()
     wait(cluster.ill, WHOLE_SECONDS)
-    with capsys.disabled():
-        print(f"\nall nodes restarted after {booted - start:.0f} s, healthy after {time.monotonic() - start:.0f} s")
+    record_property("healthy after a reboot of all nodes", f"{time.monotonic() - start:.0f} s")
     wait(lambda: clocks_apart(cluster), CLOCK_SECONDS)
     assert [problem for guest in cluster.guests for problem in cluster.lost(guest)] == []

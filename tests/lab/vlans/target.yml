@@ -1,0 +1,9 @@
+---
+# test_modules.py runs it with -e target=NAME.
+- name: Test modules on the node that has an IOMMU
+  hosts: theta
+  gather_facts: false
+  tasks:
+    - name: Run the tests
+      ansible.builtin.include_role:
+        name: "{{ target }}"
