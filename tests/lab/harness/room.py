@@ -12,8 +12,9 @@ from typing import Self
 import pytest
 from cairn.client import Cairn
 from container import MANAGER
-from guest_image import NAME_WITH_PACKAGES, ensure
+from guest_image import NAME_WITH_PACKAGES
 from host import BUILD, read_variables, require, run, ssh_command
+from images import ensure
 from login import Manager
 
 from lab import Lab
