@@ -1,6 +1,6 @@
 # Three nodes without disks, which use the Ceph cluster in external-ceph.yml.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: external
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
@@ -31,4 +31,4 @@ vms:
     vm_vcpus: 1
     vm_nics: [{network: lan}]
 writers:
-  hosts: {web1: }
+  hosts: {web1: {}}

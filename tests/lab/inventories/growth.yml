@@ -1,6 +1,6 @@
 # benchmarks/growth.py writes the nodes into its copy of this. The VMs have no operating system.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: growth
     lab_environment: {LAB_SSH_TIMEOUT: 60}

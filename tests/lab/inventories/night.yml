@@ -1,6 +1,6 @@
 # Three nodes with Ceph, and three that only run VMs. Five of them vote; node6 is a remote node.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: night
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"
@@ -15,7 +15,7 @@ nodes:
     node6: {ansible_host: 10.115.0.16, ha_bmc: {address: 10.115.0.1, port: 6236, user: admin, password: Power-of-node6}}
   children:
     storing:
-      hosts: {node1: , node2: , node3: }
+      hosts: {node1: {}, node2: {}, node3: {}}
       vars: {ceph_osd_devices: [/dev/disk/by-id/nvme-*]}
   vars:
     ansible_user: root

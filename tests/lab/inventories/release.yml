@@ -1,6 +1,6 @@
 # An inventory that every release understands.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: release
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

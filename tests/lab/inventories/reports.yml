@@ -1,6 +1,6 @@
 # Two groups of VMs, which have no operating system.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: reports
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

@@ -1,6 +1,6 @@
 # Two rooms of two nodes, and a witness. The test begins with east1, west1 and the witness, and adds pools at the end.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: rooms
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

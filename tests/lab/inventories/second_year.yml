@@ -1,6 +1,6 @@
 # Two rooms of two nodes, and a witness. The test adds the VMs.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: second_year
     lab_environment: {LAB_SSH_TIMEOUT: 60, ANSIBLE_TIMEOUT: 60}

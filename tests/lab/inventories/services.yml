@@ -1,6 +1,6 @@
 # Three nodes that serve others. The test runs the clients on node1.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: services
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

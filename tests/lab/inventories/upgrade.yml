@@ -1,6 +1,6 @@
 # Like the demo's lab, but with other networks, tiny guests, and a stock Debian 12.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: upgrade
     # With less patience, the retries of a login can keep a busy guest from ever answering.
