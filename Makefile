@@ -6,13 +6,15 @@ SHELL := /bin/bash
 VENV := build/venv
 INVENTORY ?= inventories/lab/hosts
 LAB := python3 lab/lab.py
-LINES_OF := python tests/acceptance/field.py
-# Ends a test that hangs; field.py has a limit for each of its lines.
+# Ends a program that hangs; each test on a lab has its own limit.
 LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
 # Keeps the result of a whole suite in build/results, for "make docs".
 RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
+LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
+SUITES := $(addprefix test-,faults field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
+  manager brought bootstrap installer fourth release night services rooms second-year)
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
 APT := $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o DPkg::Lock::Timeout=300
@@ -27,7 +29,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything cluster-tests cluster-tests-alone nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -62,14 +64,13 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 
 ##### Tests
 
-# Packages are installed first, because two apt processes would block each other. Molecule's faults need the processors for themselves.
+# Packages are installed first, because two apt processes would block each other. The faults need the processors for themselves.
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
-	$(RECORDED) $(MAKE) everything
+	$(RECORDED) $(MAKE) everything SUITE=test
 
 everything:
-	$(MAKE) --jobs=2 --output-sync=target lint types units galaxy sanity console site
-	$(MAKE) last-release
-	$(MAKE) molecule
+	$(MAKE) --jobs=2 --output-sync=target lint types cluster-tests units galaxy sanity console site last-release
+	$(MAKE) cluster-tests-alone
 
 # antsibull-docs would spend minutes on the collections of the package "ansible", which our plugins don't refer to.
 lint: venv ## run ruff and ansible-lint, and check the documentation
@@ -150,102 +151,84 @@ newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of modules and roles wit
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
-molecule: venv ## install a cluster on a separate lab, check idempotence, and verify it
-	$(LIMITED) molecule test
+# Molecule installs a cluster and checks that a second run changes nothing. It leaves the lab to the tests, and so does a failure.
+molecule: venv ## install a cluster on a separate lab, check idempotence, and test it
+	$(MAKE) cluster-tests
+	$(MAKE) cluster-tests-alone
+
+cluster-tests: venv
+	rm -rf build/lab-default
+	$(LIMITED) molecule test --destroy=never
+	$(LAB_TESTS) --as-is --exitfirst -m 'not alone' tests/lab/ci
+
+cluster-tests-alone: venv
+	$(LAB_TESTS) --as-is --exitfirst -m alone tests/lab/ci
+	$(LAB) down -i molecule/default/hosts
 
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
-	env -u CAIRN_FIGURES pytest tests/lab/release --only 341
+	$(LAB_TESTS) tests/lab/release --only 341
+
+##### Suites on a lab: test-NAME is the folder tests/lab/NAME. ONLY selects tests by name or number. A lab stays if its last test fails.
+
+test-faults: venv ## inject every fault into a lab
+test-field: venv ## test changed networks, hanging daemons, expired certificates and leaked secrets
+test-selftest: venv ## test that selftest.yml finds planted faults and leaves nothing behind
+test-edits: venv ## test bad input, edits of the inventory, and changes by hand
+test-operations: venv ## test the operator's playbooks
+test-reinstall: venv ## test that no second cluster comes about by accident
+test-interrupted: venv ## test first runs that are killed
+test-joining: venv ## test servers that are added, and that differ
+test-removal: venv ## test servers that are removed and replaced
+test-disks: venv ## test snapshots, clones, imports and disks that move
+test-backup: venv ## test backups and restores, with lost nodes and full disks
+test-mirror: venv ## test a second cluster
+test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
+test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
+test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
+test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
+test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
+test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console
+test-release: venv ## test a cluster of the last release through reboots and new secrets
+test-night: venv $(TOOLS) /usr/bin/hbal ## test balance, placement and sleeping nodes
+test-services: venv ## test an external Ceph, and storage for others
+test-rooms: venv ## test rooms, reports and the benchmark
+test-second-year: venv ## test updates, losses, full disks and changes by hand on one cluster with 20 VMs, or VMS
+
+folders = $(addprefix tests/lab/,$(subst -,_,$(1:test-%=%)))
+SELECTED = $(if $(ONLY),--only='$(ONLY)',-m 'not long')
+# ONLY also finds tests in a neighbouring suite.
+test-field: ALSO = test-faults
+test-bootstrap: ALSO = test-interrupted
+
+$(SUITES):
+	$(RECORDED) $(LAB_TESTS) $(SELECTED) $(call folders,$@ $(if $(ONLY),$(ALSO)))
+
+test-acceptance: PARTS = test-edits test-operations test-reinstall test-interrupted
+test-acceptance: venv ## run test-edits, test-operations, test-reinstall and test-interrupted
+test-nodes: PARTS = test-joining test-removal
+test-nodes: venv ## run test-joining and test-removal
+test-data: PARTS = test-disks test-backup test-mirror
+test-data: venv ## run test-disks, test-backup and test-mirror
+test-years: PARTS = test-release test-night test-services test-rooms
+test-years: venv $(TOOLS) /usr/bin/hbal ## run test-release, test-night, test-services and test-rooms
+
+test-acceptance test-nodes test-data test-years:
+	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS)),$(RECORDED) $(MAKE) --jobs=1 --keep-going $(PARTS))
+
+test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
+	$(RECORDED) $(LAB_TESTS) -m long --only='$(ONLY)' tests/lab
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 test-passthrough: venv ## test storage VMs on three emulated nodes
 test-kernel: venv ## test LVM and watchdogs on emulated nodes
-test-vlans: venv ## test bonds, VLANs and the names of network cards on emulated nodes
+test-vlans: venv ## test bonds, VLANs, PCI devices and the names of network cards on emulated nodes
 test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
 
-# The lab stays if its test fails: it has the logs, and took long to build.
-SCENARIO = --scenario-name $(subst -,_,$(@:test-%=%))
+SCENARIO = $(notdir $(call folders,$@))
 passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
-	molecule destroy $(SCENARIO)
-	$(RECORDED) $(LIMITED) molecule test --destroy=never $(SCENARIO)
-	molecule destroy $(SCENARIO)
-
-test-brought: export LAB_PACKAGES ?= roles
-test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
-	$(RECORDED) $(LIMITED) pytest --exitfirst tests/lab/test_brought.py
-	$(LAB) down -i build/brought/hosts
-
-# The following tests have the inventory HOSTS, or a copy if they edit it. ONLY selects lines. A lab stays if its test fails.
-copy = rm -f $(HOSTS)-now; install -D -m 644 $(1) $(HOSTS)
-new_cluster = $(MAKE) clean lab INVENTORY=$(HOSTS); $(LIMITED) ansible-playbook -i $(HOSTS) playbooks/site.yml
-lines = $(RECORDED) $(LINES_OF) $(1) $(HOSTS) $(ONLY); $(LAB) down -i $(HOSTS)
-
-test-faults test-field test-manager: HOSTS = molecule/default/hosts
-test-faults: venv ## inject every fault of tests/faults into a separate lab
-	$(new_cluster)
-	$(RECORDED) $(LIMITED) python tests/faults/run.py $(HOSTS) $(ONLY)
-	$(MAKE) clean INVENTORY=$(HOSTS)
-
-test-field: venv ## test outages, manual edits, expired certificates and leaked secrets
-	$(new_cluster)
-	$(call lines)
-
-# The inventory of the demo with other addresses, so that a running demo is left alone.
-test-acceptance: HOSTS = build/acceptance/hosts
-test-acceptance: venv ## test edits, the operator's playbooks, bad input and killed runs
-	mkdir -p $(dir $(HOSTS))
-	sed 's/10\.77\./10.91./g' inventories/lab/hosts > $(HOSTS)
-	$(new_cluster)
-	$(call lines,--work)
-
-test-nodes: HOSTS = build/nodes/hosts
-test-nodes: venv ## test servers that are added, removed and replaced, and that differ
-	$(call copy,tests/acceptance/hosts)
-	$(MAKE) clean lab INVENTORY=$(HOSTS)
-	$(call lines,--nodes)
-
-test-data: HOSTS = build/data/hosts
-test-data: venv ## test snapshots, backups and restores, with lost nodes and full disks
-	$(call copy,tests/acceptance/sites/hosts)
-	for site in east west; do $(LAB) down -i tests/acceptance/sites/$$site; done
-	$(new_cluster)
-	$(call lines,--data)
-
-test-networks: HOSTS = build/networks/hosts
-test-networks: export LAB_GUEST_PACKAGES = netplan.io
-test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
-	$(call copy,tests/acceptance/networks/hosts)
-	$(new_cluster)
-	$(call lines,--networks)
-
-test-bootstrap: HOSTS = tests/acceptance/bootstrap/hosts
-test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, interruptions, a lost manager
-	$(call lines,--bootstrap)
-
-test-installer: HOSTS = tests/acceptance/bootstrap/empty/hosts
-test-installer: export LAB_DRIVER = qemu
-test-installer test-fourth: export LAB_MEMORY = 6500M
-test-installer test-fourth: export LAB_PACKAGES ?= roles
-test-installer test-fourth: export LAB_SSH_TIMEOUT = 120
-test-installer: export ANSIBLE_TIMEOUT = 120
-test-installer: export ANSIBLE_SSH_ARGS = -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
-test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE
-	$(call lines,--installer)
-
-test-fourth: HOSTS = tests/acceptance/bootstrap/fourth
-test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console
-	$(call lines,--fourth)
-
-test-manager: venv console ## test the console in a browser, its API, and a manager that is killed
-	$(MAKE) test-api
-	$(new_cluster)
-	$(call lines,--manager)
-
-test-years: venv $(TOOLS) /usr/bin/hbal ## test upgrades, balance, external Ceph, rooms and 100 nodes
-	$(RECORDED) $(LINES_OF) --years tests/acceptance/years/labs $(ONLY)
-
-test-second-year: HOSTS = tests/acceptance/years/labs/rooms
-test-second-year: venv ## test updates, losses, full disks and changes by hand on one cluster with 200 VMs, or VMS
-	$(call lines,--second)
+	rm -rf build/lab-$(SCENARIO)
+	$(RECORDED) $(LIMITED) sh -c "molecule test --destroy=never --scenario-name $(SCENARIO) && $(LAB_TESTS) --as-is $(SELECTED) $(call folders,$@)"
+	$(LAB) down -i molecule/$(SCENARIO)/hosts
 
 ##### Upkeep
 
@@ -262,7 +245,7 @@ bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 
 bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
 
-bench-backup: ## measure backups; needs the lab of test-data
+bench-backup: ## measure backups; needs the lab of test-backup
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 

@@ -12,11 +12,13 @@ from __future__ import annotations
 import json
 import os
 import platform
+import re
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 from pathlib import Path
 from typing import Any
@@ -108,7 +110,11 @@ def section(suite: str, record: Object) -> str:
 def page() -> str:
     """The results of all suites, tests first."""
     paths = sorted(KEPT.glob("*.json"), key=lambda path: (path.stem.startswith("bench"), path.stem))
-    return "\n".join([HEAD, *(section(path.stem, json.loads(path.read_text(encoding="utf-8"))) for path in paths)])
+    suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text("utf-8"), re.MULTILINE)
+    missing = ", ".join(f"`{suite}`" for suite in suites if suite not in {path.stem for path in paths})
+    none = [textwrap.fill(f"No result is recorded for {missing}.", 120, break_on_hyphens=False) + "
+"] if missing else []
+    return "\n".join([HEAD, *none, *(section(path.stem, json.loads(path.read_text(encoding="utf-8"))) for path in paths)])
 
 
 def main() -> int:

@@ -33,6 +33,7 @@ def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, 
     page = results.page()
     assert f"`make bench-x` {word}" in page
     assert f"Machine: {results.machine()}." in page
+    assert "No result is recorded for `test`, " in page
     assert "| a \\| b | 1,234.5 s | 2 s | slow |" in page
 
 
@@ -58,9 +59,9 @@ def test_the_page_names_the_tests_that_did_not_pass(tmp_path, monkeypatch, endin
     assert [sentence for sentence in sentences if sentence not in section] == []
 
 
-def test_every_suite_has_a_result():
+def test_every_result_has_a_suite():
     suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text(), re.MULTILINE)
-    assert set(suites) - {path.stem for path in results.KEPT.glob("*.json")} == set()
+    assert {path.stem for path in results.KEPT.glob("*.json")} - set(suites) == set()
 
 
 def test_the_readme_repeats_the_results():

@@ -9,9 +9,8 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -23,9 +22,6 @@ POLL_SECONDS = 0.25
 # interrupts, lets the timer run out, and halts.
 SEABIOS = "/usr/share/seabios/bios-256k.bin"
 HALTING = rf"printf '%{256 * 1024 - 16}s\372\260\060\346\103\346\100\346\100\364%6s'"
-
-# The title of a case that has ended, and what was wrong in it.
-Outcome = tuple[str, list[str]]
 
 
 class Failure(AssertionError):
@@ -144,32 +140,3 @@ def record(metric: str, value: float | str, unit: str = "", target: str = "", no
             print(
                 json.dumps({"metric": metric, "value": value, "unit": unit, "target": target, "note": note}), file=file
             )
-
-
-def report(outcomes: Iterable[Outcome]) -> None:
-    """Print a row for each case as it ends, and their number last. Exit with 1 if any had a problem."""
-    failed, begin = [], time.monotonic()
-    for title, problems in outcomes:
-        row = f"{'FAIL' if problems else 'ok':5} {time.monotonic() - begin:5.0f} s  {title}"
-        print(row, *(f"      ! {problem}" for problem in problems), sep="\n", flush=True)
-        failed.append(bool(problems))
-        begin = time.monotonic()
-    print(f"{len(failed)} cases, {sum(failed)} failed")
-    if any(failed):
-        sys.exit(1)
-
-
-def main(*steps: Callable[[Any], object], given: Callable[[Path], AbstractContextManager[Any]] = nullcontext) -> None:
-    """Run the step that the command line names after the inventory. It gets the inventory, or what `given` makes of it.
-
-    The last line of the output is the figure that the step prints or returns, or what went wrong.
-    """
-    step = {one.__name__: one for one in steps}[sys.argv[2]]
-    try:
-        with given(Path(sys.argv[1]).resolve()) as subject:
-            figure = step(subject)
-    except Exception as error:
-        traceback.print_exc()
-        sys.exit(" ".join(str(error).split()) or repr(error))
-    if figure:
-        print(figure)

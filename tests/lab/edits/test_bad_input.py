@@ -10,7 +10,7 @@ import subprocess
 import pytest
 import yaml
 
-from tests.lab.acceptance.mistakes import BARE, CALLS, CASES
+from tests.lab.edits.mistakes import BARE, CALLS, CASES
 from tests.lab.harness.basics import ROOT, command_line
 
 pytestmark = [pytest.mark.lab("acceptance"), pytest.mark.number(11)]
