@@ -234,9 +234,9 @@ def role_page(name: str, spec: dict[str, Any]) -> str:
         f"# cairn.hci.{name}\n",
         f"{markdown(spec['main']['short_description'])}.\n",
         paragraphs(spec["main"]["description"]),
-        "`playbooks/site.yml` runs this role with all others. To run only this one:\n",
-        example(name),
     ]
+    if name != "selftest":
+        parts += ["`playbooks/site.yml` runs this role with all others. To run only this one:\n", example(name)]
     if found := variables(spec):
         parts += ["## Variables\n", found]
     return "\n".join(parts)

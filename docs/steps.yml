@@ -17,6 +17,8 @@ module:
   - rbd_import
   - recovery
   - restored_vm
+  - selftest
+  - selftest_probe
   - server_info
   - site_run
   - tiny_guest

@@ -74,6 +74,8 @@ action_groups:
     - recovery
     - restored_vm
     - s3_user
+    - selftest
+    - selftest_probe
     - server_info
     - settle
     - site_run

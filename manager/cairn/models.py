@@ -492,6 +492,7 @@ class Run(BaseModel):
     steps: list[Step] = []
     problems: list[Problem] = []
     table: str = Field(default="", description="What a run ends with: a plan, a report or the cluster")
+    page: bool = Field(default=False, description="Whether the run has written a page to keep, as the self-test does")
 
 
 # -- People

@@ -482,6 +482,29 @@ verbs:
       - {name: accept, title: Take as normal from now on, help: "OSDs, nodes or networks, such as osd.3,storage.", advanced: true}
       - *lock
 
+  - name: selftest
+    title: Let the cluster test itself
+    playbook: selftest.yml
+    help: >-
+      Starts, migrates, snapshots, backs up and restores tiny guests of its own, probes BMCs and networks, and sends an alert. It removes its guests
+      afterwards, and ends with a table and a page to keep. Your VMs are not touched, unless you name a node whose power may be cut.
+    page: maintenance/selftest
+    done: "Cluster: self-test"
+    questions:
+      - name: only
+        title: Test only
+        type: choice
+        choices: [bmc, packets, benchmark, networks, migration, snapshots, backup, alert, failover, cleanup]
+        help: Everything by default. cleanup only removes what an interrupted run has left.
+      - name: cut_power
+        title: Node whose power may be cut
+        type: node
+        help: >-
+          None by default. The node is drained, so your VMs on it migrate to the others and back. Then its BMC cuts its power under a test guest, to
+          measure the failover.
+      - {name: keep_image, title: Keep the guests' image for the next run, type: bool, default: false, help: It takes 25 MB on one node., advanced: true}
+      - *lock
+
   - name: trace
     title: Find out what stops a packet
     playbook: trace.yml

@@ -15,7 +15,7 @@ LAYERS = (
     {"module_utils"},
     {"module_utils/balance"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
-    {"module_utils/node"},
+    {"module_utils/node", "module_utils/tiny"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/libvirt"},
@@ -24,7 +24,7 @@ LAYERS = (
     {"module_utils/mirror"},
     {"module_utils/backup"},
     {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
-    {"module_utils/transfer"},
+    {"module_utils/selftest", "module_utils/transfer"},
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )
@@ -36,6 +36,7 @@ CONTROLLER = (
         "plugin_utils/bootstrap",
         "plugin_utils/guest_networks",
         "plugin_utils/ha",
+        "plugin_utils/selftest",
         "plugin_utils/storage",
         "plugin_utils/services",
         "plugin_utils/vm",

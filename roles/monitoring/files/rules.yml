@@ -212,7 +212,7 @@ groups:
           action: Stop or shrink VMs, or add memory or a node. The console shows which VMs would stay off.
           page: recovery/availability#where-vms-run
       - alert: ClusterProblem
-        expr: cairn_problem{kind!~"off|paused|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|cluster|mirror"}
+        expr: cairn_problem{kind!~"off|paused|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|cluster|mirror|selftest"}
         for: 5m
         labels: {severity: "{{ $labels.level }}", follows: node}
         annotations:

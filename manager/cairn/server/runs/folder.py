@@ -43,6 +43,7 @@ class Folder:
         self.path = path
         self.alive = path / "alive"
         self.stop = path / "stop"
+        self.page = path / "page.html"
 
     # -- before the run
 
@@ -104,7 +105,8 @@ class Folder:
             progress.problems.append(Problem(text=self.error() or CUT_OFF))
         if progress.steps and progress.since and progress.steps[-1].state == "now":
             progress.steps[-1].seconds = ((progress.ended or datetime.now(UTC)) - progress.since).total_seconds()
-        return run.model_copy(update={name: value for name, value in progress if name in Run.model_fields})
+        known = {name: value for name, value in progress if name in Run.model_fields}
+        return run.model_copy(update=known | {"page": self.page.exists()})
 
     def version(self) -> int:
         """Return when the progress was written, in nanoseconds."""

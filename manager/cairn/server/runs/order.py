@@ -43,7 +43,7 @@ def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, opt
         "playbook": f"playbooks/{playbook}",
         "inventory": [str(source) for source in sources if source],
         "cmdline": shlex.join(["--diff", *options]),
-        "envvars": environment(settings) | {"CAIRN_STOP": str(folder.stop)},
+        "envvars": environment(settings) | {"CAIRN_STOP": str(folder.stop), "CAIRN_PAGE": str(folder.page)},
     }
 
 

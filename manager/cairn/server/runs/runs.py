@@ -16,7 +16,7 @@ from datetime import UTC, datetime
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
 
-from cairn.errors import Conflict, Refused
+from cairn.errors import Conflict, Missing, Refused
 from cairn.models import UNDER_WAY, Level, Problem, Role, Run, RunState, User
 from cairn.server.background import Background
 from cairn.server.inventory.git import GitError
@@ -129,6 +129,12 @@ class Runs(Background):
     def output(self, identity: str) -> str:
         """Return what ansible-playbook has printed."""
         return self._past.folder(identity).output()
+
+    def page(self, identity: str) -> str:
+        """Return the page that a run has written. Raise Missing if it has none."""
+        if not self.get(identity).page:
+            raise Missing("This run has written no page.")
+        return self._past.folder(identity).page.read_text(encoding="utf-8")
 
     def cancel(self, identity: str, *, now: bool = False) -> Run:
         """Stop a run after its current step, or `now`. Running it again finishes the work."""

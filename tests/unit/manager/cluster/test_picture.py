@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.mark import guest_uuid
 from cairn.models import Level, NodeState, VmState
 from cairn.server.cluster.news.domains import Domain
 from cairn.server.cluster.news.known import Known
@@ -197,6 +198,15 @@ def test_the_inventory_and_the_cluster_differ(healthy: Recording) -> None:
         "web2 runs, but the inventory doesn't have it.",
         "web9 is in the inventory, but not in the cluster; run site.yml.",
     ]
+
+
+@pytest.mark.parametrize(("marked", "kind"), [(True, "selftest"), (False, "off")])
+def test_only_its_mark_makes_a_vm_a_guest_of_the_self_test(healthy: Recording, marked: bool, kind: str) -> None:
+    name, other = "selftest-0a1b2c3d-main", healthy.known.registry["web2"]
+    options = {**other.options, "name": name} | ({"uuid": guest_uuid(name)} if marked else {})
+    registry = {**healthy.known.registry, name: replace(other, options=options)}
+    healthy.know(registry=registry, vms={**healthy.known.vms, name: VM})
+    assert [one.key for one in healthy.state.problems] == [f"{kind}:{name}"]
 
 
 def test_the_time_of_a_change_is_remembered(healthy: Recording) -> None:

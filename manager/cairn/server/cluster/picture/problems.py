@@ -8,6 +8,7 @@ from itertools import chain
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.mark import is_guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.status import maintenance_problems
 
 from cairn.models import Level, Loss, NodeState, Problem, State, VmState
@@ -110,7 +111,11 @@ def _vms(known: Known, state: State) -> Iterator[Problem]:
         wanted = wanted and not vm.elsewhere
         there = vm.available or any(vm.name in machine.domains for machine in known.machines.values())
         domain = known.machines[vm.node].domains.get(vm.name) if vm.node in known.machines else None
-        if vm.state == VmState.FAILED:
+        definition = known.registry.get(vm.name) or (domain.definition if domain else None)
+        if definition and is_guest(vm.name, definition.options["uuid"]):
+            text = f"{vm.name} is a guest of the self-test. If that was interrupted, run it with only=cleanup."
+            yield _problem("selftest", text, vm.name, page="maintenance/selftest#after-an-interruption", soon=True)
+        elif vm.state == VmState.FAILED:
             why = failures.get(resource_id(vm.name), "no node can take it")
             text = f"{vm.name} is off, but should run: {why}."
             yield _problem("off", text, vm.name, page="recovery/availability#see-and-change-it")

@@ -128,3 +128,11 @@ def output(view: Look, identity: str) -> Response:
     text = view.parts.runs.output(identity)
     # A page puts the answer into itself as HTML. What tenants and guests write is in it, too.
     return HTMLResponse(escape(text)) if view.request.headers.get("hx-request") else PlainTextResponse(text)
+
+
+@router.get("/runs/{identity}/page")
+def page(view: Look, identity: str) -> Response:
+    """Return the page that a run has written, as a file to save: it is no page of the console."""
+    view.check(Role.LOOK)
+    text, run = view.parts.runs.page(identity), view.parts.runs.get(identity)
+    return HTMLResponse(text, headers={"Content-Disposition": f'attachment; filename="{run.verb}-{run.id}.html"'})

@@ -1,0 +1,64 @@
+---
+# ansible-playbook playbooks/selftest.yml [-e only=networks,backup] [-e cut_power=node2] [-e page=selftest.html] [-e json_file=selftest.json]
+# ansible-playbook playbooks/selftest.yml -e only=cleanup
+- name: Get the state of the nodes
+  ansible.builtin.import_playbook: steps/ask.yml
+  vars:
+    need_pacemaker: "{{ ha_enabled | default(true) }}"
+
+- name: Test the cluster
+  hosts: answering
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Fail if --limit leaves out nodes
+      ansible.builtin.assert:
+        that: groups['nodes'] | difference(query('ansible.builtin.inventory_hostnames', ansible_limit | default('all'))) | length == 0
+        fail_msg: Nothing was changed, because the self-test needs all nodes; run it without a limit, and choose parts with only.
+        quiet: true
+      run_once: true
+
+    - name: Test the cluster
+      ansible.builtin.import_role:
+        name: cairn.hci.selftest
+
+- name: Report what has held
+  hosts: speakers[0]
+  gather_facts: false
+  vars:
+    # The manager names a file that it offers with the run. The files of an AWX job vanish, so a node keeps the page then.
+    selftest_kept: "{{ lookup('ansible.builtin.env', 'CAIRN_PAGE') }}"
+    selftest_host: "{{ inventory_hostname if awx_job_id is defined else 'localhost' }}"
+    selftest_name: cairn-selftest-{{ _selftest.report.started[:16] | replace(' ', '-') | replace(':', '') }}.html
+    selftest_default: "{{ ('/var/log/' if awx_job_id is defined else '~/') ~ selftest_name }}"
+    selftest_page: "{{ page | default(selftest_kept, true) | default(selftest_default, true) | expanduser | realpath }}"
+    selftest_where: >-
+      {{ 'The page is with this run in the history of the console, and in ' if selftest_kept else 'The page is '
+      }}{{ selftest_page }}{{ ' on ' ~ selftest_host if selftest_host != 'localhost' else '' }}
+  tasks:
+    - name: Write the page
+      ansible.builtin.copy:
+        content: "{{ _selftest.page }}"
+        dest: "{{ selftest_page }}"
+        mode: "0644"
+      delegate_to: "{{ selftest_host }}"
+      vars:
+        ansible_become: "{{ selftest_host != 'localhost' and hostvars[selftest_host].ansible_become | default(false) }}"
+      diff: false
+      register: selftest_written
+      # The table matters more.
+      failed_when: false
+      when: not ansible_check_mode and only | default('') != 'cleanup'
+
+    - name: Publish the results
+      ansible.builtin.import_tasks: steps/publish.yml
+      vars:
+        publish_name: cairn_selftest
+        publish_data: "{{ _selftest.report }}"
+        publish_lines: "{{ _selftest.lines + ([] if selftest_written is skipped else [selftest_note]) }}"
+        selftest_note: "{{ selftest_where if selftest_written.dest is defined else 'The page was not written: ' ~ selftest_written.msg }}"
+
+    - name: Fail if a check has failed
+      ansible.builtin.fail:
+        msg: "{{ _selftest.faults | join('\n') }}"
+      when: _selftest.faults | length > 0

@@ -1,0 +1,143 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backs the main guest up into the cluster's repository, and restores it as another guest.
+
+The guest is in no node's settings and in no record of backups, so no schedule, retention or alert knows of it.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from collections.abc import Iterator, Sequence
+from threading import Timer
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
+    FIRST_SECONDS,
+    FULL,
+    INDEX_SECONDS,
+    LOCKED,
+    RepositoryFault,
+    Restic,
+    explain,
+    without_login,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import journal
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Records
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import HELD, Fault, skip_part, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
+
+# How restic reports a write that it will repeat for 15 minutes, and how many of them show that it is no accident.
+REFUSED_WRITE, REFUSALS = re.compile(r"Save\(<"), 3
+# Seconds to wait until other backups have ended, because restic needs the repository alone to remove one.
+LOCK_SECONDS = 120
+ALERTS_PAGE = "docs/handbook/recovery/backup-alerts.md"
+
+
+def write_fault(repository: str, said: Sequence[str]) -> Fault:
+    """Return why a repository that can be read has not taken a tiny backup, from restic's errors. Pure."""
+    what, text = f"The backup store {without_login(repository)}", without_login("".join(said))
+    last = next((line for line in reversed(text.splitlines()) if REFUSED_WRITE.search(line)), "")
+    if explain(text) == FULL:
+        return Fault(
+            "store_full", f"{what} refuses writes, because it is full.", "Make room there, or raise its quota."
+        )
+    if "already locked" in text:
+        remedy = "Run this again when the nightly check of the repository has ended."
+        return Fault("store_locked", f"{what} takes no backup now, because {LOCKED}.", remedy)
+    why = re.sub(r"^.*?(retrying after [^:]+|failed): ", "", last) or " ".join(text.split())[-300:] or "no answer"
+    remedy = "Let the nodes write there: check its permissions, its free space, and that it isn't mounted read-only."
+    return Fault("store_refuses_writes", f"{what} can be read, but refuses writes ({why}).", remedy)
+
+
+def probe_writing(restic: Restic, name: str) -> None:
+    """Store one small file under a guest's name. Raise Fault at the first sign that this fails."""
+    pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE}
+    said = []
+    with restic.popen("backup", "--host", name, "--tag", "selftest", "/etc/debian_version", **pipes) as process:
+        timer = Timer(INDEX_SECONDS, process.kill)
+        timer.start()
+        for line in process.stderr or ():
+            said.append(line)
+            if len(REFUSED_WRITE.findall("".join(said))) >= REFUSALS:
+                process.kill()
+                break
+        timer.cancel()
+    if process.returncode:
+        raise write_fault(restic.repository, said)
+
+
+def back_up(guests: Guests, settings: Settings) -> str:
+    """Make the backup that the nightly job would make, after finding out whether the store can be used."""
+    finder, name, restic = guests.finder, guests.main, Restic(settings)
+    try:
+        Restic(settings, reader=True).run("cat", "config", seconds=FIRST_SECONDS)
+        journal.note_run(finder.pools[guests.pool], guests.plan["run"], backups=True)
+        probe_writing(restic, name)
+        points = VmBackup(finder, restic, settings, lambda _done, _size: None).run(name)
+    except RepositoryFault as error:
+        raise Fault("store_unusable", str(error), f"Repair it as {ALERTS_PAGE} says.") from error
+    return f"{human(points[-1]['new'])} stored" if points[-1]["new"] else "stored"
+
+
+def restore_guest(guests: Guests, before: Records) -> str:
+    """Start a guest from the backup, and complete its disk while it runs."""
+    name, pools = guests.name("restored"), guests.finder.pools
+    apply(RestoredVms, [{"name": name, "vm": guests.main, "point": None, "over": False, "disks": None}])
+    agent, path = guests.copy_agent(name), f"{guests.pool}/{name}.disk0"
+    with exclusive(pools[guests.pool], f"restore/{path}", fetch.PATIENCE):
+        fetch.copy(pools, guests.pool, path)
+    return agent.expect(before)
+
+
+def check_backup(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
+    """Yield the results of backup and restore."""
+    settings, before = read_settings(), guests.main_agent().records()
+    made = timed("backup", lambda: back_up(guests, settings))
+    if made["code"] == "store_locked":
+        yield from skip_part("backup", made["code"], f"{made['text']} {made['remedy']}")
+        return
+    yield made
+    if made["state"] != HELD:
+        yield skipped("restore", "", "no_backup", "There is no backup.")
+        return
+    yield timed("restore", lambda: restore_guest(guests, before))
+    guests.remove([guests.name("restored")])
+
+
+def forget_backups(run: str) -> bool:
+    """Remove the backups of a run's guest; return False if the repository is append-only, so that they stay."""
+    settings = read_settings()
+    if not settings.repository:
+        return True
+    found = Restic(settings, reader=True).run("snapshots", "--json", "--host", f"{run}-main")
+    ids = [one["id"] for one in json.loads(found or "[]") or []]
+    if not ids or settings.append_only:
+        return not ids
+    restic = Restic(settings)
+
+    def is_forgotten() -> bool:
+        try:
+            restic.run("forget", *ids)
+        except RepositoryFault as error:
+            if error.reason != LOCKED:
+                raise
+            # Only removes the locks of dead programs.
+            restic.run("unlock")
+            return False
+        return True
+
+    return wait(is_forgotten, LOCK_SECONDS, "Other backups are running, and have not ended", pause=5)

@@ -1,0 +1,104 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Removes what this run and interrupted ones have left in the cluster.
+
+Guests are known by their mark. Images and backups are known by the journal, which has the random name of their run.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph import lock
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, journal, mark
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
+
+# Ceph keeps the watch of a guest that has lost its node for 30 s.
+BUSY_SECONDS = 90
+AGAIN = "Fix that, and run playbooks/selftest.yml -e only=cleanup."
+
+
+def own_images(images: Iterable[str], runs: Collection[str], vms: Collection[str]) -> list[str]:
+    """Return the images of these runs, clones before their origins, except those of `vms` that still exist. Pure."""
+    found = {name: guest for name in images for run, guest in [mark.owner_of(name)] if run in runs and guest not in vms}
+    return sorted(found, key=lambda name: (found[name].endswith("-base"), found[name].endswith("-main"), name))
+
+
+def remove_image(pools: Pools, pool: str, name: str) -> None:
+    """Delete an image with its snapshots, also one that is still being restored."""
+    path = f"{pool}/{name}"
+
+    def is_deleted() -> bool:
+        with pools.explained(path), suppress(pools.rbd.ImageBusy):
+            if fetch.import_state(pools, path)[0] is not None:
+                pools.rbd.RBD().migration_abort(pools[pool], name)
+            if name in pools.images(pool):
+                delete_image(pools.rbd, pools[pool], name)
+            return True
+        return False
+
+    wait(is_deleted, BUSY_SECONDS, f"Image {path} is in use or has clones, and could not be removed", pause=2)
+
+
+def remove_guests(guests: Guests) -> list[str]:
+    """Remove the guests of all runs, after the constraints of their unfinished moves."""
+    if guests.plan["ha"]:
+        cib, ours = cli.query(), guests.registered()
+        pulls = [*moves.pulls(cib, moves.MOVED), *moves.pulls(cib, moves.DRAINED)]
+        if left := [identity for identity, vm, _node in pulls if ours.get(vm)]:
+            change_cib(gone=left)
+    gone = guests.remove()
+    isolated.remove_ports()
+    return gone
+
+
+def remove_images(guests: Guests, runs: Collection[str]) -> list[str]:
+    """Remove the images of runs, the records of their restores, and the traces of their locks."""
+    pools, pool = guests.finder.pools, guests.pool
+    there, ioctx = pools.images(pool), pools[pool]
+    vms = guests.finder.find(filter(None, (mark.owner_of(name)[1] for name in there)))
+    for path in fetch.records(ioctx):
+        if own_images([path.partition("/")[2]], runs, vms):
+            fetch.write_record(ioctx, path, None)
+    names = own_images(there, runs, vms)
+    for name in names:
+        remove_image(pools, pool, name)
+    with suppress(librados().ObjectNotFound):
+        for key in [key for key, _value in ioctx.get_xattrs(lock.OBJECT) if any(run in key for run in runs)]:
+            ioctx.rm_xattr(lock.OBJECT, key)
+    return names
+
+
+def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
+    """Yield what was removed, or what is left and why. With a `subject`, nothing is yielded if there was nothing."""
+    if guests.plan["ha"]:
+        yield from return_nodes(guests)
+    ioctx = guests.finder.pools[guests.pool]
+    runs = journal.read_runs(ioctx)
+    try:
+        gone, images = remove_guests(guests), remove_images(guests, runs)
+        for run, left in runs.items():
+            if left["backups"] and not forget_backups(run):
+                text = f"The backups of {run}-main stay, because the repository is append-only."
+                remedy = f"Remove them on its server with 'restic forget'; their host is {run}-main."
+                yield record("cleanup", subject, WARNING, "backup_stays", text, remedy=remedy)
+            journal.forget_run(ioctx, run)
+    except ResourceError as error:
+        yield from_error("cleanup", subject, error, AGAIN)
+        return
+    if runs or gone or not subject:
+        yield held("cleanup", subject, f"{len(gone)} guests and {len(images)} images removed")

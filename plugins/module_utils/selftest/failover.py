@@ -1,0 +1,226 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drains a node, cuts its power under the main guest, and returns it to service.
+
+A constraint that draws the guest to the node says that the drain is ours. It is one of those that undrain.yml removes,
+so a node that somebody has returned and drained again is left alone.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from xml.etree.ElementTree import Element, SubElement
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, progress
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, merge, resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
+    PATIENCE,
+    failures_of,
+    move_guest,
+    place_now,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
+    HELD,
+    Fault,
+    failures,
+    from_error,
+    held,
+    skip_part,
+    skipped,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
+
+OURS = f"{moves.DRAINED}selftest..own"
+BAN = "cairn-selftest-ban"
+# If everything dies while the node is reserved for the guest, it takes VMs again after that long.
+BAN_LASTS = timedelta(minutes=30)
+DRAIN_SECONDS, FAILOVER_SECONDS, BOOT_SECONDS, OSD_SECONDS = 3600, 600, 1800, 300
+FENCING_REMEDY = "See 'crm_mon -1', 'stonith_admin --history \"*\"' and docs/handbook/setup/fencing.md."
+
+
+def set_availability(guests: Guests, node: str, availability: str) -> Object:
+    """Do what drain.yml and undrain.yml do with the module cluster_node; return the node."""
+    wanted = {"name": node, "availability": availability, "attributes": None, "state": "present"}
+    return apply(ClusterNodes, [wanted], leave_domains=False, storage_vms=guests.plan["storage_vms"])[0]
+
+
+def set_noout(node: str, state: str) -> None:
+    """Tell Ceph whether to wait for the OSDs of a node."""
+    apply(CephFlags, [{"name": "noout", "node": node, "state": state}])
+
+
+def change_cib(
+    put: Sequence[Element] = (), gone: Sequence[str] = (), standby: dict[str, str | None] | None = None
+) -> None:
+    """Add and remove constraints, and change the standby of nodes, in one step."""
+    cib = cli.query()
+    made = merge(cib, [("constraints", one) for one in put], gone)
+    for node, value in (standby or {}).items():
+        moves.set_attribute(made, node, drain.STANDBY, value)
+    cli.patch(cib, made)
+
+
+def await_moves(since: float) -> None:
+    """Wait until Pacemaker has nothing more to do. Raise Fault if it has failed with any VM."""
+    idle = [False]
+
+    def stays_idle() -> bool:
+        idle.append(cli.is_idle(cli.monitor()))
+        return all(idle[-2:])
+
+    wait(stays_idle, DRAIN_SECONDS, "Pacemaker has not moved all VMs", pause=1)
+    if found := failures_of(None, since):
+        raise Fault("vms_disturbed", "; ".join(found), "See 'crm_mon -1', and run playbooks/verify.yml.")
+
+
+def obstacle(node: str, nodes: Sequence[str], earlier: Sequence[Object]) -> str:
+    """Return why a node's VMs must not be moved, or its power not be cut; empty if nothing speaks against it. Pure."""
+    if node not in nodes:
+        return f"{node} takes no guest now."
+    if not any(one["check"] == "bmc" and one["subject"] == node and one["state"] == HELD for one in earlier):
+        return f"The BMC of {node} has not passed its check."
+    if failures(earlier, "cluster", "bmc", "packets", "ports", "guests", "networks", "migration"):
+        return "Checks have failed on which the VMs would depend."
+    if not any(one["check"] == "migration" and one["state"] == HELD for one in earlier):
+        return "No guest has migrated."
+    return ""
+
+
+def drain_node(guests: Guests, node: str) -> str:
+    """Drain a node that has the main guest among its VMs."""
+    if (agent := guests.main_agent()).node != node:
+        move_guest(guests, agent, node)
+    begin, vms = time.time(), progress.places(moves.vms(cli.resources(cli.monitor())), {})
+    change_cib(put=[moves.pull(OURS, guests.main, node)])
+    try:
+        set_availability(guests, node, "drained")
+    except ResourceError as error:
+        if drain.availability(cli.query(), node) != "drained":
+            change_cib(gone=[OURS])
+        raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
+    set_noout(node, "present")
+    await_moves(begin)
+    return f"the guest and {sum(home == node for home in vms.values()) - 1} VMs moved"
+
+
+def check_drain(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
+    """Yield the result of the drain."""
+    node = guests.plan["cut_power"]
+    if why := obstacle(node, guests.plan["nodes"], earlier):
+        yield from skip_part("failover", "not_safe", why)
+    else:
+        yield timed("drain", lambda: drain_node(guests, node), node)
+
+
+def ban_others(node: str, guest: str, end: datetime) -> Element:
+    """Return a constraint that keeps all resources but a guest off a node, as standby does for all. Pure."""
+    found = Element("rsc_location", {"id": BAN, "rsc-pattern": f"!^{resource_id(guest)}$"})
+    rule = SubElement(found, "rule", {"id": f"{BAN}-rule", "score": f"-{ALWAYS}", "boolean-op": "and"})
+    SubElement(rule, "expression", id=f"{BAN}-node", attribute="#uname", operation="eq", value=node)
+    SubElement(rule, "date_expression", id=f"{BAN}-end", operation="lt", end=f"{end:%Y-%m-%d %H:%M:%S}Z")
+    return found
+
+
+def refuse_harm(guests: Guests, node: str) -> None:
+    """Raise Fault unless, at this moment, only the guest would go down with the node."""
+    with closing(ClusterNodes(CONNECTION | {"storage_vms": guests.plan["storage_vms"]})) as nodes:
+        vms = nodes.read(None)[node]["vms"]
+        found = [f"{name} runs there" for name in (*vms, *nodes.domains(node)) if name != guests.main]
+        found += [f"{name} is offline" for name, state in nodes.shown.items() if not state.get("online")]
+        found += nodes.storage_blockers({node})
+    if found:
+        cause = f"The power of {node} was not cut: {'; '.join(found)}"
+        raise Fault("cut_refused", cause, "Run this again when the cluster is whole.")
+
+
+def cut_power(guests: Guests, node: str) -> str:
+    """Cut the power of a drained node under the guest, and return how long the guest was away."""
+    name = guests.main
+    change_cib(put=[ban_others(node, name, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
+    try:
+        wait(lambda: place_now(name) == node, PATIENCE, f"The guest has not moved to {node}", pause=1)
+        agent = guests.agent(name)
+        boot, records = agent.boot_id(), agent.records()
+        refuse_harm(guests, node)
+        begin = time.monotonic()
+        # The agent powers the node on again by itself.
+        if why := run_agent(fence_device(cli.query(), node), "off"):
+            remedy = "Let the user in ha_bmc control the power; see docs/handbook/setup/fencing.md."
+            raise Fault("bmc_no_power", f"The BMC of {node} does not switch it off: {why}", remedy)
+        if not wait(lambda: place_now(name) not in (None, node, "stopped"), FAILOVER_SECONDS, pause=0.5):
+            cause = f"The guest runs on no other node {FAILOVER_SECONDS} s after the power cut."
+            raise Fault("no_failover", cause, FENCING_REMEDY)
+        started = time.monotonic() - begin
+    finally:
+        change_cib(gone=[BAN], standby={node: "on"})
+    agent = guests.agent(name)
+    booted = time.monotonic() - begin
+    if agent.boot_id() == boot:
+        raise Fault("bmc_swapped", f"The guest has outlived the power cut of {node}.", "Correct ha_bmc of all nodes.")
+    return f"runs on {agent.node} after {started:.1f} s, answers after {booted:.0f} s, {agent.expect(records)}"
+
+
+def check_failover(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
+    """Yield the result of the power cut."""
+    node = guests.plan["cut_power"]
+    if any(one["check"] == "drain" and one["state"] == HELD for one in earlier):
+        try:
+            yield held("failover", node, cut_power(guests, node))
+        except ResourceError as error:
+            yield from_error("failover", node, error, FENCING_REMEDY)
+    elif failures(earlier, "drain"):
+        yield skipped("failover", node, "not_drained", "The drain has failed.")
+
+
+def undrain_node(guests: Guests, node: str) -> str:
+    """Wait for a node, and do what undrain.yml does."""
+    by_hand = f"playbooks/undrain.yml -e node={node}"
+
+    def is_online() -> bool:
+        state = cli.nodes(cli.monitor()).get(node, {})
+        return bool(state.get("online")) and not state.get("unclean")
+
+    def has_osds() -> bool:
+        cluster = guests.finder.cluster
+        osds = [] if cluster.external else osd_map.read(cluster).values()
+        return all(osd["up"] for osd in osds if osd["host"] == node and osd["in"])
+
+    if not wait(is_online, BOOT_SECONDS, pause=2):
+        change_cib(gone=[BAN, OURS], standby={node: "on"})
+        cause = f"{node} is not back within {BOOT_SECONDS // 60} minutes, and stays drained."
+        raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
+    osds_are_up, begin = wait(has_osds, OSD_SECONDS, pause=2), time.time()
+    change_cib(gone=[BAN])
+    set_availability(guests, node, "returning")
+    try:
+        await_moves(begin)
+    finally:
+        set_noout(node, "absent")
+        vms = set_availability(guests, node, "active")["vms"]
+    if not osds_are_up:
+        raise Fault("osds_down", f"OSDs of {node} stay down.", "See docs/handbook/maintenance/replace-disk.md.")
+    return f"OSDs up, {len(set(vms) - {guests.main})} VMs back"
+
+
+def return_nodes(guests: Guests) -> Iterator[Object]:
+    """Return the node to service that this run or an interrupted one has drained, and yield the result."""
+    cib = cli.query()
+    drained = [node for _identity, _vm, node in moves.pulls(cib, OURS)]
+    for node in drained:
+        yield timed("undrain", partial(undrain_node, guests, node), node)
+    if not drained and moves.pulls(cib, BAN):
+        change_cib(gone=[BAN])

@@ -1,0 +1,231 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The guests of a run: made, asked and removed by the same resources as the VMs of the inventory.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+import uuid
+from collections.abc import Iterable, Sequence
+from contextlib import closing
+from functools import cached_property
+from typing import Any, NamedTuple
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION as CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import spare_mac
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import AUTOSTART, DOMAIN, PLACEMENT, STORAGE
+from ansible_collections.cairn.hci.plugins.module_utils.module import argument_spec
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, mark
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+
+MEMORY = "128MiB"
+# Below that of every VM, so that Pacemaker takes a guest's room whenever a VM needs it.
+PRIORITY = -999_999
+SHUTDOWN_SECONDS = 30
+# A guest has that many interfaces at most.
+NICS = 8
+CONNECTION: Object = {name: option.get("default") for name, option in (CEPH | LIBVIRT).items()}
+IMAGE: Object = {"state": "present", "format": "auto", "flatten": False, "trash": False}
+SEED: Object = {"state": "present", "file": None, "files": None, "user_data": None}
+
+
+class Place(NamedTuple):
+    """A guest, the node where it should start, and its networks."""
+
+    name: str
+    node: str
+    networks: Sequence[Object] = ()
+
+
+class GuestVms(Vms):
+    """VMs that change nothing that they share with the others: the CPU of each node, and constraints for it."""
+
+    @cached_property
+    def wanted_cpus(self) -> dict[str, str]:
+        """Return the CPUs as they are."""
+        return self.node_cpus
+
+    def whole(self, item: Object, power: str | None) -> Object:
+        """Keep a guest out of the constraint of all VMs that can't move to the same nodes."""
+        return super().whole(item, power) | {"closed": set()}
+
+    def place(self, new: set[str]) -> Wanted:
+        """Suggest no node, because each guest prefers one."""
+        return []
+
+
+def apply(resource: type[Resource], items: list[Object], **params: object) -> list[Object]:
+    """Do what a task with the resource's module does, and return its objects."""
+    with closing(resource(CONNECTION | params | {resource.plural: items})) as thing:
+        return list(converge(thing, items, check_mode=False)[resource.plural])
+
+
+def apply_domains(resource: type[Resource], items: list[Object], **params: object) -> None:
+    """Apply domains or VMs, with the defaults of their many options."""
+    options, common = (DOMAIN | PLACEMENT, COMMON) if issubclass(resource, Vms) else (DOMAIN | AUTOSTART, {})
+    validator = ArgumentSpecValidator(argument_spec(resource.plural, options, common | STORAGE | LIBVIRT))
+    checked = validator.validate(params | {resource.plural: items})
+    if checked.error_messages:
+        raise ResourceError(f"The self-test's guests are invalid: {checked.error_messages[0]}")
+    complete = dict(checked.validated_parameters)
+    apply(resource, complete.pop(resource.plural), **complete)
+
+
+def mac_of(guest: str, network: Object) -> str:
+    """Return the MAC address of a guest in a network. It has 40 random bits, so that no VM has the same."""
+    return spare_mac(guest, network["name"])
+
+
+def interface(guest: str, number: int, network: Object) -> Object:
+    """Return the options of a guest's interface."""
+    mac = mac_of(guest, network)
+    where = {"bridge": BRIDGE, "port": port_name(mac)} if network["isolated"] else {"bridge": network["network"]}
+    return {"name": f"nic{number}", "mac": mac, "vlan": network["vlan"], "mtu": network["mtu"], **where}
+
+
+class Guests:
+    """The guests of one run, as the node that speaks for the cluster sees them."""
+
+    def __init__(self, finder: VmFinder, plan: Object) -> None:
+        """Use a connected finder of VMs."""
+        self.finder, self.plan, self.pool = finder, plan, finder.pool
+        self.base = self.name("base")
+        # The guest that migrates, and whose disk is copied.
+        self.main = self.name("main")
+
+    def name(self, role: object) -> str:
+        """Return the name of a guest of this run."""
+        return f"{self.plan['run']}-{role}"
+
+    @property
+    def options(self) -> Object:
+        """Return the options that all guests share."""
+        cluster = self.finder.cluster
+        return {
+            "ceph_user": cluster.external["guests"].removeprefix("client.") if cluster.external else "libvirt",
+            "ceph_secret_uuid": str(uuid.uuid5(uuid.UUID(self.plan["fsid"]), "client.libvirt")),
+            "domain_type": self.plan["domain_type"],
+            "warn_of_defaults": False,
+        }
+
+    def images(self, items: Iterable[Object]) -> None:
+        """Create images in the pool of the VMs."""
+        wanted = [IMAGE | {"pool": self.pool} | item for item in items]
+        apply(Images, wanted, tmp_dir="/var/tmp", import_timeout=600)
+
+    def import_base(self, path: str) -> None:
+        """Import the image of which all disks are clones."""
+        self.images([{"name": self.base, "source": path, "snapshots": ["base"], "protected": ["base"]}])
+
+    def domain(self, place: Place) -> Object:
+        """Return the options of a guest's domain."""
+        name = place.name
+        return {
+            "name": name, "uuid": mark.guest_uuid(name), "description": mark.DESCRIPTION,
+            "memory": MEMORY, "memory_max": MEMORY, "vcpus": 1, "vcpus_max": 1,
+            "power": "running", "shutdown_timeout": SHUTDOWN_SECONDS,
+            "disks": [{"name": "disk0", "pool": self.pool, "image": f"{name}.disk0"}],
+            "cloud_init": {"pool": self.pool, "image": f"{name}.seed"},
+            "nics": [interface(name, number, network) for number, network in enumerate(place.networks)],
+        }
+
+    def rules(self, place: Place) -> Object:
+        """Return where Pacemaker may run a guest. It is not bound to its node, whose drain it would block."""
+        able = set(self.plan["members"]).intersection(*(network["nodes"] for network in place.networks))
+        limit = {} if able == set(self.plan["members"]) else {"nodes": sorted(able)}
+        return {"prefer": [place.node], "priority": PRIORITY, **limit}
+
+    def prepare(self, places: Sequence[Place], *, disks: bool = True) -> None:
+        """Create what guests need. Their seeds have no keys and no addresses."""
+        if disks:
+            self.images({"name": f"{one.name}.disk0", "clone_of": f"{self.base}@base"} for one in places)
+        empty = {"pool": self.pool, "network_config": {"version": 2, "ethernets": {}}}
+        apply(
+            Seeds,
+            [SEED | empty | {"name": f"{one.name}.seed", "meta_data": {"local-hostname": one.name}} for one in places],
+        )
+        for one in places:
+            isolated.add_ports({mac_of(one.name, net): net["network"] for net in one.networks if net["isolated"]})
+
+    def start(self, places: Sequence[Place]) -> None:
+        """Define and start guests. Raise ResourceError if one doesn't start."""
+        if self.plan["ha"]:
+            wanted = [self.domain(one) | self.rules(one) for one in places]
+            apply_domains(GuestVms, wanted, pool=self.pool, members=self.plan["members"], **self.options)
+            return
+        errors = []
+        for one in places:
+            try:
+                apply_domains(Domains, [self.domain(one)], uri=self.finder.address(one.node), **self.options)
+            except ResourceError as error:
+                errors.append(str(error))
+        if errors:
+            raise ResourceError("\n".join(errors))
+
+    def agent(self, name: str) -> Agent:
+        """Return the agent of a guest once it answers."""
+        return Agent(self.finder.get(name)).wait()
+
+    def main_agent(self) -> Agent:
+        """Return the agent of the main guest, which is started if this is the first check that needs it."""
+        if self.main not in self.finder.find([self.main]):
+            nodes = self.plan["nodes"]
+            common = [network for network in self.plan["networks"] if set(nodes) <= set(network["nodes"])]
+            place = Place(self.main, nodes[0], common[:NICS])
+            self.prepare([place])
+            self.start([place])
+        return self.agent(self.main)
+
+    def copy_agent(self, name: str) -> Agent:
+        """Start a guest without networks whose disk is there already, and return its agent."""
+        place = Place(name, self.plan["nodes"][-1])
+        self.prepare([place], disks=False)
+        self.start([place])
+        return self.agent(name)
+
+    def registered(self) -> dict[str, bool]:
+        """Return the VMs that Pacemaker manages, each with whether it has our mark."""
+        texts = registry.read(self.finder.pools[self.pool])[0]
+        uuids = {name: text.partition("<uuid>")[2].partition("<")[0] for name, text in texts.items()}
+        return {name: mark.is_guest(name, identity) for name, identity in uuids.items()}
+
+    def remove(self, names: Iterable[str] | None = None) -> list[str]:
+        """Stop and undefine these guests, or those of all runs; return which. Nothing without the mark is touched."""
+        wanted = None if names is None else set(names)
+        gone = [name for name, ours in self.registered().items() if ours and (wanted is None or name in wanted)]
+        if gone and os.path.exists(cli.SETTINGS):
+            absent = [{"name": name, "state": "absent", "shutdown_timeout": SHUTDOWN_SECONDS} for name in gone]
+            apply_domains(GuestVms, absent, pool=self.pool, members=self.plan["members"], **self.options)
+        for name, vm in self.finder.find(wanted).items():
+            if not vm.managed and mark.GUEST.fullmatch(name):
+                gone += [name for domain in self.finder.definitions(name).values() if undefine(domain)]
+        return gone
+
+
+def undefine(domain: Any) -> bool:
+    """Remove a domain that Pacemaker doesn't manage, if it has our mark; return whether it has."""
+    with explained(f"domain {domain.name()}"):
+        if not mark.is_guest(domain.name(), domain.UUIDString()):
+            return False
+        persistent = domain.isPersistent()
+        if domain.isActive():
+            domain.destroy()
+        if persistent:
+            domain.undefine()
+    return True

@@ -1,0 +1,84 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether the cluster is whole, and which nodes have room for guests beside their VMs.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import unfit_reasons
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
+from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import MEMORY, NICS, Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
+
+# A node has the main guest and a copy of it at the same time.
+NEEDED = {"memory": 2 * (parse_size(MEMORY) + overhead(1)) // MIB, "vcpus": 2}
+# What the image, the main guest and its copies may take in the pool, and each other guest.
+SHARED_BYTES, GUEST_BYTES = 512 * MIB, 32 * MIB
+
+
+def why_no_guest(state: Object, left: Mapping[str, int]) -> str:
+    """Return why a node can't take guests, from its state and free capacity in Pacemaker; empty if it can. Pure."""
+    if not moves.takes_vms(state):
+        return f"It is {moves.why_unusable(state)}."
+    if not moves.fits(NEEDED, left):
+        return f"It has no room: guests need {moves.words(NEEDED)}, but {moves.words(left)} are left."
+    return ""
+
+
+def free_memory(guests: Guests, node: str) -> dict[str, int]:
+    """Return the memory that a node could give to guests, in MiB, where no Pacemaker counts it."""
+    with explained(f"libvirt of {node}"):
+        found = guests.finder.connection(node).getMemoryStats(-1)
+    return {"memory": (found["free"] + found["cached"]) // 1024}
+
+
+def unusable_nodes(guests: Guests) -> dict[str, str]:
+    """Return the nodes that get no guests, each with the reason."""
+    nodes = guests.plan["nodes"]
+    if guests.plan["ha"]:
+        cib, shown = cli.query(), cli.monitor()
+        states, running = cli.nodes(shown), moves.vms(cli.resources(shown))
+        found = {node: why_no_guest(states.get(node, {}), moves.room(cib, node, running)) for node in nodes}
+    else:
+        found = {node: why_no_guest({"online": True}, free_memory(guests, node)) for node in nodes}
+    return {node: why for node, why in found.items() if why}
+
+
+def refuse_without_room(guests: Guests, unusable: Mapping[str, str]) -> None:
+    """Raise Fault if no node, or the pool, has room for guests."""
+    plan = guests.plan
+    if unusable.keys() >= set(plan["nodes"]):
+        cause = "No node can take a guest. " + " ".join(f"{node}: {why}" for node, why in unusable.items())
+        raise Fault("no_room", cause, "Make room on a node, or return one to service.")
+    need = SHARED_BYTES + GUEST_BYTES * len(plan["nodes"]) * (1 + len(plan["networks"]) // NICS)
+    try:
+        refuse_overfill(guests.finder.cluster, guests.pool, need, "The self-test")
+    except ResourceError as error:
+        raise Fault("no_room", str(error), "No guest is started until there is room.") from error
+
+
+def check_cluster(guests: Guests) -> Iterator[Object]:
+    """Yield the state of Ceph and Pacemaker."""
+    status = guests.finder.cluster.command({"prefix": "status"})
+    if why := unfit_reasons(status):
+        yield failed("cluster", "Ceph", "ceph_unwell", f"Ceph reports: {why}.", "See playbooks/status.yml.")
+    else:
+        yield held("cluster", "Ceph", status["health"]["status"])
+    if guests.plan["ha"]:
+        states = cli.nodes(cli.monitor())
+        away = [node for node in guests.plan["answering"] if not states.get(node, {}).get("online")]
+        for node in away:
+            cause = f"{node} answers, but is not in Pacemaker's cluster."
+            yield failed("cluster", node, "node_outside", cause, "See 'systemctl status pacemaker' on it.")
+        if not away:
+            yield held("cluster", "Pacemaker", f"{len(guests.plan['answering'])} nodes online")

@@ -1,0 +1,106 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of the self-test that one node, or the manager, carries out for the cluster.
+
+A step returns `results`, and `plan` with what later steps need to know. What goes wrong is a result, not an error.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeAlias
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
+    alert,
+    backup,
+    failover,
+    journal,
+    migration,
+    networks,
+    room,
+    snapshots,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import clean_up
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
+
+Step: TypeAlias = "Callable[[Guests, Sequence[Object]], Iterator[Object]]"
+# The module of an interrupted run goes on until its step ends.
+LOCK_SECONDS = 900
+
+
+def begin(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
+    """Remove what interrupted runs have left, and find out whether and where guests can start."""
+    plan = guests.plan
+    yield from clean_up(guests, "an earlier run")
+    yield from room.check_cluster(guests)
+    if plan["guests"]:
+        unusable = room.unusable_nodes(guests)
+        room.refuse_without_room(guests, unusable)
+        yield from (skipped("guests", node, "node_unusable", why) for node, why in unusable.items())
+        plan |= {"nodes": [node for node in plan["nodes"] if node not in unusable], "room": True}
+
+
+def import_image(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
+    """Note the run in the journal, and import the image of its guests."""
+    journal.note_run(guests.finder.pools[guests.pool], guests.plan["run"])
+    guests.import_base(guests.plan["image"])
+    guests.plan["imported"] = True
+    yield held("guests", "image", "built from Debian's packages")
+
+
+# Each with the check that fails if the step as a whole does.
+STEPS: dict[str, tuple[Step, str]] = {
+    "begin": (begin, "cluster"),
+    "image": (import_image, "guests"),
+    "networks": (networks.check_networks, "networks"),
+    "migration": (migration.check_migration, "migration"),
+    "snapshots": (snapshots.check_snapshots, "snapshot"),
+    "backup": (backup.check_backup, "backup"),
+    "drain": (failover.check_drain, "drain"),
+    "failover": (failover.check_failover, "failover"),
+    "cleanup": (lambda guests, _earlier: clean_up(guests), "cleanup"),
+}
+
+
+def in_cluster(step: Step, plan: Object, earlier: Sequence[Object]) -> Iterator[Object]:
+    """Carry out a step while no other one runs in the cluster."""
+    try:
+        with Cluster(CONNECTION) as cluster:
+            pool = cluster_settings(cluster.pool_names())[0]
+            finder = VmFinder(cluster, pool, plan["answering"])
+            with finder, exclusive(finder.pools[pool], "selftest", LOCK_SECONDS):
+                yield from step(Guests(finder, plan), earlier)
+    except Taken as error:
+        raise Fault("busy", str(error), "Wait until that has ended, and run this again.") from error
+    except librados().Error as error:
+        raise Fault("ceph_silent", f"Ceph does not answer: {error}", "See playbooks/status.yml.") from error
+
+
+def on_manager(name: str, plan: Object) -> Iterator[Object]:
+    """Send the alert, or wait for it."""
+    if name == "send_alert":
+        plan["alert"] = alert.send_alert(plan["run"])
+    else:
+        yield from alert.await_alert(plan["run"], plan["receivers"], plan["alert"])
+
+
+def run_step(params: Object, check_mode: bool) -> Object:
+    """Return the result of the module."""
+    name, plan, results = params["step"], dict(params["state"]["plan"]), []
+    step, check = STEPS.get(name, (None, "alert"))
+    try:
+        found = in_cluster(step, plan, params["state"]["results"]) if step else on_manager(name, plan)
+        # One by one, so that those before an error are kept.
+        for one in () if check_mode else found:
+            results += [one]
+    except ResourceError as error:
+        results.append(from_error(check, "", error))
+    return {"changed": False, "found": results, "plan": plan}

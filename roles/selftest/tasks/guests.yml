@@ -1,0 +1,50 @@
+---
+- name: Build the image of the tiny guest
+  cairn.hci.tiny_guest:
+    path: /var/cache/cairn-selftest/guest.qcow2
+    scripts: "{{ dict(_selftest_scripts | map('basename') | zip(query('ansible.builtin.file', *_selftest_scripts))) }}"
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest_built
+  failed_when: false
+  ignore_unreachable: true
+  when: _selftest_plan.room is defined
+
+- name: Import the image
+  cairn.hci.selftest: {step: image, state: "{{ _selftest.state }}", answers: "{{ _selftest_built }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Start a guest on each node, and send packets through each network
+  cairn.hci.selftest: {step: networks, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Migrate a guest around the nodes
+  cairn.hci.selftest: {step: migration, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Take a snapshot, roll back, and clone
+  cairn.hci.selftest: {step: snapshots, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Back a guest up, and restore it
+  cairn.hci.selftest: {step: backup, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Wait for the alert's delivery
+  cairn.hci.selftest: {step: await_alert, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.manager }}"
+  register: _selftest
+
+- name: Drain the node whose power may be cut
+  cairn.hci.selftest: {step: drain, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+
+- name: Cut its power under a guest
+  cairn.hci.selftest: {step: failover, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest

@@ -1,0 +1,66 @@
+---
+# Expects the groups of playbooks/steps/ask.yml, and leaves the report in _selftest.
+- name: Plan the self-test
+  cairn.hci.selftest:
+    step: plan
+    only: "{{ only | default([], true) | cairn.hci.comma_separated }}"
+    cut_power: "{{ cut_power | default('', true) }}"
+  register: _selftest
+  run_once: true
+
+- name: Fail if the request can't be met
+  ansible.builtin.assert:
+    that: _selftest.refusals | length == 0
+    fail_msg: "{{ (_selftest.refusals + ['Nothing was changed.']) | join('\n') }}"
+    quiet: true
+  run_once: true
+
+- name: Remove what an earlier run has left, and look for room
+  cairn.hci.selftest: {step: begin, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+  run_once: true
+
+# Alertmanager holds it back for a minute or two, while the other checks run.
+- name: Send an alert
+  cairn.hci.selftest: {step: send_alert, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.manager }}"
+  register: _selftest
+  run_once: true
+
+- name: Probe BMCs, packets and ports
+  ansible.builtin.import_tasks: probes.yml
+
+- name: Measure disks and links
+  ansible.builtin.import_tasks: benchmark.yml
+
+- name: Try what VMs need
+  ansible.builtin.import_tasks: guests.yml
+  run_once: true
+
+- name: Remove the guests, and return a drained node to service
+  cairn.hci.selftest: {step: cleanup, state: "{{ _selftest.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest
+  run_once: true
+
+- name: Remove the guests' files
+  cairn.hci.selftest_probe:
+    step: tidy
+    keep_image: "{{ keep_image | default(false, true) | bool }}"
+  register: _selftest_tidied
+  failed_when: false
+  ignore_unreachable: true
+
+- name: Note the nodes that still have files
+  cairn.hci.selftest:
+    step: tidying
+    state: "{{ _selftest.state }}"
+    answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_tidied'))) }}"
+  register: _selftest
+  run_once: true
+
+- name: Write the report
+  cairn.hci.selftest: {step: report, state: "{{ _selftest.state }}"}
+  register: _selftest
+  run_once: true
