@@ -112,9 +112,9 @@ def page() -> str:
     paths = sorted(KEPT.glob("*.json"), key=lambda path: (path.stem.startswith("bench"), path.stem))
     suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text("utf-8"), re.MULTILINE)
     missing = ", ".join(f"`{suite}`" for suite in suites if suite not in {path.stem for path in paths})
-    none = [textwrap.fill(f"No result is recorded for {missing}.", 120, break_on_hyphens=False) + "
-"] if missing else []
-    return "\n".join([HEAD, *none, *(section(path.stem, json.loads(path.read_text(encoding="utf-8"))) for path in paths)])
+    none = textwrap.fill(f"No result is recorded for {missing}.", 120, break_on_hyphens=False)
+    sections = [section(path.stem, json.loads(path.read_text(encoding="utf-8"))) for path in paths]
+    return "\n".join([f"{HEAD}\n{none}\n" if missing else HEAD, *sections])
 
 
 def main() -> int:
