@@ -206,7 +206,7 @@ def test_only_its_mark_makes_a_vm_a_guest_of_the_self_test(healthy: Recording, m
     options = {**other.options, "name": name} | ({"uuid": guest_uuid(name)} if marked else {})
     registry = {**healthy.known.registry, name: replace(other, options=options)}
     healthy.know(registry=registry, vms={**healthy.known.vms, name: VM})
-    assert [one.key for one in healthy.state.problems] == [f"{kind}:{name}"]
+    assert [one.key for one in healthy.problems] == [f"{kind}:{name}"]
 
 
 def test_the_time_of_a_change_is_remembered(healthy: Recording) -> None:
