@@ -1,22 +1,23 @@
-"""The disks of running VMs are rolled back, moved, cloned and grown."""
+"""The disks of running VMs are rolled back, moved, grown, cloned and exported."""
 
 from __future__ import annotations
 
-import base64
-import json
 import re
 import time
 
 import pytest
 
+from tests.lab.harness import life
 from tests.lab.harness.basics import wait
-from tests.lab.harness.life import BOOT_SECONDS, DEBIAN, await_cloud_init, declare_debian, home, remove
+from tests.lab.harness.life import BOOT_SECONDS, DEBIAN, LOGIN
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.pair import Pair
+from tests.lab.harness.repository import Repository
 
 pytestmark = pytest.mark.lab("data")
 
 VM, SNAPSHOT, POOL, CLONE = "db1", "before", "fast", f"{DEBIAN}-clone"
+IMPORTED, FOLDER = "ova1", "/var/tmp/exports"
 GROW_SECONDS = 180
 # Ends the module as soon as the disks are being rolled back.
 KILL = rb"""
@@ -48,34 +49,10 @@ def moment(pair, play):
 def debian(site):
     """The machines, with a Debian guest among them."""
     if DEBIAN not in site.tree["vms"]["hosts"]:
-        declare_debian(site)
+        life.declare_debian(site)
         site.succeed("site", "--tags", "vm")
-        await_cloud_init(site)
+        life.await_cloud_init(site)
     return Machines(site.path)
-
-
-def inside(site, vm, *words):
-    """Run a command in a guest through its agent, because its address is unknown."""
-    node, started, answer = home(site, vm), {}, {}
-    assert node, f"{vm} does not run"
-
-    def ask(command, **arguments):
-        text = json.dumps({"execute": command, "arguments": arguments})
-        done = site.cluster.on(node, f"virsh qemu-agent-command {vm} '{text}'")
-        return json.loads(done.stdout.strip() or b"{}").get("return") or {}
-
-    def silent():
-        if not started:
-            started.update(ask("guest-exec", path=words[0], arg=list(words[1:]), **{"capture-output": True}))
-        if started:
-            answer.update(status := ask("guest-exec-status", **started))
-            # The agent may have given its only answer too late.
-            if not status:
-                started.clear()
-        return [] if answer.get("exited") else [f"the agent of {vm} does not answer"]
-
-    wait(silent, BOOT_SECONDS)
-    return base64.b64decode(answer.get("out-data", "")).decode().strip()
 
 
 @pytest.mark.number(41)
@@ -127,25 +104,54 @@ def test_the_file_system_of_a_running_guest_grows_with_its_disk(site, debian):
 
 
 @pytest.mark.number(43)
-@pytest.mark.usefixtures("debian")
-def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(site, cluster, record_property):
+def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(site, debian, cluster, record_property):
     start = time.monotonic()
     site.succeed("vm/clone", vm=DEBIAN, new_name=CLONE)
     record_property("a VM cloned and started", f"{time.monotonic() - start:.0f} s")
     site.adopt()
     # cloud-init sets the name after the agent has started.
-    wait(lambda: [] if inside(site, CLONE, "/usr/bin/hostname") == CLONE else ["it has another name"], BOOT_SECONDS)
+    wait(lambda: [] if debian.inside(CLONE, "hostname") == CLONE else ["it has another name"], BOOT_SECONDS)
     for file in ("/etc/machine-id", "/etc/ssh/ssh_host_ed25519_key.pub"):
-        assert inside(site, CLONE, "/usr/bin/cat", file) != inside(site, DEBIAN, "/usr/bin/cat", file)
+        assert debian.inside(CLONE, f"cat {file}") != debian.inside(DEBIAN, f"cat {file}")
 
     hosts = site.tree["vms"]["hosts"]
     own, hosts[DEBIAN] = hosts[DEBIAN], hosts[DEBIAN] | {"vm_state": "absent", "vm_delete_disks": True}
     site.refuse(f"{DEBIAN} can't be removed while .*{CLONE}", "site")
     hosts[DEBIAN] = own
-    remove(site, CLONE)
+    life.remove(site, CLONE)
 
     # Each disk of the clone is in the trash now, and the refusal says what to do.
     for _disk in own["vm_disks"]:
         site.refuse("rbd trash rm", "vm/remove_snapshot", vm=DEBIAN, snapshot=f"clone-{CLONE}")
         cluster.ask(re.findall(r"rbd trash rm [\w/]+", " ".join(site.shown.split()))[0])
     site.succeed("vm/remove_snapshot", vm=DEBIAN, snapshot=f"clone-{CLONE}")
+
+
+@pytest.mark.number(56)
+def test_an_exported_vm_is_imported_and_takes_the_place_of_the_original(site, debian, cluster, play, record_property):
+    """Its disks arrive on SATA, for which the tiny guest has no driver."""
+    Repository(site)
+    # Like most machines that are imported, it keeps its address by itself.
+    debian.run(DEBIAN, "sudo touch /etc/cloud/cloud-init.disabled")
+    play("vm/export", vm=DEBIAN, to=f"node1:{FOLDER}")
+    hosts = site.tree["vms"]["hosts"]
+    own, hosts[DEBIAN] = hosts[DEBIAN], hosts[DEBIAN] | {"vm_state": "absent"}
+    life.clear_console(site, IMPORTED)
+    start = time.monotonic()
+    play("vm/import", vm=IMPORTED, source=f"node1:{FOLDER}/{DEBIAN}.ova", network="lan")
+    site.adopt()
+    life.shows(site, IMPORTED)
+    record_property("login after the import of an OVA", f"{time.monotonic() - start:.0f} s")
+    cluster.run("node1", f"rm -r {FOLDER}")
+    play("site", "--tags", "backup")
+    record_property("an imported VM", life.live_through(site, IMPORTED, LOGIN))
+    hosts[DEBIAN] = own
+    play("site")
+
+
+@pytest.mark.number(57)
+def test_a_truncated_ova_is_refused(site, cluster):
+    site.succeed("vm/export", vm="web1", to=f"node1:{FOLDER}")
+    cluster.run("node1", f"truncate -s 1M {FOLDER}/web1.ova")
+    site.refuse("is truncated: .* copy the file again", "vm/import", vm="ova2", source=f"node1:{FOLDER}/web1.ova")
+    cluster.run("node1", f"rm -r {FOLDER}")

@@ -11,13 +11,18 @@ from pathlib import Path
 import pytest
 
 from tests.lab.data.boot_sector import SETTINGS, boots, saying
+from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
 from tests.lab.harness.life import COPY_SECONDS, clear_console, home, incomplete, live_through, remove, shows
 from tests.lab.harness.repository import Repository
 
 pytestmark = pytest.mark.lab("data")
 
-WINDOWS, SMALL, RENAMED = "cd1", "small1", "small2"
+WINDOWS, SMALL, RENAMED, PLAIN, ADOPTED = "cd1", "small1", "small2", "plain1", "adopted1"
+FILE = f"/var/lib/libvirt/images/{PLAIN}.qcow2"
+DOMAIN = f"""<domain type='qemu'><name>{PLAIN}</name><memory>65536</memory><os><type>hvm</type></os><devices>
+<disk type='file'><driver type='qcow2'/><source file='{FILE}'/><target dev='vda' bus='virtio'/></disk>
+</devices></domain>"""
 BIOS_CD = """
 apt-get install -y -qq --no-install-recommends xorriso >/dev/null 2>&1
 cd "$(mktemp -d)" && cat > sector && xorriso -as mkisofs -quiet -b sector -no-emul-boot . 2>/dev/null
@@ -94,3 +99,20 @@ def test_a_renamed_vm_returns_to_its_backup_in_another_pool(site, cluster, play)
     boots(site, RENAMED, "from disk", "vm/restore", vm=RENAMED, over=RENAMED)
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, RENAMED)
+
+
+@pytest.mark.number(68)
+def test_a_machine_of_plain_libvirt_is_imported_and_boots_without_its_file(site, cluster):
+    create = f"""cat > {FILE}.raw && qemu-img convert -O qcow2 {FILE}.raw {FILE} && rm {FILE}.raw
+        echo "{DOMAIN}" | virsh -q define /dev/stdin"""
+    cluster.run("node3", create, stdin=saying("from file", 8 << 20))
+    source = f"libvirt://root@{site.hosts['node3']['ansible_host']}/{PLAIN}"
+    key = "--private-key", str(ROOT / "build/lab/id_ed25519")
+    options = "--ssh-common-args", site.tree["lab"]["vars"]["ansible_ssh_common_args"]
+    boots(site, ADOPTED, "from file", "vm/import", *key, *options, vm=ADOPTED, source=source)
+    site.adopt()
+    cluster.run("node3", f"virsh -q undefine {PLAIN}; rm {FILE}")
+    site.tree["vms"]["hosts"][ADOPTED] |= SETTINGS
+    site.succeed("site", "--tags", "vm")
+    boots(site, ADOPTED, "from file", "vm/power", vms=ADOPTED, power="restarted")
+    remove(site, ADOPTED)
