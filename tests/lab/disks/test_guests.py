@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.data.boot_sector import SETTINGS, boots, saying
+from tests.lab.disks.boot_sector import SETTINGS, boots, saying
 from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
 from tests.lab.harness.life import COPY_SECONDS, clear_console, home, incomplete, live_through, remove, shows
