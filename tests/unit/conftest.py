@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import importlib
 import json
 import sys
@@ -18,6 +19,8 @@ from tests.unit.programs import ansible
 # A slow machine must not fail the tests.
 settings.register_profile("cairn", deadline=None)
 settings.load_profile("cairn")
+# With the default of 700, Python keeps searching the imported modules and thousands of collected tests for garbage.
+gc.set_threshold(100_000)
 
 ModuleRunner = Callable[..., dict[str, Any]]
 PlayRunner = Callable[..., str]

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import atexit
 import importlib.util
 import json
 import os
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -15,11 +17,13 @@ ROOT = Path(__file__).resolve().parents[2]
 # The variables of a host that is this machine.
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 Done = subprocess.CompletedProcess[str]
+_SHARED = tempfile.TemporaryDirectory(prefix="cairn-modules-")
+atexit.register(_SHARED.cleanup)
 
 
 def ansible(*words: str | Path, **variables: str) -> Done:
     """Run a command of Ansible, such as "playbook", with our ansible.cfg and these environment variables."""
-    command = (sys.executable, "-m", "ansible", *words)
+    command = (sys.executable, "-m", "tests.unit.quick_ansible", _SHARED.name, *words)
     environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **variables}
     return subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
 

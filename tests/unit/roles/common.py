@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -14,8 +16,8 @@ def evaluate(folder: Path, role: str, expression: str, variables: dict[str, Any]
     for name in ("files", "templates"):
         (folder / name).symlink_to(ROOT / "roles" / role / name)
     files = [path for name in ("defaults", "vars") for path in (ROOT / "roles" / role).glob(f"{name}/main.yml")]
-    copy = {"content": f"{{{{ ({expression}) | to_json }}}}", "dest": str(folder / "value.json")}
-    tasks = [{"ansible.builtin.copy": copy}]
+    # Unlike copy, debug starts no module.
+    tasks = [{"ansible.builtin.debug": {"msg": f"value={{{{ ({expression}) | to_json | b64encode }}}}"}}]
     play = {"hosts": host, "gather_facts": False, "vars_files": list(map(str, files)), "tasks": tasks}
-    run_playbook(folder, {"all": {"hosts": {host: LOCAL}}} | groups, [play], "-e", json.dumps(variables))
-    return json.loads((folder / "value.json").read_text())
+    done = run_playbook(folder, {"all": {"hosts": {host: LOCAL}}} | groups, [play], "-e", json.dumps(variables))
+    return json.loads(base64.b64decode(re.search(r"value=(\S+)", done.stdout)[1]))

@@ -1,0 +1,41 @@
+"""Like `python -m ansible`, without the work that each of the tests' hundreds of short runs would repeat.
+
+The first argument is a folder that these runs share.
+"""
+
+from __future__ import annotations
+
+import gc
+import importlib
+import os
+import sys
+from importlib.machinery import SourceFileLoader
+
+
+def keep_bytecode():
+    """Ansible compiles each file of a collection whenever it is imported, also in the process of each task."""
+    loader = importlib.import_module("ansible.utils.collection_loader._collection_finder")._AnsibleCollectionLoader
+    compiled = loader.get_code
+
+    def get_code(self, name):
+        path = self._source_code_path
+        return SourceFileLoader(name, path).get_code(name) if path else compiled(self, name)
+
+    loader.get_code = get_code
+    sys.dont_write_bytecode = False
+
+
+def keep_modules(folder):
+    """Ansible packs each module with all that it imports, once in each run."""
+    own = importlib.import_module("ansible.constants").DEFAULT_LOCAL_TMP
+    os.symlink(folder, os.path.join(own, "ansiballz_cache"))
+
+
+if __name__ == "__main__":
+    # The runs are short, and a garbage collection makes a forked process copy all of its memory.
+    gc.disable()
+    shared, command, *words = sys.argv[1:]
+    keep_bytecode()
+    program = importlib.import_module(f"ansible.cli.{command}")
+    keep_modules(shared)
+    program.main([command, *words])
