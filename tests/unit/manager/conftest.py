@@ -17,6 +17,7 @@ from cairn.server.settings import Settings
 from fastapi.testclient import TestClient
 
 from .demo.manager import ROOT, demo_manager
+from .shortcuts import RememberingReader, share_routes
 
 Bring = Callable[[dict[str, str]], Inventory]
 FakeSsh = Callable[[str], None]
@@ -45,12 +46,19 @@ vms:
 """
 
 
+@pytest.fixture(scope="session", autouse=True)
+def shared_routes() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        share_routes(monkeypatch)
+        yield
+
+
 @pytest.fixture(scope="session")
 def reader(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     """The process that reads inventories; it takes a second to start."""
     home = tmp_path_factory.mktemp("reader")
     (home / "inventory").mkdir()
-    found = Reader(Settings(home=home, collections=ROOT / "collections"))
+    found = RememberingReader(Settings(home=home, collections=ROOT / "collections"))
     yield found
     found.close()
 

@@ -104,7 +104,7 @@ class Catalogue:
 
     @cached_property
     def _verbs(self) -> dict[str, Verb]:
-        entries = yaml.safe_load(self.file.read_text(encoding="utf-8"))["verbs"]
+        entries = yaml.load(self.file.read_bytes(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))["verbs"]
         return {entry["name"]: Verb.model_validate(entry) for entry in entries}
 
     def verbs(self) -> list[Verb]:
