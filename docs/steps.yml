@@ -21,6 +21,8 @@ module:
   - selftest_probe
   - server_info
   - site_run
+  - support_archive
+  - support_info
   - tiny_guest
 filter:
   - balance_table

@@ -79,6 +79,8 @@ action_groups:
     - server_info
     - settle
     - site_run
+    - support_archive
+    - support_info
     - tiny_guest
     - tls_certificate
     - tls_certificate_info

@@ -527,6 +527,20 @@ verbs:
     changes: false
     done: "Cluster: compared with the inventory"
 
+  - name: support
+    title: Write an archive for a bug report
+    playbook: support.yml
+    help: Versions, status, journals and configuration, without secrets. Changes nothing, and doesn't need a healthy cluster.
+    page: recovery/bug-report
+    role: change  # It writes files, with the journals of all machines.
+    changes: false
+    done: "Cluster: archive for a bug report"
+    questions:
+      - {name: journal_hours, title: Hours of the journals, type: integer, default: 24}
+      - {name: journal_mib, title: MiB of each journal and log, type: integer, default: 1, advanced: true}
+      - {name: command_timeout, title: Seconds to wait for each command, type: integer, default: 30, advanced: true}
+      - {name: to, title: Folder, help: On the machine that runs the playbook. The default is ~/cairn-support., advanced: true}
+
   - name: destroy
     title: Destroy the cluster
     playbook: destroy.yml

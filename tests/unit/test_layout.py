@@ -13,7 +13,7 @@ PACKAGE = "ansible_collections.cairn.hci.plugins."
 # from the lines above its own.
 LAYERS = (
     {"module_utils"},
-    {"module_utils/balance"},
+    {"module_utils/balance", "module_utils/support"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node", "module_utils/tiny"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
@@ -39,6 +39,7 @@ CONTROLLER = (
         "plugin_utils/selftest",
         "plugin_utils/storage",
         "plugin_utils/services",
+        "plugin_utils/support",
         "plugin_utils/vm",
     },
     {"action", "callback", "filter", "inventory", "lookup", "vars"},

@@ -17,7 +17,8 @@ HOSTS = {"nodes": {"hosts": {"node1": None, "node2": None}}, "vms": {"hosts": {"
 SLICE = {"awx_job_template_name": "Drain a node", "awx_workflow_job_name": "Drain a node"}
 
 
-@pytest.mark.parametrize("name", [name for name in PLAYBOOKS if name not in ("awx.yml", "bootstrap.yml")])
+# support.yml goes on, and names the nodes that it has left out.
+@pytest.mark.parametrize("name", sorted({*PLAYBOOKS} - {"awx.yml", "bootstrap.yml", "support.yml"}))
 def test_no_playbook_skips_all_nodes_silently(name: str) -> None:
     assert "whole.yml" in first_steps(ROOT / "playbooks" / name)
 
