@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import tempfile
 from pathlib import Path
 
 import host
+from guest_image import RELEASE
 
 NAME = "guest-tiny.img"
 SCRIPTS = host.REPOSITORY / "roles/selftest/files/guest"
@@ -19,7 +19,7 @@ TOOLS = {"mkfs.ext4": "e2fsprogs", "qemu-img": "qemu-utils"}
 def ensure() -> Path:
     """Return the image in the cache; build it first if this machine has none of its recipe."""
     scripts = {path.name: path.read_text() for path in sorted(SCRIPTS.iterdir())}
-    recipe = json.dumps([scripts, *(path.read_text() for path in sorted(BUILDER.glob("*.py")))])
+    recipe = json.dumps([RELEASE, scripts, *(path.read_text() for path in sorted(BUILDER.glob("*.py")))])
     cached = host.CACHE / "guest" / f"tiny-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}.qcow2"
     with host.locked(host.CACHE / "tiny.lock"):
         if not cached.exists():
@@ -30,11 +30,13 @@ def ensure() -> Path:
 
 
 def _run_module(options: dict[str, object]) -> None:
-    """Run the module with Ansible's own Python, which has pycdlib."""
-    os.environ["ANSIBLE_COLLECTIONS_PATH"] = str(host.REPOSITORY / "collections")
-    with tempfile.NamedTemporaryFile("w", suffix=".yml") as playbook:
+    """Run the module with Ansible's own Python, which has pycdlib, and with the sources of the guests' release."""
+    with tempfile.TemporaryDirectory() as name:
+        sources, settings, playbook = (Path(name, file) for file in ("sources.list", "apt.conf", "build.yml"))
+        sources.write_text("".join(f"{line}\n" for line in host.apt_sources(RELEASE)))
+        settings.write_text(f'Dir::Etc::sourcelist "{sources}";\nDir::Etc::sourceparts "/dev/null";\n')
         # Without the tag, Ansible would look for templates in the scripts.
         task = f"cairn.hci.tiny_guest: !unsafe {json.dumps(options)}"
-        playbook.write(f"- hosts: localhost\n  gather_facts: false\n  tasks:\n    - {task}\n")
-        playbook.flush()
-        host.run(host.ansible("ansible-playbook"), "-i", ",", playbook.name, stdin="")
+        playbook.write_text(f"- hosts: localhost\n  gather_facts: false\n  tasks:\n    - {task}\n")
+        environment = (f"APT_CONFIG={settings}", f"ANSIBLE_COLLECTIONS_PATH={host.REPOSITORY / 'collections'}")
+        host.run("env", *environment, host.ansible("ansible-playbook"), "-i", ",", playbook, stdin="")

@@ -34,7 +34,7 @@ KERNEL_OPTIONS = (
     "console=ttyS0,115200 quiet loglevel=3 panic=1 memhp_default_state=online "
     # The rest saves time under emulation.
     "mitigations=off nokaslr norandmaps no5lvl nowatchdog no_timer_check rcupdate.rcu_expedited=1 cryptomgr.notests "
-    "audit=0 lsm=capability init_on_alloc=0"
+    "audit=0 lsm=capability init_on_alloc=0 noreplace-smp rodata=off 8250.nr_uarts=1 i8042.noaux clearcpuid=erms,fsrm"
 )
 
 

@@ -18,10 +18,11 @@ from pathlib import Path, PurePosixPath
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 PROGRAMS = ("busybox", "bash", "chattr", "dropbear", "qemu-ga")
-# The script `boot` loads the later ones in the background, unless it needs them for the first disk.
+# The script `boot` loads the later ones in the background, unless it needs them for the first disk. Debian 12's
+# cloud kernel has no driver for SATA.
 MODULES = {
     "first": ("virtio_pci", "virtio_blk", "virtio_net", "virtio_console", "virtio_rng", "isofs", "button", "evdev"),
-    "later": ("virtio_scsi", "sd_mod", "virtio_balloon"),
+    "later": ("virtio_scsi", "ahci", "sd_mod", "virtio_balloon"),
 }
 LOADER = "ld-linux-x86-64.so.2"
 SHT_DYNAMIC, DT_NEEDED = 6, 1
