@@ -58,7 +58,7 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     play("vm/export", vm="web1", to=f"beta:{FOLDER}")
     play("vm/restore", vm="web1", new_name="again", connected=False)
     site.adopt()
-    play("vm/import", vm="arrived", source=f"beta:{FOLDER}/web1.ova", network="lan")
+    play("vm/import", vm="arrived", source=f"beta:{FOLDER}/web1.ova", network="lan", bus="virtio")
     site.adopt()
     hosts["sibling"] = hosts.pop("twin")
     play("vm/rename", vm="twin", new_name="sibling")
