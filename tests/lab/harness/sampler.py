@@ -10,9 +10,10 @@ import os
 import re
 import threading
 import time
-from collections import defaultdict
+from collections import Counter, defaultdict
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
 
@@ -23,8 +24,8 @@ RAN_NANOSECONDS = 500_000
 START_NANOSECONDS = 10_000_000
 # A process that hasn't become a QEMU (by execve) after this time never will.
 YOUNG_SECONDS = 2.0
-# Samples in a row in which a migration shows both processes: one when the guest is handed over, and on a busy machine
-# two more, because the old process's virtual CPU works for another 15 ms when the process ends.
+# Samples in which a migration shows the old process beside the new: one at the hand-over, and on a busy machine two
+# more, because the old process's virtual CPU works for another 15 ms when the process ends.
 HAND_OVER = 3
 # How long a guest may have processes on two nodes, because of a migration.
 LEFT_SECONDS = 60.0
@@ -148,17 +149,32 @@ def first_elsewhere(seen: list[Sighting], start: float, old: frozenset[str]) -> 
     return next((sighting.time for sighting in seen if sighting.time >= start and sighting.running - old), None)
 
 
+def overlaps(seen: list[Sighting], start: float) -> list[str]:
+    """Return a sentence for each time that two nodes kept running a guest, after both had begun.
+
+    A guest that sleeps between two records runs only in some samples, and two copies of it seldom in the same one.
+    """
+    wrong = []
+    for _nodes, stretch in groupby(seen, lambda sighting: sighting.nodes):
+        begun, samples = set[str](), Counter[str]()
+        for sighting in stretch:
+            begun |= sighting.running
+            if len(begun) > 1 and sighting.time >= start:
+                samples.update(dict.fromkeys(sighting.running, sighting.samples))
+            if len(both := sorted(node for node, count in samples.items() if count > HAND_OVER)) > 1:
+                wrong.append(f"ran on {' and '.join(both)} at once after {sighting.time - start:.2f} s")
+                break
+    return wrong
+
+
 def ran_twice(seen: list[Sighting], start: float) -> list[str]:
     """Return a sentence for each time that a guest ran on two nodes, or left a process behind after a migration.
 
     An overlap up to HAND_OVER can't be told from a migration. The owners of the RBD locks (locks.py) show it, too.
     """
-    wrong = []
+    wrong = overlaps(seen, start)
     since: float | None = None
     for sighting in seen:
-        where = " and ".join(sorted(sighting.nodes))
-        if sighting.time >= start and len(sighting.running) > 1 and sighting.samples > HAND_OVER:
-            wrong.append(f"ran on {where} at once after {sighting.time - start:.2f} s, in {sighting.samples} samples")
         if since is not None and sighting.time - since > LEFT_SECONDS:
             wrong.append(f"had processes on two nodes for more than {LEFT_SECONDS:.0f} s")
         if sighting.time < start or len(sighting.nodes) < 2:
