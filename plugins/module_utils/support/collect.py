@@ -56,7 +56,7 @@ class Share:
 
 def ask(words: list[str], seconds: float) -> tuple[str, str]:
     """Return what a command has printed, even if it fails or hangs, and what has gone wrong."""
-    pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    pipes: Object = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     try:
         process = start(*words, **pipes)
         shown, errors = process.communicate(timeout=seconds)
