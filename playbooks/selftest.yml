@@ -21,6 +21,10 @@
     - name: Test the cluster
       ansible.builtin.import_role:
         name: cairn.hci.selftest
+      vars:
+        _selftest_only: "{{ only | default([], true) | cairn.hci.comma_separated }}"
+        _selftest_cut_power: "{{ cut_power | default('', true) }}"
+        _selftest_keep_image: "{{ keep_image | default(false, true) | bool }}"
 
 - name: Report what has held
   hosts: speakers[0]

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
-BOOT_SECONDS, COMMAND_SECONDS, ANSWER_SECONDS = 240, 120, 20
+BOOT_SECONDS, COMMAND_SECONDS, ANSWER_SECONDS = 600, 120, 30
 RECORDS, RECORD_BYTES = "/data/witness", 32
 STORAGE_REMEDY = "See 'ceph health detail', and check the nodes' memory and disks before you trust them with data."
 

@@ -137,9 +137,15 @@ class Guests:
         """Return the options of a guest's domain."""
         name = place.name
         return {
-            "name": name, "uuid": mark.guest_uuid(name), "description": mark.DESCRIPTION,
-            "memory": MEMORY, "memory_max": MEMORY, "vcpus": 1, "vcpus_max": 1,
-            "power": "running", "shutdown_timeout": SHUTDOWN_SECONDS,
+            "name": name,
+            "uuid": mark.guest_uuid(name),
+            "description": mark.DESCRIPTION,
+            "memory": MEMORY,
+            "memory_max": MEMORY,
+            "vcpus": 1,
+            "vcpus_max": 1,
+            "power": "running",
+            "shutdown_timeout": SHUTDOWN_SECONDS,
             "disks": [{"name": "disk0", "pool": self.pool, "image": f"{name}.disk0"}],
             "cloud_init": {"pool": self.pool, "image": f"{name}.seed"},
             "nics": [interface(name, number, network) for number, network in enumerate(place.networks)],

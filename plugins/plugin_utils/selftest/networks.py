@@ -73,7 +73,10 @@ def guest_networks(inventory: Inventory, servers: Sequence[Machine]) -> tuple[li
         isolated = name in inventory.isolated
         having = [node for node in servers if isolated or name in (node.facts or {})["bridges"]]
         network = {
-            "name": f"{name} (VLAN {vlan})" if vlan else name, "network": name, "vlan": vlan, "isolated": isolated,
+            "name": f"{name} (VLAN {vlan})" if vlan else name,
+            "network": name,
+            "vlan": vlan,
+            "isolated": isolated,
             "tunnel": GENEVE if isolated else VXLAN if name in (inventory.cluster("network_overlays") or {}) else 0,
             "mtu": seen[name].mtu,
             "size": seen[name].mtu or DEFAULT_MTU,

@@ -162,7 +162,10 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     without = [name for name, node in inventory.nodes.items() if "bmc" in parts and not node.get("ha_bmc")]
     results += [skipped("bmc", name, "no_bmc", "It has no ha_bmc.") for name in without]
     plan = {
-        "run": run, "parts": parts, "speaker": speaker.name, "cut_power": request.cut_power,
+        "run": run,
+        "parts": parts,
+        "speaker": speaker.name,
+        "cut_power": request.cut_power,
         "guests": bool(set(parts) & set(WITH_GUESTS)),
         "ha": bool(inventory.cluster("ha_enabled")),
         "external": bool(inventory.cluster("ceph_external")),

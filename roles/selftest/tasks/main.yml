@@ -1,10 +1,10 @@
 ---
-# Expects the groups of playbooks/steps/ask.yml, and leaves the report in _selftest.
+# Expects the groups and the answers of playbooks/selftest.yml, and leaves the report in _selftest.
 - name: Plan the self-test
   cairn.hci.selftest:
     step: plan
-    only: "{{ only | default([], true) | cairn.hci.comma_separated }}"
-    cut_power: "{{ cut_power | default('', true) }}"
+    only: "{{ _selftest_only }}"
+    cut_power: "{{ _selftest_cut_power }}"
   register: _selftest
   run_once: true
 
@@ -47,7 +47,7 @@
 - name: Remove the guests' files
   cairn.hci.selftest_probe:
     step: tidy
-    keep_image: "{{ keep_image | default(false, true) | bool }}"
+    keep_image: "{{ _selftest_keep_image }}"
   register: _selftest_tidied
   failed_when: false
   ignore_unreachable: true

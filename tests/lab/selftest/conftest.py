@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.lab.harness.basics import succeed
+from tests.lab.harness.machines import Machines
 
 SERVICES = r"""
 set -e
@@ -23,7 +24,8 @@ class Receiver(BaseHTTPRequestHandler):
 
 HTTPServer(("127.0.0.1", 8001), Receiver).serve_forever()
 END
-unit() { printf '[Service]\nExecStart=%s\n[Install]\nWantedBy=multi-user.target\n' "$2" > /etc/systemd/system/$1.service; }
+cd /etc/systemd/system
+unit() { printf '[Service]\nExecStart=%s\n[Install]\nWantedBy=multi-user.target\n' "$2" > $1.service; }
 unit store "restic-rest-server --path /srv/backup --listen :8000 --no-auth"
 unit receiver "python3 /usr/local/bin/receiver"
 systemctl enable --now store receiver
@@ -37,3 +39,8 @@ def converge():
         succeed(lab.inventory, "site")
 
     return with_services
+
+
+@pytest.fixture
+def machines(lab):
+    return Machines(lab.inventory)

@@ -1,0 +1,92 @@
+"""What keeps the self-test away from other VMs."""
+
+from __future__ import annotations
+
+import libvirt
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import new_uuid
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import mark, probe
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import own_images
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import obstacle
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import undefine
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import tour
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.room import why_no_guest
+
+RUN = "selftest-0a1b2c3d"
+MAIN = f"{RUN}-main"
+PASSED = [held("bmc", "b", ""), held("migration", "a to b", "")]
+
+
+@pytest.mark.parametrize(
+    ("name", "identity", "ours"),
+    [
+        (MAIN, mark.guest_uuid(MAIN), True),
+        (MAIN, new_uuid(MAIN), False),
+        (f"{RUN}-renamed", mark.guest_uuid(MAIN), False),
+        ("web1", mark.guest_uuid("web1"), False),
+    ],
+)
+def test_only_a_domain_with_the_mark_is_removed(name, identity, ours):
+    connection = libvirt.open("test:///default")
+    rest = "<memory>1024</memory><os><type>hvm</type></os>"
+    domain = connection.defineXML(f"<domain type='test'><name>{name}</name><uuid>{identity}</uuid>{rest}</domain>")
+    domain.create()
+    assert undefine(domain) == ours
+    assert (name in [one.name() for one in connection.listAllDomains()]) != ours
+    if not ours:
+        domain.destroy()
+        domain.undefine()
+    connection.close()
+
+
+def test_only_images_of_noted_runs_are_removed_and_clones_first():
+    ours = [f"{RUN}-clone.disk0", f"{MAIN}.disk0.cairn-rollback", f"{MAIN}.seed", f"{RUN}-base.cairn-import"]
+    others = ["web1.disk0", "selftest-ffffffff-main.disk0", f"{RUN}-mine.disk0", f"{MAIN}-copy.disk0", f"x{MAIN}.disk0"]
+    assert own_images(sorted(ours + others), {RUN}, {f"{RUN}-mine"}) == ours
+
+
+def test_only_logs_with_the_mark_are_removed(tmp_path):
+    for name, identity in ((MAIN, mark.guest_uuid(MAIN)), (f"{RUN}-mine", new_uuid(f"{RUN}-mine"))):
+        (tmp_path / f"{name}.log").write_text(f"-uuid {identity} \\\n")
+        (tmp_path / f"{name}-console.log").touch()
+    assert sorted(path.name for path in probe.guest_logs(tmp_path)) == [f"{MAIN}-console.log", f"{MAIN}.log"]
+
+
+@pytest.mark.parametrize(
+    ("state", "left", "words"),
+    [
+        ({}, {"memory": 512, "vcpus": 2}, ""),
+        ({}, {"memory": 511, "vcpus": 9}, "It has no room: guests need 512 MiB and 2 vcpus, but 511 MiB and 9 vcpus"),
+        ({}, {"memory": 9000, "vcpus": 1}, "It has no room"),
+        ({"standby": True}, {}, "It is drained."),
+        ({"maintenance": True}, {}, "It is in maintenance mode."),
+    ],
+)
+def test_a_guest_needs_room(state, left, words):
+    why = why_no_guest({"online": True} | state, left)
+    assert why.startswith(words)
+    assert bool(why) == bool(words)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "earlier", "allowed"),
+    [
+        ("abc", PASSED, True),
+        ("abc", [*PASSED, failed("backup", "", "", "", "")], True),
+        ("ac", PASSED, False),
+        ("abc", PASSED[:1], False),
+        ("abc", PASSED[1:], False),
+        *(
+            ("abc", [*PASSED, failed(check, "c", "", "", "")], False)
+            for check in ("cluster", "bmc", "ports", "networks")
+        ),
+    ],
+)
+def test_no_vm_is_moved_after_a_failure_that_could_harm_it(nodes, earlier, allowed):
+    assert (obstacle("b", list(nodes), earlier) == "") == allowed
+
+
+@pytest.mark.parametrize(("home", "stops"), [("a", "bca"), ("c", "abc"), ("x", "abc")])
+def test_each_node_receives_the_guest(home, stops):
+    assert tour(list("abc"), home) == list(stops)

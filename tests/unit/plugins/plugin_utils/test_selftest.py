@@ -1,0 +1,135 @@
+"""What the self-test plans for a cluster, and how it reports."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import PARTS, failed, held
+from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report
+from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Request, make_plan, refusals
+
+from .conftest import both, put
+
+NODES = ["node1", "node2", "node3"]
+
+
+def link(name, kind, master=None, addresses=()):
+    return {"name": name, "kind": kind, "master": master, "mtu": 1500, "carrier": True, "addresses": list(addresses)}
+
+
+@pytest.fixture
+def running(cluster):
+    """The cluster after site.yml, with backups and a manager that sends mail."""
+    cluster.nodes |= {"backup_repository": "/srv/backup", "backup_password": "x"}
+    cluster.groups["manager"] = ["console"]
+    cluster.others["console"] = {"monitoring_mail": {"to": "ops@example.org", "smarthost": "mail"}}
+    for place, name in enumerate(NODES, 1):
+        links = [link("lan", "bridge"), link("eno1", "ether", "lan"), link("vnet0", "tun", "lan")]
+        links.append(link("eno2", "ether", addresses=[f"10.10.0.{place}/24"]))
+        cluster.facts[name] |= {"bridges": ["lan"], "interfaces": links, "hosts": {name: f"10.10.0.{place}"}}
+    return cluster
+
+
+def planned(world, **request):
+    state = make_plan(Request(**request), world.inventory(), NODES, "selftest-0a1b2c3d")
+    return state["plan"], {(one["check"], one["subject"]): one["code"] for one in state["results"]}
+
+
+def test_all_but_the_power_cut_is_tried(running):
+    plan, known = planned(running)
+    assert plan["parts"] == [part for part in PARTS if part != "failover"]
+    assert set(known.values()) == {"no_consent"}
+    assert [own["bmc"] for own in plan["probes"].values()] == ["node2", "node3", "node1"]
+    assert plan["probes"]["node1"]["packets"] == {"node2": "10.10.0.2", "node3": "10.10.0.3"}
+    assert [one["name"] for one in plan["networks"][0]["links"]["node1"]] == ["lan", "eno1"]
+    assert "S3cret" not in str(plan)
+
+
+@pytest.mark.parametrize(
+    ("change", "check", "code"),
+    [
+        (put("nodes", "backup_repository", ""), ("restore", ""), "no_backups"),
+        (put("nodes", "backup_append_only", True), ("backup", ""), "append_only"),
+        (put("groups", "manager", []), ("alert", ""), "no_manager"),
+        (put("others", "console", {}), ("alert", ""), "no_receiver"),
+        (put("nodes", "ha_enabled", False), ("migration", ""), "no_pacemaker"),
+        (put("nodes", "ha_fencing", False), ("bmc", ""), "no_fencing"),
+        (put("hosts", "node2", {"ansible_host": "192.0.2.12"}), ("bmc", "node2"), "no_bmc"),
+        (put("groups", "nodes", ["node1"]), ("packets", ""), "one_node"),
+        (put("groups", "nodes", ["node1"]), ("networks", "lan"), "not_shared"),
+        (put("nodes", "network_bridges", {"lan": {}}), ("networks", "lan"), "not_shared"),
+        (put("facts", "node3", "bridges", []), ("networks", "lan"), "bridge_missing"),
+    ],
+)
+def test_what_is_known_before_a_guest_starts(running, change, check, code):
+    change(running)
+    assert planned(running)[1][check] == code
+
+
+def test_a_trunk_is_tried_in_the_vlans_of_its_vms(running):
+    trunk = {"lan": {"ports": ["eno1"], "vlan_aware": True, "addresses": []}}
+    both(put("nodes", "network_bridges", trunk), put("vms", "vm_nics", [{"network": "lan", "vlan": 30}]))(running)
+    running.nodes["network_isolated"] = {"blue": {"cidr": "10.1.0.0/24"}}
+    plan, known = planned(running)
+    assert [(one["name"], one["vlan"], one["size"]) for one in plan["networks"]] == [
+        ("blue", 0, 1442),
+        ("lan (VLAN 30)", 30, 1500),
+    ]
+    assert known["networks", "lan"] == "not_shared"
+
+
+def test_another_node_speaks_during_a_power_cut_and_checks_come_first(running):
+    plan = planned(running, only=["failover"], cut_power="node1")[0]
+    assert (plan["speaker"], plan["parts"]) == ("node2", ["bmc", "packets", "networks", "migration", "failover"])
+
+
+@pytest.mark.parametrize(
+    ("asked", "words"),
+    [
+        (Request(["network"]), "only: network is no part"),
+        (Request(["cleanup", "bmc"]), "only=cleanup tests nothing"),
+        (Request(["cleanup"], "node1"), "only=cleanup tests nothing"),
+        (Request(["failover"]), "name it"),
+        (Request([], "True"), "True is not a node"),
+        (Request([], "node1,node2"), "is not a node"),
+        (Request([], "node2", "node2.example.org"), "node2 runs this playbook"),
+        (Request([], "node3"), "node3 has no ha_bmc"),
+    ],
+)
+def test_a_request_is_refused(running, asked, words):
+    del running.hosts["node3"]["ha_bmc"]
+    (sentence,) = refusals(asked, running.inventory(), NODES)
+    assert words in sentence
+
+
+def test_no_check_of_the_plan_is_missing_from_the_report(running):
+    plan = planned(running, only=["bmc", "backup"])[0]
+    assert not judge.is_due("backup", plan), "without an image"
+    found = judge.untried(plan, [held("bmc", "node1", "")], check_mode=False)
+    assert [(one["check"], one["code"]) for one in found] == [("backup", "depends"), ("restore", "depends")]
+
+
+def test_a_node_that_is_lost_during_the_probes_is_a_failure(running):
+    (found,) = judge.judge_probes(planned(running)[0], {"node1": {"unreachable": True, "msg": "no route"}})
+    assert (found["state"], found["text"]) == ("failed", "node1 could not probe its neighbors: no route.")
+
+
+def test_what_is_slow_is_only_a_warning():
+    figures = {"write": {"now": 2**20, "earlier": 2**24, "peers": None, "slow": True}}
+    disk = {"kind": "disk", "name": "disk of osd.0", "figures": figures, "slow": True, "error": None}
+    answer = {"benchmark": {"results": [disk], "findings": judge.slow_findings([disk])}}
+    found = judge.judge_benchmark({"external": False}, answer)
+    assert [(one["state"], one["text"][:25]) for one in found] == [
+        ("held", "write 1 MiB/s"),
+        ("warning", "The disk of osd.0 is slow"),
+    ]
+
+
+def test_the_page_keeps_text_as_text():
+    text = "<script>alert(1)</script> {{ 6 * 7 }}"
+    results = [failed("networks", text, "x", text, text)]
+    measured = [{"name": text, "slow": False, "figures": {}, "error": text}]
+    data = {"passed": False, "summary": report.summary(results), "cluster": text, "nodes": [text], "started": "today"}
+    page = report.page_html(data | {"seconds": 61, "results": results, "measured": measured})
+    assert "<script" not in page
+    assert page.count("&lt;script&gt;alert(1)&lt;/script&gt; {{ 6 * 7 }}") == 8
+    assert "Self-test: 1 failed." in page
