@@ -14,12 +14,12 @@ MANIFEST = {"vm": "web1", "at": "now", "snapshot": "backup-1", "disks": []}
 
 def test_the_lines_in_the_text_join_the_disks(tmp_path: Path) -> None:
     size = 257 * chunks.CHUNK + 700
-    disk = bytearray(size)
-    for chunk, data in {0: b"first", 256: b"in the second folder", 257: b"last"}.items():
-        disk[chunk * chunks.CHUNK : chunk * chunks.CHUNK + len(data)] = data
+    zeros = bytes(chunks.CHUNK)
+    written = {0: b"first" + zeros[5:], 256: b"in the second folder" + zeros[20:], 257: b"last" + zeros[4:700]}
+    for chunk, data in written.items():
         file = tmp_path / "disk0" / chunks.chunk_path(chunk)
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_bytes(disk[chunk * chunks.CHUNK : (chunk + 1) * chunks.CHUNK])
+        file.write_bytes(data)
     # The second disk was never written, so it has no files.
     disks = [{"folder": name, "size": size, "image": f"vms/web1.{name}"} for name in ("disk0", "disk1")]
     manifest = MANIFEST | {"disks": disks}
@@ -32,7 +32,8 @@ def test_the_lines_in_the_text_join_the_disks(tmp_path: Path) -> None:
     assert len(lines) <= 12
     assert re.search(r"^join disk0", script, re.MULTILINE)
     subprocess.run(["sh", "-c", script], cwd=tmp_path, check=True)
-    assert (tmp_path / "disk0.raw").read_bytes() == disk
+    with open(tmp_path / "disk0.raw", "rb") as disk:
+        assert [chunk for chunk in range(258) if disk.read(chunks.CHUNK) != written.get(chunk, zeros)] == []
     assert (tmp_path / "disk1.raw").stat().st_size == size
 
 
