@@ -49,7 +49,7 @@ def drop_dead_devices(domain: libvirt.virDomain) -> bool:
     """Remove PCI devices that are missing or not reserved, so that the VM can start. Return whether any were."""
     dead, configured = [], ET.fromstring(domain.XMLDesc(libvirt.VIR_DOMAIN_XML_INACTIVE))
     for device in configured.iterfind("devices/hostdev[@type='pci']"):
-        place = device.find("source/address")
+        place = next(device.iterfind("source/address"))
         numbers = [int(place.get(part, "0"), 16) for part in ("domain", "bus", "slot", "function")]
         address = "{:04x}:{:02x}:{:02x}.{:x}".format(*numbers)
         # If another card is in the slot, the node's own driver keeps it.
