@@ -93,7 +93,7 @@ class Agent:
 
         def has_written() -> bool:
             found.update(json.loads(self.shell("sync; records || true")))
-            return bool(found["last"])
+            return bool(found["last"] > 1)
 
         wait(has_written, COMMAND_SECONDS, f"The guest on {self.node} has written nothing to its disk")
         if not found["whole"]:

@@ -29,7 +29,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
@@ -42,8 +44,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # How restic reports a write that it will repeat for 15 minutes, and how many of them show that it is no accident.
 REFUSED_WRITE, REFUSALS = re.compile(r"Save\(<"), 3
-# Seconds to wait until other backups have ended, because restic needs the repository alone to remove one.
-LOCK_SECONDS = 120
+# restic needs the repository alone to remove a backup. A node that has served a restore holds it for five more minutes.
+LOCK_SECONDS = 360
+SERVER = "cairn-restore.service"
 ALERTS_PAGE = "docs/handbook/recovery/backup-alerts.md"
 
 
@@ -118,16 +121,22 @@ def check_backup(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]
     guests.remove([guests.name("restored")])
 
 
-def forget_backups(run: str) -> bool:
-    """Remove the backups of a run's guest; return False if the repository is append-only, so that they stay."""
+def release_repository(pools: Pools, home: str) -> None:
+    """End this node's server for restores, which locks the repository, unless a VM needs it. Its socket stays."""
+    tested = any(image.startswith(PROOF) for _pool, images in pools.homes() for image in images)
+    if not tested and not fetch.records(pools[home]):
+        run("systemctl", "stop", SERVER)
+
+
+def forget_backups(guests: Guests, name: str) -> str:
+    """Remove the backups of a guest; return the code of the reason if they stay."""
     settings = read_settings()
-    if not settings.repository:
-        return True
-    found = Restic(settings, reader=True).run("snapshots", "--json", "--host", f"{run}-main")
+    found = settings.repository and Restic(settings, reader=True).run("snapshots", "--json", "--host", name)
     ids = [one["id"] for one in json.loads(found or "[]") or []]
     if not ids or settings.append_only:
-        return not ids
+        return "append_only" if ids else ""
     restic = Restic(settings)
+    release_repository(guests.finder.pools, guests.pool)
 
     def is_forgotten() -> bool:
         try:
@@ -140,4 +149,4 @@ def forget_backups(run: str) -> bool:
             return False
         return True
 
-    return wait(is_forgotten, LOCK_SECONDS, "Other backups are running, and have not ended", pause=5)
+    return "" if wait(is_forgotten, LOCK_SECONDS, pause=5) else "store_locked"

@@ -30,6 +30,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
 # Ceph keeps the watch of a guest that has lost its node for 30 s.
 BUSY_SECONDS = 90
 AGAIN = "Fix that, and run playbooks/selftest.yml -e only=cleanup."
+STAYS = {
+    "append_only": (
+        "The backups of {} stay, because the repository is append-only.",
+        "On its server, remove those of the host {} with 'restic forget'.",
+    ),
+    "store_locked": (
+        "The backups of {} stay, because other backups or restores use the repository.",
+        "Run playbooks/selftest.yml -e only=cleanup when they have ended.",
+    ),
+}
 
 
 def own_images(images: Iterable[str], runs: Collection[str], vms: Collection[str]) -> list[str]:
@@ -92,11 +102,12 @@ def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
     try:
         gone, images = remove_guests(guests), remove_images(guests, runs)
         for run, left in runs.items():
-            if left["backups"] and not forget_backups(run):
-                text = f"The backups of {run}-main stay, because the repository is append-only."
-                remedy = f"Remove them on its server with 'restic forget'; their host is {run}-main."
-                yield record("cleanup", subject, WARNING, "backup_stays", text, remedy=remedy)
-            journal.forget_run(ioctx, run)
+            code = forget_backups(guests, f"{run}-main") if left["backups"] else ""
+            if code:
+                text, remedy = (one.format(f"{run}-main") for one in STAYS[code])
+                yield record("cleanup", subject, WARNING, code, text, remedy=remedy)
+            if code != "store_locked":
+                journal.forget_run(ioctx, run)
     except ResourceError as error:
         yield from_error("cleanup", subject, error, AGAIN)
         return

@@ -95,6 +95,8 @@ def obstacle(node: str, nodes: Sequence[str], earlier: Sequence[Object]) -> str:
         return f"The BMC of {node} has not passed its check."
     if failures(earlier, "cluster", "bmc", "packets", "ports", "guests", "networks", "migration"):
         return "Checks have failed on which the VMs would depend."
+    if any(one["code"] == "node_asleep" for one in earlier):
+        return "Not all nodes are awake."
     if not any(one["check"] == "migration" and one["state"] == HELD for one in earlier):
         return "No guest has migrated."
     return ""

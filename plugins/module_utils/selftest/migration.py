@@ -75,8 +75,7 @@ def tour(nodes: Sequence[str], home: str) -> list[str]:
 def check_migration(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the result of each migration. None is tried on a path that is known to be broken."""
     broken = {tuple(path) for one in failures(earlier, "ports", "packets") for path in one["paths"]}
-    without = {one["subject"] for one in failures(earlier, "guests")}
-    nodes = [node for node in guests.plan["nodes"] if node not in without]
+    nodes = guests.plan["nodes"]
     if len(nodes) < 2:
         yield skipped("migration", "", "one_node", "Fewer than two nodes can take a guest.")
         return

@@ -116,17 +116,18 @@ def start_guests(guests: Guests, places: Sequence[Place]) -> tuple[dict[str, Age
 
 def check_networks(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the results of the nodes and of the networks. Many networks take several rounds of guests."""
-    networks, nodes = guests.plan["networks"], guests.plan["nodes"]
+    plan, networks = guests.plan, guests.plan["networks"]
     for first in range(0, max(len(networks), 1), NICS):
         some = networks[first : first + NICS]
         places = [
             Place(guests.name(f"{first}n{number}"), node, [one for one in some if node in one["nodes"]])
-            for number, node in enumerate(nodes)
+            for number, node in enumerate(plan["nodes"])
         ]
         agents, results = start_guests(guests, places)
         yield from (one for one in results if not first or one["subject"] not in agents)
+        # Later checks do without the other nodes.
+        plan["nodes"] = list(agents)
+        if not agents:
+            return
         yield from ping_networks(agents, some)
         guests.remove(place.name for place in places)
-        nodes = list(agents)
-        if not nodes:
-            return

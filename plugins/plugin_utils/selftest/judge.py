@@ -102,7 +102,7 @@ def is_due(step: str, plan: Object) -> bool:
     needs = {"image": "room", "send_alert": "receivers", "await_alert": "alert"}
     if step in needs:
         return bool(plan.get(needs[step]))
-    return bool(plan.get("imported")) and {"drain": "failover"}.get(step, step) in plan["parts"]
+    return bool(plan.get("imported") and plan["nodes"]) and {"drain": "failover"}.get(step, step) in plan["parts"]
 
 
 def untried(plan: Object, results: list[Object], *, check_mode: bool) -> Iterator[Object]:
