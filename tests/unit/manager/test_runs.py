@@ -35,6 +35,9 @@ PLAYBOOKS: dict[str, list[dict[str, Any]]] = {
         {"name": "Show a table", "ansible.builtin.debug": {"msg": ["VM    NODE", "web1  node1"]}},
         {"name": "Say who", "ansible.builtin.debug": {"msg": "by {{ awx_user_name }}"}},
     ],
+    "page": [
+        {"name": "Page", "ansible.builtin.copy": {"content": "<h1>", "dest": "{{ lookup('env', 'CAIRN_PAGE') }}"}}
+    ],
     "refuse": [
         {
             "name": "Check",
@@ -126,6 +129,11 @@ def test_a_run_tells_what_it_did(runs: Runs, tmp_path: Path) -> None:
     assert "TASK [Write a file]" in runs.output(done.id)
     assert runs.list(text="WEB1", who="ops1") == [done]
     assert runs.list(who="ops2") == []
+
+
+def test_a_run_keeps_its_page(runs: Runs) -> None:
+    done = await_run(runs, runs.start("page", {}, OPS1))
+    assert (done.page, runs.page(done.id)) == (True, "<h1>")
 
 
 def test_a_check_predicts(runs: Runs, tmp_path: Path) -> None:

@@ -165,6 +165,9 @@ class DemoRuns(_Part):
     def output(self, run: str) -> str:
         return f"PLAY [{self.get(run).title}]\n"
 
+    def page(self, run: str) -> str:
+        return f"<h1>{self.get(run).verb}</h1>"
+
     async def updates(self) -> AsyncIterator[Run]:
         for run in list(self._runs.values()):
             yield run

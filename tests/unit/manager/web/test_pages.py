@@ -113,6 +113,13 @@ def test_output_is_text(visit: Visit, manager: Manager) -> None:
     assert "<i hx-post" not in visit("ops1").get(path, headers={"HX-Request": "true"}).text
 
 
+def test_the_page_of_a_run_is_a_file_to_save(visit: Visit, manager: Manager) -> None:
+    run = manager.runs.start("selftest", {}, OPS1)
+    answer = visit("ops1").get(f"/runs/{run.id}/page")
+    assert answer.text == "<h1>selftest</h1>"
+    assert answer.headers["content-disposition"] == f'attachment; filename="selftest-{run.id}.html"'
+
+
 @pytest.mark.parametrize("page", ["runs", "history"])
 def test_a_run_shows_its_table(visit: Visit, manager: Manager, page: str) -> None:
     run = manager.runs.start("report", {}, OPS1)
