@@ -53,7 +53,8 @@ class CommandFailed(ResourceError):
 
 def start(*command: str, environment: dict[str, str] | None = None, **options: Any) -> subprocess.Popen[str]:
     """Start a program, and return while it runs. `options` are those of subprocess.Popen()."""
-    given = {**os.environ, "LC_ALL": "C.UTF-8", **(environment or {})}
+    # On Debian 12, a login's LANGUAGE would translate the output in spite of LC_ALL.
+    given = {**os.environ, "LC_ALL": "C.UTF-8", "LANGUAGE": "C", **(environment or {})}
     try:
         return subprocess.Popen(command, env=given, **{"text": True, "errors": "replace", **options})
     except FileNotFoundError as error:

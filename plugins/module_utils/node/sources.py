@@ -106,7 +106,7 @@ def update(instead: Object | None) -> list[Object]:
             copy_lists(folder / "lists")
         command = ("timeout", str(PATIENCE), "apt-get", f"--config-file={folder}/apt.conf", "update")
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        with start(*command, environment={"LANGUAGE": "C"}, **pipes) as process:
+        with start(*command, **pipes) as process:
             text = process.communicate()[0]
     return failures(text, finished=process.returncode != TIME_UP) if process.returncode else []
 

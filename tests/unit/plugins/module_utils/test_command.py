@@ -38,3 +38,8 @@ def test_waiting_ends() -> None:
     assert not wait(lambda: False, 0)
     with pytest.raises(ResourceError, match=r"^osd.3 did not come up within 0 s\.$"):
         wait(lambda: False, 0, "osd.3 did not come up")
+
+
+def test_a_program_answers_in_english_whatever_language_the_login_has(monkeypatch):
+    monkeypatch.setenv("LANGUAGE", "de_AT:de")
+    assert run("printenv", "LANGUAGE", "LC_ALL").split() == ["C", "C.UTF-8"]
