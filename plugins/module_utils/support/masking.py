@@ -21,8 +21,8 @@ HIDDEN = "[hidden]"
 SHORTEST, WORD = 3, 8
 # The end of a name that announces a secret.
 NAME = (
-    r"(?:pass(?:word|wd|phrase)s?|[_-]pass|[_-]pwd?|secrets?|token|community|credentials?|psk|authorization|cookie"
-    r"|(?:api|auth|access|secret|private|signing|account|ssh|dmcrypt)[_-]?key)"
+    r"(?:pass(?:word|wd|phrase)s?|(?:\b|_)pass|[_-]pwd?|bindpw|secrets?|token|community|credentials?|psk|authorization"
+    r"|cookie|encryption_keys?|(?:api|auth|access|secret|private|preshared|signing|account|ssh|dmcrypt)[_-]?key)"
 )
 _SWITCH = r"(?:true|false|yes|no|null|none)(?![^\s,}])"
 _VALUE = rf"""(?:"((?:[^"\\\n]|\\.)+)"|'([^'\n]+)'|\\"(.+?)\\"|(?!{_SWITCH})([^\s"'{{\[][^\s"]*))"""
@@ -41,7 +41,13 @@ SHAPES = tuple(
         r"""(?i)://[^\s/"']*(?:hook|ntfy|hc-ping|telegram)[^\s/"']*/([^\s"']+)""",
         r"""(?i)://[^\s"']{1,256}?hooks?/([^\s"']+)""",
         r"""(?i)[?&](?:key|sig|code|auth|[\w-]{0,20}signature)=([^\s&"']+)""",
-        r"(?:Bearer|Basic) ((?![a-z]+\b)[\w.~+/=-]{8,})",
+        # Each server has its own names for what signs a link.
+        r"""://[^\s"'?]{1,2000}\?([^\s"']+)""",
+        # Any webhook, in Alertmanager's configuration and errors.
+        r"""(?:- \{url: "|Post \\?"|status code \d+: )https?://[^\s/"]+/([^\s"\\]{11,}[^\s"\\:])""",
+        # systemd-run describes its units by their command lines.
+        r"""\.(?:service|scope|timer)(?: -| +loaded +\w+ +\w+) +(?:\[systemd-run\] )?"?/\S+ (.+)""",
+        r"(?:Bearer|Basic|Token) ((?![a-z]+\b)[\w.~+/=-]{8,})",
         # Pacemaker's parameters, and Ceph's options.
         rf"""(?i)<nvpair(?=[^<]*\sname="[^"]*(?:{NAME}|key)")[^<]*?\svalue="([^"]+)\"""",
         rf"""(?i)"name": ?"[^"]*(?:{NAME}|key)",\s*"value": ?"((?:[^"\\]|\\.)+)\"""",

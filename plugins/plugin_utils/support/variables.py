@@ -38,6 +38,8 @@ ADDED = re.compile(
 SECRET_NAME = re.compile(rf"(?:{NAME}|_key|_private|^key|^pass)$", re.IGNORECASE)
 # In cloud-init's chpasswd, and in the answer files of Windows.
 GUEST_PASSWORD = re.compile(r"^[\w.-]+:(?!//)(\S+)$|Password>\s*<Value>([^<]+)", re.MULTILINE)
+# With characters that it should have escaped, it no longer has the shape of a password in a URL.
+REPOSITORY_PASSWORD = re.compile(r"://[^:/@]*:(.+)@")
 
 
 @cache
@@ -115,6 +117,8 @@ class Variables:
                 self.secrets.add(text)
             if name in FREE:
                 self.secrets.update("".join(groups) for groups in GUEST_PASSWORD.findall(text))
+            if name == "backup_repository":
+                self.secrets.update(REPOSITORY_PASSWORD.findall(text))
             # Most texts are the same for many hosts.
             if text not in self._searched:
                 self._searched.add(text)

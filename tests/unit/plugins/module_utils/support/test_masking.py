@@ -40,6 +40,18 @@ SHAPED = [
     ("run AWS_SECRET_ACCESS_KEY={} restic", "abc/def"),
     ("tool --password {} --verbose", "s3cr3t"),
     (" neighbor 10.0.0.1 password {}", "s3cr3t"),
+    ("systemd[1]: Started run-u7.service - /usr/bin/ipmitool {}\nnext", "-U ops -P s3cr3t sel list."),
+    ("Started dump.service - [systemd-run] /usr/bin/mysqldump {}", "-ps3cr3t shop."),
+    ("  run-r0a1b.service  loaded active running /usr/bin/curl {}", "-u ops:s3cr3t ftp.example"),
+    ("https://images.example/a.iso?{} failed", "t=0a1b&P4=s3cr3t"),
+    ('err="Post \\"https://events.example/{}\\": timeout"', "integration/0a1b/enqueue"),
+    ('err="unexpected status code 404: https://up.example/{}: gone"', "api/push/s3cr3t"),
+    ('      - {{url: "https://events.example/{}"}}', "integration/0a1b/enqueue"),
+    ("mount -o user=ops pass={} failed", "s3cr3t"),
+    ("ldap bindpw={} failed", "s3cr3t"),
+    ("PresharedKey = {}", "s3cr3t"),
+    ('"name": "rgw_crypt_s3_kms_encryption_keys",\n  "value": "{}",', "one=s3cr3t"),
+    ("sent Token {} again", "abc123.def456"),
 ]
 
 
@@ -62,6 +74,10 @@ def test_an_unknown_secret_is_hidden_by_its_shape(line, secret):
         "https://images.example:8443/debian@13.qcow2 root@node1",
         '{"lock_passwd": false, "password": null}',
         "Reached target basic.target - Basic System.",
+        "Started ceph-osd@1.service - Ceph object storage daemon osd.1.",
+        "Mounted boot-efi.mount - /boot/efi.",
+        "iommu: bypass=1",
+        "base_ssh_keys: must be a list",
     ],
 )
 def test_what_is_no_secret_stays(line):

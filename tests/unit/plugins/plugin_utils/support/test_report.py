@@ -62,6 +62,13 @@ def test_a_secret_is_neither_shown_nor_left_in_a_log(name, value):
     assert Mask(variables.secrets)(f"said {SECRET}.") == f"said {HIDDEN}."
 
 
+@pytest.mark.parametrize("login", [f"me:12/{SECRET}", f"me:two {SECRET}", f'me:a"b@{SECRET}'])
+def test_the_password_of_a_url_is_hidden_even_if_it_breaks_the_url(login):
+    shown, _variables = read(backup_repository=f"rest:https://{login}@store.example/")
+    assert SECRET not in shown["backup_repository"]
+    assert shown["backup_repository"].endswith("@store.example/")
+
+
 def test_the_roles_have_secrets():
     assert {"ha_bmc", "manager_users", "monitoring_webhooks", "backup_environment"} <= dict(OF_THE_ROLES).keys()
 
