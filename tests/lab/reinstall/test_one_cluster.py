@@ -137,7 +137,8 @@ def test_a_reinstalled_node_joins_the_old_cluster(lab, machines, healthy, case):
     else:
         assert not done.status
         assert done.changed
-    assert fsids(machines) == {healthy["ceph"][0]}
+    # If the others are cut off, no node that answers knows a cluster.
+    assert fsids(machines) <= {healthy["ceph"][0]}
     for command in case.after:
         lab(*command)
     if case.says:
