@@ -23,6 +23,7 @@ MAINS, LOW = ("battery.runtime: 3600", "ups.status: OL"), ("battery.runtime: {}"
 SECONDS, NOTICE = 180, 40
 # While these programs are suspended, a guest reacts neither to its power button nor to a request to its agent.
 LISTENERS = "$(pidof acpid) $(pidof qemu-ga)"
+ON_LINE = "upsc $(awk '/^MONITOR/ {print $2}' /etc/nut/upsmon.conf) ups.status | grep -qw OL"
 
 
 def write(cluster, names, lines, path=STATE):
@@ -72,6 +73,8 @@ def test_guests_start_again_and_no_node_goes_off_if_the_mains_return_in_the_midd
     write(cluster, drivers, LOW)
     wait(lambda: [] if cluster.silent(3) else ["no guest shuts down"], SECONDS)
     write(cluster, drivers, MAINS)
+    # Otherwise, it would be the turn of db1 before the drivers have read their files.
+    wait(lambda: [f"{name} has no mains" for name in nodes if not cluster.succeeds(name, ON_LINE)], NOTICE)
     cluster.on("web1", f"kill -CONT {LISTENERS}")
     wait(cluster.silent, HEALTHY_SECONDS)
     assert cluster.off() == []
