@@ -137,7 +137,9 @@ def recover(cluster: Cluster, trial: Trial) -> None:
 
 def check(cluster: Cluster, trial: Trial) -> None:
     """Check the guests after the fault."""
-    kind = trial.scenario.guests
+    kind, now = trial.scenario.guests, time.monotonic()
+    # The node that was asked for them may have been lost, and a tiny guest is back sooner than the next one answers.
+    wait(lambda: [] if cluster.locks.answered > now else ["no node tells who holds the locks"], HEALTHY_SECONDS)
     for guest in cluster.guests:
         again = cluster.acks.runs(guest) != trial.runs[guest]
         untouched = guest not in trial.hit and kind is not Guests.STOP
