@@ -153,15 +153,18 @@ def overlaps(seen: list[Sighting], start: float) -> list[str]:
     """Return a sentence for each time that two nodes kept running a guest, after both had begun.
 
     A guest that sleeps between two records runs only in some samples, and two copies of it seldom in the same one.
+    A few samples are no beginning: the virtual CPU of an incoming migration may work long before it gets the guest.
     """
     wrong = []
     for _nodes, stretch in groupby(seen, lambda sighting: sighting.nodes):
-        begun, samples = set[str](), Counter[str]()
+        total, beside = Counter[str](), Counter[str]()
         for sighting in stretch:
-            begun |= sighting.running
+            samples = dict.fromkeys(sighting.running, sighting.samples)
+            total.update(samples)
+            begun = sighting.running | {node for node, count in total.items() if count > HAND_OVER}
             if len(begun) > 1 and sighting.time >= start:
-                samples.update(dict.fromkeys(sighting.running, sighting.samples))
-            if len(both := sorted(node for node, count in samples.items() if count > HAND_OVER)) > 1:
+                beside.update(samples)
+            if len(both := sorted(node for node, count in beside.items() if count > HAND_OVER)) > 1:
                 wrong.append(f"ran on {' and '.join(both)} at once after {sighting.time - start:.2f} s")
                 break
     return wrong

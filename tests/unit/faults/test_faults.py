@@ -79,10 +79,20 @@ def test_a_stall_is_the_longest_silence() -> None:
         ([Sighting(0, A, A, 9), Sighting(1, BOTH, BOTH, 3), Sighting(2, B, B)], 0),
         ([Sighting(0, BOTH, A, 9), Sighting(61, BOTH, NONE), Sighting(62, B, B)], 1),
         ([Sighting(0, A, A, 9), Sighting(1, NONE, NONE), Sighting(5, B, B)], 0),
-        ([Sighting(time, BOTH, ran) for time, ran in enumerate([A, NONE, B] * 5)], 1),
+        ([Sighting(time, BOTH, ran) for time, ran in enumerate([A, NONE, B] * 8)], 1),
         ([Sighting(time, BOTH, ran) for time, ran in enumerate([A, NONE] * 5 + [B, NONE] * 5 + [A, BOTH])], 0),
+        ([Sighting(time, BOTH, ran) for time, ran in enumerate([B] + [A, NONE] * 9 + [B, NONE] * 9 + [A])], 0),
     ],
-    ids=["migrated", "twice", "on a busy machine", "left behind", "failed over", "twice in turns", "old one ends late"],
+    ids=[
+        "migrated",
+        "twice",
+        "on a busy machine",
+        "left behind",
+        "failed over",
+        "twice in turns",
+        "old one ends late",
+        "new one stirs early",
+    ],
 )
 def test_a_guest_that_ran_twice(seen: list[Sighting], wrong: int) -> None:
     assert len(ran_twice(seen, 0)) == wrong
