@@ -8,7 +8,7 @@ import time
 import pytest
 from cairn.models import Edit, RunState
 
-pytestmark = [pytest.mark.lab("bootstrap", start="stock"), pytest.mark.story]
+pytestmark = [pytest.mark.lab("bootstrap", start="stock"), pytest.mark.story, pytest.mark.timeout(3 * 3600)]
 
 # An emulated manager can spend the minute that it gives the nodes on packing the module for them.
 PATIENT = """

@@ -5,6 +5,7 @@ lab:
     lab_name: bootstrap
     lab_environment:
       LAB_OSD_SIZE: 120G
+      LAB_PACKAGES: "" # With those of the roles, every server would have sudo.
 nodes:
   hosts:
     node1: {ansible_host: 10.92.0.11, ha_bmc: {address: 10.92.0.21}, lab_login: su, lab_ipmi: open, lab_dhcp: true}
