@@ -17,12 +17,23 @@ def test_pacemaker_would_restart_only_the_vms_of_a_lost_node():
     assert not done.returncode
 
 
-@pytest.mark.number(322)
-def test_the_planner_is_no_worse_than_hbal_and_evens_out_100_nodes():
-    """The benchmark also fails on a slow machine, so its figures count instead of its exit status."""
+@pytest.fixture(scope="module")
+def balance():
+    """The exit status of the benchmark, and its figures."""
     file = ROOT / "build/bench/balance.json"
     file.unlink(missing_ok=True)
-    subprocess.run((sys.executable, "benchmarks/balance.py"), cwd=ROOT, check=False)
+    done = subprocess.run((sys.executable, "benchmarks/balance.py"), cwd=ROOT, check=False)
     assert file.exists(), "the benchmark has ended early, as it does if a plan leaves an imbalance"
-    figures = {one["metric"]: one["value"] for one in json.loads(file.read_text())}
+    return done.returncode, {one["metric"]: one["value"] for one in json.loads(file.read_text())}
+
+
+@pytest.mark.number(322)
+def test_the_planner_is_no_worse_than_hbal_and_evens_out_100_nodes(balance):
+    _status, figures = balance
     assert figures["clusters where hbal is better"] == 0
+
+
+@pytest.mark.number(322)
+def test_no_plan_takes_more_processor_time_than_the_benchmark_allows(balance):
+    status, figures = balance
+    assert not status, figures
