@@ -31,7 +31,7 @@ def put(path: str, **values: Any) -> Change:
 
 def vm(**values: Any) -> Change:
     """Add a VM."""
-    return put("vms.hosts.badinput", **{"ansible_host": "10.91.0.150", **values})
+    return put("vms.hosts.badinput", **{"ansible_host": "10.121.0.150", **values})
 
 
 def image(**values: Any) -> Change:
@@ -142,8 +142,8 @@ CASES = (
     Case("a VM with a node's name", r"node1: it is in the group nodes and .*; remove .*", put("vms.hosts", node1={})),
     Case(
         "two nodes with one address",
-        r"node1 and node2 have the same address 10\.91\.0\.11; change one of them\.",
-        put("nodes.hosts.node2", ansible_host="10.91.0.11"),
+        r"node1 and node2 have the same address 10\.121\.0\.11; change one of them\.",
+        put("nodes.hosts.node2", ansible_host="10.121.0.11"),
     ),
     Case(
         "two VMs with one MAC",
@@ -153,23 +153,23 @@ CASES = (
     Case("half a MAC", r"web1: vm_nics\[0\]\.mac: '52:54' is not .*; use .*", put(WEB, vm_nics=nic(mac="52:54"))),
     Case(
         "VM address outside its network",
-        r"web1: vm_nics\[0\]\.address: 10\.78\.0\.5 is not a host address of 10\.91\.0\.0/24; choose .*",
+        r"web1: vm_nics\[0\]\.address: 10\.78\.0\.5 is not a host address of 10\.121\.0\.0/24; choose .*",
         put(WEB, ansible_host="10.78.0.5"),
     ),
     Case(
         "storage address outside its network",
-        r"node2: network_storage_address: 10\.99\.0\.2 is not a host address of 10\.91\.1\.0/24; choose .*",
+        r"node2: network_storage_address: 10\.99\.0\.2 is not a host address of 10\.121\.1\.0/24; choose .*",
         put("nodes.hosts.node2", network_storage_address="10.99.0.2"),
     ),
     Case(
         "invalid address",
-        r"web1: vm_nics\[0\]\.address: '10\.91\.0\.300' is not an address; write .*",
-        put(WEB, vm_nics=nic(address="10.91.0.300")),
+        r"web1: vm_nics\[0\]\.address: '10\.121\.0\.300' is not an address; write .*",
+        put(WEB, vm_nics=nic(address="10.121.0.300")),
     ),
     Case(
         "network with host bits",
-        r"node1, node2, node3: network_storage\.cidr: '10\.91\.1\.1/24' has host bits set; did you mean .*",
-        put(f"{NODES}.network_storage", cidr="10.91.1.1/24"),
+        r"node1, node2, node3: network_storage\.cidr: '10\.121\.1\.1/24' has host bits set; did you mean .*",
+        put(f"{NODES}.network_storage", cidr="10.121.1.1/24"),
     ),
     Case(
         "unknown network",
@@ -219,7 +219,7 @@ CASES = (
         r"All VMs together need .* vcpus, but the cluster has only .* for VMs; make .*",
         all_of(
             put(NODES, libvirt_cpu_overcommit=2),
-            *(put(f"vms.hosts.big{n}", ansible_host=f"10.91.0.{200 + n}", vm_vcpus=3) for n in range(9)),
+            *(put(f"vms.hosts.big{n}", ansible_host=f"10.121.0.{200 + n}", vm_vcpus=3) for n in range(9)),
         ),
     ),
     Case("a missing node", r"node3 is a running node of this cluster, .*; add .*", without("nodes.hosts", "node3")),
@@ -263,23 +263,23 @@ CASES = (
     ),
     Case(
         "all nodes down",
-        r"node\d \(10\.91\.0\.24\d\) does not answer over SSH: .*; start it or correct ansible_host, .*",
-        all_of(*(put(f"nodes.hosts.node{n}", ansible_host=f"10.91.0.24{n}") for n in (1, 2, 3))),
+        r"node\d \(10\.121\.0\.24\d\) does not answer over SSH: .*; start it or correct ansible_host, .*",
+        all_of(*(put(f"nodes.hosts.node{n}", ansible_host=f"10.121.0.24{n}") for n in (1, 2, 3))),
         count=3,
     ),
     Case(
         "one node down",
-        r"node3 \(10\.91\.0\.243\) does not answer over SSH: .*; start it or correct ansible_host, .*",
-        put("nodes.hosts.node3", ansible_host="10.91.0.243"),
+        r"node3 \(10\.121\.0\.243\) does not answer over SSH: .*; start it or correct ansible_host, .*",
+        put("nodes.hosts.node3", ansible_host="10.121.0.243"),
     ),
     Case(
         "BMC that does not answer",
-        r"node2: ha_bmc: 10\.91\.0\.1 port 6299: does not answer.*; correct ha_bmc, or the settings of the BMC\.",
+        r"node2: ha_bmc: 10\.121\.0\.1 port 6299: does not answer.*; correct ha_bmc, or the settings of the BMC\.",
         put("nodes.hosts.node2.ha_bmc", port=6299),
     ),
     Case(
         "BMC that refuses the password",
-        r"node2: ha_bmc: 10\.91\.0\.1 port 6232: .*password.*; correct ha_bmc, or the settings of the BMC\.",
+        r"node2: ha_bmc: 10\.121\.0\.1 port 6232: .*password.*; correct ha_bmc, or the settings of the BMC\.",
         put("nodes.hosts.node2.ha_bmc", password="wrong"),
     ),
     Case(
@@ -356,13 +356,13 @@ BARE = (
     ),
     Case(
         "login as an unknown user",
-        r"node2 \(10\.91\.0\.12\) refuses the login as nobody: .*; check ansible_user.*",
+        r"node2 \(10\.121\.0\.12\) refuses the login as nobody: .*; check ansible_user.*",
         put("nodes.hosts.node2", ansible_user="nobody"),
     ),
     Case(
         "node down",
-        r"node2 \(10\.91\.0\.99\) does not answer over SSH: .*; start it or correct .*",
-        put("nodes.hosts.node2", ansible_host="10.91.0.99"),
+        r"node2 \(10\.121\.0\.99\) does not answer over SSH: .*; start it or correct .*",
+        put("nodes.hosts.node2", ansible_host="10.121.0.99"),
     ),
     Case(
         "wrong root password",

@@ -168,7 +168,7 @@ EDITS = (
     ),
     Edit(
         "a new VM",
-        {TINY: {"ansible_host": "10.91.0.105", "vm_vcpus": 1, "vm_node": "node2", "vm_disks": [ROOT, DATA]}},
+        {TINY: {"ansible_host": "10.121.0.105", "vm_vcpus": 1, "vm_node": "node2", "vm_disks": [ROOT, DATA]}},
         ROOM | IMAGES | SEEDS | DOMAINS,
         (r"tiny\.disk0", r"tiny\.disk1"),
         node={"rbd ls vms": r"tiny\.disk0"},
@@ -224,7 +224,7 @@ def boots():
 
 
 def test_a_vm_is_added(site, boots):
-    put(site.tree, {VM: {"ansible_host": "10.91.0.104", "vm_node": "node2", "vm_disks": [ROOT], **DEBIAN}})
+    put(site.tree, {VM: {"ansible_host": "10.121.0.104", "vm_node": "node2", "vm_disks": [ROOT], **DEBIAN}})
     site.succeed("site", *OPTIONS)
     boots.append(Machines(site.path).boot(GUEST))
     assert boots[-1]

@@ -11,20 +11,20 @@ lab:
       debian-13: {path: "{{ inventory_dir }}/../../build/lab/guest-debian-13.qcow2"}
 nodes:
   hosts:
-    node1: {ansible_host: 10.91.0.11, ha_bmc: {address: 10.91.0.1, port: 6231, user: admin, password: Power-of-node1}}
-    node2: {ansible_host: 10.91.0.12, ha_bmc: {address: 10.91.0.1, port: 6232, user: admin, password: Power-of-node2}}
-    node3: {ansible_host: 10.91.0.13, ha_bmc: {address: 10.91.0.1, port: 6233, user: admin, password: Power-of-node3}}
+    node1: {ansible_host: 10.121.0.11, ha_bmc: {address: 10.121.0.1, port: 6231, user: admin, password: Power-of-node1}}
+    node2: {ansible_host: 10.121.0.12, ha_bmc: {address: 10.121.0.1, port: 6232, user: admin, password: Power-of-node2}}
+    node3: {ansible_host: 10.121.0.13, ha_bmc: {address: 10.121.0.1, port: 6233, user: admin, password: Power-of-node3}}
   vars:
     ansible_user: root
     network_bridges: {lan: {ports: [eno1]}}
-    network_storage: {interface: eno2, cidr: 10.91.1.0/24}
+    network_storage: {interface: eno2, cidr: 10.121.1.0/24}
     ceph_osd_devices: [/dev/disk/by-id/nvme-*]
     ceph_osd_memory: 1GiB
 vms:
   hosts:
-    web1: {ansible_host: 10.91.0.101, vm_disks: [{size: 4GiB}]}
-    web2: {ansible_host: 10.91.0.102}
-    db1: {ansible_host: 10.91.0.103, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
+    web1: {ansible_host: 10.121.0.101, vm_disks: [{size: 4GiB}]}
+    web2: {ansible_host: 10.121.0.102}
+    db1: {ansible_host: 10.121.0.103, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
   vars:
     ansible_user: root
     vm_image: tiny
@@ -34,4 +34,4 @@ vms:
     vm_nics: [{network: lan}]
 manager:
   hosts:
-    console: {ansible_host: 10.91.0.10, ansible_user: root}
+    console: {ansible_host: 10.121.0.10, ansible_user: root}

@@ -9,15 +9,15 @@ lab:
 nodes:
   hosts:
     # The first by name, so that everything that takes the first node meets the witness.
-    arbiter: {ansible_host: 10.118.0.19, ha_witness: true, ceph_osd_devices: []}
-    east1: {ansible_host: 10.118.0.11, ha_failure_domain: east, ha_bmc: {address: 10.118.0.1, port: 6241, user: admin, password: Power-of-east1}}
-    west1: {ansible_host: 10.118.0.12, ha_failure_domain: west, ha_bmc: {address: 10.118.0.1, port: 6242, user: admin, password: Power-of-west1}}
-    east2: {ansible_host: 10.118.0.13, ha_failure_domain: east, ha_bmc: {address: 10.118.0.1, port: 6243, user: admin, password: Power-of-east2}}
-    west2: {ansible_host: 10.118.0.14, ha_failure_domain: west, ha_bmc: {address: 10.118.0.1, port: 6244, user: admin, password: Power-of-west2}}
+    arbiter: {ansible_host: 10.119.0.19, ha_witness: true, ceph_osd_devices: []}
+    east1: {ansible_host: 10.119.0.11, ha_failure_domain: east, ha_bmc: {address: 10.119.0.1, port: 6241, user: admin, password: Power-of-east1}}
+    west1: {ansible_host: 10.119.0.12, ha_failure_domain: west, ha_bmc: {address: 10.119.0.1, port: 6242, user: admin, password: Power-of-west1}}
+    east2: {ansible_host: 10.119.0.13, ha_failure_domain: east, ha_bmc: {address: 10.119.0.1, port: 6243, user: admin, password: Power-of-east2}}
+    west2: {ansible_host: 10.119.0.14, ha_failure_domain: west, ha_bmc: {address: 10.119.0.1, port: 6244, user: admin, password: Power-of-west2}}
   vars:
     ansible_user: root
     network_bridges: {lan: {ports: [eno1]}}
-    network_storage: {interface: eno2, cidr: 10.118.1.0/24}
+    network_storage: {interface: eno2, cidr: 10.119.1.0/24}
     ceph_osd_devices: [/dev/disk/by-id/nvme-*]
     ceph_osd_memory: 1GiB
     ceph_osd_class: fast
