@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 
-from tests.lab.harness.basics import wait
 from tests.lab.harness.machines import Machines
 
 pytestmark = [pytest.mark.lab("acceptance"), pytest.mark.story, pytest.mark.number(14)]
@@ -247,4 +246,4 @@ def test_an_edit_changes_only_itself(site, boots, edit):
         assert boots[-1], f"{GUEST} does not answer"
         assert (boots[-1] != boots[-2]) == edit.boots
     if edit.new:
-        wait(lambda: [] if machines.boot(edit.new) else [f"{edit.new} does not answer"], 300)
+        machines.await_ssh(edit.new)

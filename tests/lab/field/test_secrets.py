@@ -10,9 +10,8 @@ import time
 import pytest
 
 from tests.lab.harness import ROOT, leaks
-from tests.lab.harness.basics import command_line, expect_no_change, succeed, wait
+from tests.lab.harness.basics import command_line, expect_no_change, succeed
 from tests.lab.harness.certificates import grow_old
-from tests.lab.harness.cluster import SSH_SECONDS
 
 pytestmark = pytest.mark.lab("field")
 
@@ -85,7 +84,7 @@ def opened(machines):
 @pytest.mark.number(10)
 def test_rotation_locks_out_stolen_secrets_and_restarts_no_guest(machines, record_property):
     first = machines.nodes[0]
-    wait(lambda: [f"{name} does not answer" for name in machines.guests if not machines.boot(name)], SSH_SECONDS)
+    machines.await_ssh(*machines.guests)
     machines.run(first, STEAL)
     assert set(opened(machines).values()) == {"0"}
     boots, ring, manager = machines.boots(machines.guests), machines.ask(first, RING), machines.run(first, MANAGER)

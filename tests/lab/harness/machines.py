@@ -66,6 +66,10 @@ class Machines:
         """Return the boot ID of a host; empty if it does not answer."""
         return self.ask(name, "cat /proc/sys/kernel/random/boot_id")
 
+    def await_ssh(self, *names: str, seconds: float = BOOT_SECONDS) -> None:
+        """Wait until hosts let us in."""
+        wait(lambda: [f"{name} does not answer" for name in names if not self.boot(name)], seconds)
+
     def boots(self, names: list[str]) -> dict[str, str]:
         """Return the boot IDs of hosts."""
         return {name: self.boot(name) for name in names}

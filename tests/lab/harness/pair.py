@@ -53,7 +53,7 @@ class Pair:
 
     def start(self) -> int:
         """Let the guest write from now on; return how many records it has a little later."""
-        wait(lambda: [] if self.machines.boot(self.vm) else [f"{self.vm} does not answer"], BOOT_SECONDS)
+        self.machines.await_ssh(self.vm)
         records = "".join(Record(number, "0000cafe").pack().decode() for number in range(1, RECORDS + 1))
         self.machines.run(self.vm, f"sudo sh -c '{START}'", stdin=records)
         return min(self.written(FEW))

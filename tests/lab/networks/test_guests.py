@@ -13,7 +13,8 @@ from itertools import pairwise
 import pytest
 
 from tests.lab.harness import ROOT
-from tests.lab.harness.basics import command_line, wait
+from tests.lab.harness.basics import command_line
+from tests.lab.harness.machines import Machines
 from tests.lab.networks.stand_ins import BALANCER, GAP, ON_LAN, PLACES
 
 pytestmark = pytest.mark.lab("networks")
@@ -58,7 +59,7 @@ def guest(site, net):
         groups["bound"] = {"allow": ["tcp/22", "icmp"], "antispoofing": True}
         site.tree["vms"]["hosts"] |= {name: own | {"vm_power": "running"} for name, own in GUESTS.items()}
         site.succeed("site")
-        wait(lambda: [] if "Linux" in run("near1", "uname") else ["near1 does not answer"], 300)
+        Machines(site.path).await_ssh("near1")
     return run
 
 

@@ -23,10 +23,6 @@ BOOT_SECONDS = 180.0
 OTHERS = ["web2", "db1"]
 
 
-def await_answers(machines, *names):
-    wait(lambda: [f"{name} does not answer" for name in names if not machines.boot(name)], BOOT_SECONDS)
-
-
 def leftovers(machines):
     """Return what a playbook must not leave behind: drained nodes, temporary constraints and attributes, flags."""
     cib = machines.run("node1", "cibadmin --query --scope configuration")
@@ -41,7 +37,7 @@ def leftovers(machines):
 def machines(lab):
     """The nodes and the guests, which have booted. A test must leave nothing behind on them."""
     found = Machines(lab.inventory)
-    await_answers(found, *found.guests)
+    found.await_ssh(*found.guests)
     yield found
     assert leftovers(found) == []
 
@@ -138,7 +134,7 @@ def test_a_killed_rolling_reboot_is_finished_with_one_reboot_each(lab, machines,
             if run.poll() is None:
                 os.killpg(run.pid, signal.SIGKILL)
     assert machines.boot("node1") != before["node1"]
-    await_answers(machines, "node2")
+    machines.await_ssh("node2", seconds=BOOT_SECONDS)
     middle = machines.boots(["node1", "node2"])
     play("rolling_reboot")
     after = machines.boots(machines.nodes)
