@@ -211,6 +211,11 @@ class Cluster:
         """Return Pacemaker's status; it is empty if no node answers."""
         return ElementTree.fromstring(self.ask(" ".join(("crm_mon -1 --output-as=xml", *options))) or "<none/>")
 
+    def homes(self) -> dict[str, str]:
+        """Return the node of each VM that runs according to Pacemaker."""
+        started = self.crm_mon().iterfind("resources/resource[@role='Started'][@resource_agent='ocf:cairn:vm'][node]")
+        return {one.attrib["id"].removeprefix("vm-"): one[0].attrib["name"] for one in started}
+
     def dc(self) -> str:
         """Return the name of Pacemaker's DC."""
         found = self.crm_mon().find(".//current_dc")

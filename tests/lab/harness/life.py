@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 
 from tests.lab.harness.basics import expect, wait
@@ -37,8 +36,7 @@ def await_cloud_init(site: Site) -> None:
 
 def home(site: Site, vm: str) -> str:
     """Return the node that runs a VM; empty if none does."""
-    found = re.search(rf"vm-{re.escape(vm)}\s.*Started (\S+)", site.cluster.ask("crm_mon -1"))
-    return found[1] if found else ""
+    return site.cluster.homes().get(vm, "")
 
 
 def clear_console(site: Site, vm: str) -> None:

@@ -29,22 +29,16 @@ def converge():
     return build
 
 
-def where(cluster: Cluster) -> dict[str, str]:
-    """Return the node of each running VM."""
-    started = cluster.crm_mon().iterfind("resources/resource[@role='Started'][@resource_agent='ocf:cairn:vm']")
-    return {one.attrib["id"].removeprefix("vm-"): one[0].attrib["name"] for one in started}
-
-
 @contextmanager
 def only_migrations(cluster: Cluster):
     """Fail if a VM restarts or a node is fenced meanwhile, or if no VM migrates."""
-    since, before = int(time.time()), where(cluster)
+    since, before = int(time.time()), cluster.homes()
     yield
     command = f"journalctl -u pacemaker --since @{since}"
     log = "".join(cluster.on(node, command).stdout.decode() for node in cluster.nodes if node not in cluster.off())
     assert re.search("Result of migrate_from operation for vm-", log), "the journals show no migration"
     assert re.findall(rf"Result of start operation for vm-(?:{'|'.join(before)}) .*|Requesting fencing.*", log) == []
-    assert before.keys() <= where(cluster).keys()
+    assert before.keys() <= cluster.homes().keys()
 
 
 def hours(cluster: Cluster, begin: int, end: int) -> list[str]:
@@ -83,34 +77,34 @@ def fall_asleep(cluster: Cluster) -> None:
 @pytest.mark.number(221, 222)
 def test_one_command_gives_an_empty_node_its_share(cluster, play, record_property):
     with only_migrations(cluster):
-        node = where(cluster)["vm1"]
+        node = cluster.homes()["vm1"]
         play("drain", node=node)
         # As after a failure, its VMs don't return.
         cluster.ask("cibadmin --delete-all --force --xpath \"//rsc_location[starts-with(@id, 'drained-')]\"")
         play("undrain", node=node)
-        before = where(cluster)
+        before = cluster.homes()
         assert node not in before.values()
         assert "the imbalance from" in play("balance", measure_seconds=0)
-        assert where(cluster) == before
+        assert cluster.homes() == before
         assert "the imbalance from" in play("balance", "--check", measure_seconds=0, apply=True)
-        assert where(cluster) == before
+        assert cluster.homes() == before
 
         text = play("balance", apply=True)
         planned = dict(re.findall(r"(vm\d) node\d (node\d)", text))
         assert node in planned.values()
-        assert where(cluster) == before | planned
+        assert cluster.homes() == before | planned
         play("balance", apply=True, measure_seconds=0)
-        assert where(cluster) == before | planned, "a second run moves more"
+        assert cluster.homes() == before | planned, "a second run moves more"
     record_property(f"imbalance after {len(planned)} migrations", re.findall("imbalance (from .*? points)", text)[0])
 
 
 @pytest.mark.number(223)
 def test_a_new_vm_starts_where_the_planner_says(cluster, site, play):
-    before = where(cluster)
+    before = cluster.homes()
     site.tree["vms"]["hosts"]["new"] = {}
     said = re.search(r"new starts on (node\d), which keeps .*?\)\.", play("site", "--tags", "vm"))
     assert said, "the placement is not explained"
-    assert where(cluster) == before | {"new": said[1]}
+    assert cluster.homes() == before | {"new": said[1]}
     assert "cairn-place" not in cluster.run("node1", "cibadmin --query")
 
 
@@ -120,11 +114,11 @@ def test_the_cluster_balances_itself_in_the_hours_of_ha_balance(cluster, site, p
         cluster.ask("crm_standby --node node2 --update on")
         cluster.on("node1", "crm_resource --wait", seconds=LONG)
         cluster.ask("crm_standby --node node2 --delete")
-        assert "node2" not in where(cluster).values()
+        assert "node2" not in cluster.homes().values()
         site.tree["nodes"]["vars"]["ha_balance"] = {"hours": hours(cluster, 0, 30), "measure_seconds": 1}
         play("site", "--tags", "ha")
         cluster.on("node1", "until journalctl -u cairn-move | grep 'The imbalance'; do sleep 5; done", seconds=LONG)
-        assert "node2" in where(cluster).values()
+        assert "node2" in cluster.homes().values()
 
 
 @pytest.mark.number(225)
@@ -153,18 +147,18 @@ def test_in_the_morning_the_nodes_are_switched_on_and_get_vms(cluster, record_pr
         await_stages(cluster, "awake", "awake", "needed")
         record_property("in service after their hours", f"{time.time() - end:.0f} s")
         cluster.on("node1", "systemctl start cairn-move", seconds=LONG)  # It runs already, so this only waits.
-        assert set(dark) <= set(where(cluster).values())
+        assert set(dark) <= set(cluster.homes().values())
 
 
 @pytest.mark.number(227)
 def test_the_sleepers_are_woken_when_the_node_with_the_schedule_fails(cluster, record_property):
     fall_asleep(cluster)
-    before, since = where(cluster), time.monotonic()
+    before, since = cluster.homes(), time.monotonic()
     cluster.kill_bmc("node1")
     cluster.kill("node1")
     await_stages(cluster, "woken", "woken", "needed")
     record_property("in service after the loss of another node", f"{time.monotonic() - since:.0f} s")
-    after = where(cluster)
+    after = cluster.homes()
     cluster.start("node1")
     assert after.keys() == before.keys()
     assert "node1" not in after.values()
