@@ -9,9 +9,12 @@ from tests.lab.harness.site import Site
 
 PORT, FOLDER = 8000, "/srv/cairn-backup-test"
 PASSWORD = "a secret of the lab"
+IN_MEMORY = f"mkdir -p {FOLDER}; mountpoint -q {FOLDER} || mount -t tmpfs -o size=3G cairn-backup-test {FOLDER}"
+# It runs until its node restarts.
 SERVER = f"""
-apt-get install -y -qq --no-install-recommends restic-rest-server >/dev/null 2>&1
-mkdir -p {FOLDER}; mountpoint -q {FOLDER} || mount -t tmpfs -o size=3G cairn-backup-test {FOLDER}
+command -v restic-rest-server || {{
+    apt-get update -qq; apt-get install -y -qq -o DPkg::Lock::Timeout=600 --no-install-recommends restic-rest-server
+}}
 systemctl reset-failed cairn-backup-test 2>/dev/null
 systemd-run --quiet --unit=cairn-backup-test restic-rest-server --path {FOLDER} --listen :{PORT} --no-auth
 """
@@ -39,6 +42,7 @@ class Repository:
     def serve(self) -> None:
         """Start the server, unless it runs."""
         if not self.cluster.succeeds(self.home, "systemctl is-active -q cairn-backup-test"):
+            self.on(IN_MEMORY)
             self.on(SERVER)
 
     def restic(self, *words: str) -> str:

@@ -1,6 +1,6 @@
 """Today's code takes over a cluster of a release, with what it stored. Its VMs have no system, to save time.
 
-RELEASE=0.1 chooses another release than the newest. years/test_upgrade.py does the same on Debian 12, with guests
+RELEASE=0.1 chooses another release than the newest. test_upgrade.py does the same on Debian 12, with guests
 that write. tests/unit/releases opens what needs no cluster.
 """
 
@@ -13,6 +13,7 @@ import pytest
 from tests.lab.harness import basics
 from tests.lab.harness.basics import recreate, wait
 from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.repository import SERVER
 from tests.unit.last_release import chosen_release
 
 # The fixture `released` creates the machines, because a stock lab would also build images for guests.
@@ -23,10 +24,6 @@ VMS = ("vm1", "vm2")
 STORED = "vm3"
 HOME = "node1"
 SECONDS = 300
-SERVER = """
-apt-get update -qq && apt-get install -y -qq --no-install-recommends restic-rest-server &&
-systemd-run --quiet --unit=cairn-backup-test restic-rest-server --path /srv/backup --listen :8000 --no-auth
-"""
 DISK = f"""
 import sys, rados, rbd
 ceph = rados.Rados(conffile="/etc/ceph/ceph.conf")
@@ -103,6 +100,7 @@ def test_upgrade_from_the_last_release(released, cluster, site, play, record_pro
 @pytest.mark.number(342)
 def test_the_remaining_steps_of_the_changelog_stop_no_vm(cluster, site, play):
     play("rolling_reboot")
+    cluster.run(HOME, SERVER, seconds=SECONDS)
     play("rotate_secrets")
     play("verify")
     site.unchanged()
