@@ -29,7 +29,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything cluster-tests cluster-tests-alone nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything ci-verbs ci-faults ci-evening nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -65,12 +65,13 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 ##### Tests
 
 # Packages are installed first, because two apt processes would block each other. The faults need the processors for themselves.
-test: venv $(CONSOLE)/.stamp ## run everything that CI runs, the fast checks first
+test: venv $(CONSOLE)/.stamp ## run everything that CI runs
 	$(RECORDED) $(MAKE) everything SUITE=test
 
 everything:
-	$(MAKE) --jobs=2 --output-sync=target lint types cluster-tests units galaxy sanity console site last-release
-	$(MAKE) cluster-tests-alone
+	$(MAKE) --jobs=2 --output-sync=target ci-verbs lint types units galaxy sanity console site
+	$(MAKE) ci-faults
+	$(MAKE) --jobs=2 --output-sync=target ci-evening last-release
 
 # antsibull-docs would spend minutes on the collections of the package "ansible", which our plugins don't refer to.
 lint: venv ## run ruff and ansible-lint, and check the documentation
@@ -152,19 +153,23 @@ newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of modules and roles wit
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
-# Molecule installs a cluster and checks that a second run changes nothing. It leaves the lab to the tests, and so does a failure.
-molecule: venv ## install a cluster on a separate lab, check idempotence, and test it
-	$(MAKE) cluster-tests
-	$(MAKE) cluster-tests-alone
+molecule: venv $(TOOLS) ## install a cluster on a separate lab, check idempotence, and test it
+	$(MAKE) --jobs=1 ci-verbs ci-faults ci-evening
 
-cluster-tests: venv
+# The parts share one lab, which Molecule builds and the evening ends. It stays if a part fails.
+CI_FAULTS := tests/lab/ci/test_faults.py
+CI_EVENING := tests/lab/ci/test_first_evening.py
+ci-verbs: venv
 	rm -rf build/lab-default
 	$(LIMITED) molecule test --destroy=never
-	$(LAB_TESTS) --as-is --exitfirst -m 'not alone' tests/lab/ci
+	$(LAB_TESTS) --as-is --exitfirst tests/lab/ci --ignore=$(CI_FAULTS) --ignore=$(CI_EVENING)
 
-cluster-tests-alone: venv
-	$(LAB_TESTS) --as-is --exitfirst -m alone tests/lab/ci
-	$(LAB) down -i molecule/default/hosts
+ci-faults: venv
+	$(LAB_TESTS) --as-is --exitfirst $(CI_FAULTS)
+
+ci-evening: venv
+	$(LAB_TESTS) --as-is --exitfirst $(CI_EVENING)
+	$(LAB) down -i build/lab-default/hosts-now
 
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
 	$(LAB_TESTS) tests/lab/release --only 341
@@ -200,6 +205,8 @@ SELECTED = $(if $(ONLY),--only='$(ONLY)',-m 'not long')
 # ONLY also finds tests in a neighbouring suite.
 test-field: ALSO = test-faults
 test-bootstrap: ALSO = test-interrupted
+test-networks: ALSO = test-ovn
+test-nodes: ALSO = test-vlans
 
 $(SUITES):
 	$(RECORDED) $(LAB_TESTS) $(SELECTED) $(call folders,$@ $(if $(ONLY),$(ALSO)))
@@ -214,7 +221,7 @@ test-years: PARTS = test-release test-night test-services test-rooms
 test-years: venv $(TOOLS) /usr/bin/hbal ## run test-release, test-night, test-services and test-rooms
 
 test-acceptance test-nodes test-data test-years:
-	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS)),$(RECORDED) $(MAKE) --jobs=1 --keep-going $(PARTS))
+	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS) $(ALSO)),$(RECORDED) $(MAKE) --jobs=1 $(PARTS))
 
 test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
 	$(RECORDED) $(LAB_TESTS) -m long --only='$(ONLY)' tests/lab

@@ -7,6 +7,7 @@ The mount is ``volatile`` (no sync reaches the disk), which is safe unless the h
 from __future__ import annotations
 
 import ipaddress
+import os
 import shutil
 from collections.abc import Sequence
 from pathlib import Path
@@ -16,7 +17,7 @@ import host
 import network
 import rootfs
 import switch
-from driver import Driver
+from driver import MODULE_CACHE, Driver
 from plan import Machine, Node
 
 SYSTEM_SIZE = "32G"
@@ -90,7 +91,8 @@ class ContainerDriver(Driver):
         (directory / "lower").write_text(str(rootfs.ensure(self._release(node.name))))
         loops = self._mount(node)
         more = _packages() if node in self.plan.managers else switch.files() | self._mac(node)
-        self.configure(directory / "root", node, gateway, more)
+        cache = MODULE_CACHE if os.environ.get("LAB_MODULE_CACHE") else {}
+        self.configure(directory / "root", node, gateway, more | cache)
         if node.cpu:
             _change_processor(directory / "root", node.cpu)
         self.write_spec(node, self._command(node, loops), environment=ENVIRONMENT)

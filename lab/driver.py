@@ -20,6 +20,9 @@ from plan import BMC_PORT, LabError, Machine, Node, Plan
 from stock import accounts
 
 KILL_SECONDS = 60.0
+MODULE_CACHE = {
+    "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
+}
 
 
 def _cgroup_root() -> Path:

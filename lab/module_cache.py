@@ -1,6 +1,7 @@
-"""Runs on emulated nodes whenever Python starts: compile the files of Ansible's modules only once.
+"""Runs on a node whenever Python starts: compile the files of Ansible's modules only once.
 
 Ansible sends them as a ZIP file, for which Python has no cache. Compiling them takes half the time of a task.
+Emulated nodes always have this file, containers with LAB_MODULE_CACHE.
 """
 
 from __future__ import annotations

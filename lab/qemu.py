@@ -20,7 +20,7 @@ import network
 import power
 import qmp
 import rootfs
-from driver import Driver
+from driver import MODULE_CACHE, Driver
 from plan import MANAGEMENT, LabError, Machine, Node
 from stock import empty
 
@@ -64,7 +64,7 @@ EMULATED = {
     "etc/systemd/system/ifupdown-pre.service.d/lab.conf": (
         "[Service]\nTimeoutSec=900\nExecStart=\nExecStart=udevadm settle --timeout=900\n"
     ),
-    "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
+    **MODULE_CACHE,
 }
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 
 import pytest
 import testinfra
@@ -56,7 +57,7 @@ def pytest_runtest_makereport(item, call):
     report = yield
     labs = item.config.stash[LABS]
     if report.failed and labs.lab and item.get_closest_marker("lab"):
-        if item.get_closest_marker("story") or labs.user is None:
+        if item.get_closest_marker("story") or (call.when == "setup" and labs.user is None):
             item.config.stash[BROKEN].setdefault(item.path, item.name)
         labs.user = None
         labs.lab.save_journals(ROOT / "build/journals" / re.sub(r"\W+", "-", item.name))
@@ -67,10 +68,24 @@ def pytest_runtest_makereport(item, call):
 
 
 def pytest_sessionfinish(session):
-    """A lab stays if a test has failed, to be looked at."""
+    """A lab stays as the last test has left it if that has failed, to be looked at."""
     labs = session.config.stash[LABS]
-    if not (session.exitstatus or labs.keep):
+    if labs.user and not labs.keep:
         labs.close()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def quick_ansible(tmp_path_factory):
+    """Ansible's commands skip the work that each run would repeat, which is half of their time."""
+    folder = tmp_path_factory.mktemp("ansible")
+    for command, part in {"ansible": "adhoc", "ansible-playbook": "playbook"}.items():
+        # A release runs in a directory of its own, and has other modules.
+        start = f'exec {sys.executable} -P {ROOT}/tests/quick_ansible.py "{folder}/modules$PWD/packed" {part} "$@"'
+        (folder / command).write_text(f"#!/bin/sh\n{start}\n")
+        (folder / command).chmod(0o755)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", str(folder), prepend=":")
+        yield
 
 
 @pytest.fixture

@@ -23,7 +23,7 @@ atexit.register(_SHARED.cleanup)
 
 def ansible(*words: str | Path, **variables: str) -> Done:
     """Run a command of Ansible, such as "playbook", with our ansible.cfg and these environment variables."""
-    command = (sys.executable, "-m", "tests.unit.quick_ansible", _SHARED.name, *words)
+    command = (sys.executable, "-m", "tests.quick_ansible", _SHARED.name, *words)
     environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **variables}
     return subprocess.run(command, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
 

@@ -9,6 +9,7 @@ from tests.lab.ci.handbook import Reader
 
 @pytest.fixture
 def backups(site):
-    """Backups as the first evening sets them up, unless it has run."""
+    """Backups as the first evening sets them up, unless another test has done that."""
     if "backup_repository" not in site.tree["nodes"]["vars"]:
-        Reader(site).follow("Back it up", until="vm/backup.yml")
+        Reader(site).follow("Back it up", until="site.yml")
+        site.succeed("site", "--tags", "base,backup")

@@ -8,8 +8,7 @@ import subprocess
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 from tests.lab.harness import ROOT
-from tests.lab.harness.basics import wait
-from tests.lab.harness.machines import BOOT_SECONDS, Machines
+from tests.lab.harness.machines import Machines
 
 SECTOR = 512
 # The cloud-init seed is read-only.
@@ -19,7 +18,7 @@ DISKS = 'for disk in /sys/block/[sv]d*; do [ "$(cat $disk/ro)" = 1 ] || cat $dis
 def expect_as_declared(inventory, vm):
     """Check that a guest has its name, and the disks of the inventory."""
     machines = Machines(inventory)
-    wait(lambda: [] if machines.boot(vm) else [f"{vm} does not answer"], BOOT_SECONDS)
+    machines.await_ssh(vm)
     assert machines.ask(vm, "hostname") == vm
     own = machines.variables[vm]
     given = [parse_size(disk["size"]) for disk in own.get("vm_disks", [])]

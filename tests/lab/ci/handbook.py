@@ -25,7 +25,7 @@ DONE = ("make demo", ". build/venv/bin/activate", "ansible-playbook playbooks/se
 def merge(tree, lines):
     """Add lines to an inventory."""
     for key, value in lines.items():
-        if key in tree:
+        if isinstance(tree.get(key), dict):
             merge(tree[key], value)
         else:
             tree[key] = value

@@ -7,7 +7,7 @@ import pytest
 from tests.lab.harness.scenarios import SCENARIOS
 from tests.lab.harness.trial import survive
 
-pytestmark = [pytest.mark.lab("default"), pytest.mark.alone]
+pytestmark = pytest.mark.lab("default")
 
 
 @pytest.mark.parametrize("scenario", [one for one in SCENARIOS if one.quick], ids=lambda one: one.name)

@@ -1,14 +1,16 @@
-"""The handbook's first evening. Its VM is a real Debian, with cloud-init."""
+"""The handbook's first evening, and what comes next. Its VM is a real Debian, with cloud-init."""
 
 from __future__ import annotations
 
 import re
 
 import pytest
+from cairn.models import Edit, RunState
+from login import find_manager
 
 from tests.lab.ci.guests import expect_as_declared
 from tests.lab.ci.handbook import STEPS, Reader
-from tests.lab.harness.basics import lab_py, wait
+from tests.lab.harness.basics import wait
 from tests.lab.harness.machines import Machines
 
 pytestmark = [pytest.mark.lab("default"), pytest.mark.story]
@@ -69,13 +71,15 @@ def test_a_node_is_added(reader, site):
     assert "node4" not in machines.run("alpha", "ceph mon dump")
 
 
-def test_the_vm_and_the_node_are_removed(site, play, host):
-    site.tree["vms"]["hosts"]["web3"] |= {"vm_state": "absent", "vm_delete_disks": True}
-    play("site", "--tags", "vm,backup")
-    del site.tree["vms"]["hosts"]["web3"]
-    play("remove_node", node="node4")
-    lab_py(site.path, "kill", "node4", "--bmc")
-    del site.hosts["node4"]
-    play("site")
-    assert "web3" not in host("alpha").check_output("rbd ls vms")
-    assert "node4" not in host("alpha").check_output("ceph osd tree; crm_mon -1")
+def test_a_change_in_the_console_is_applied(site):
+    with find_manager(site.path).log_in() as cairn:
+        change = cairn.propose(Edit(host="web2", settings={"vm_power": "stopped"}))
+        run = cairn.wait(cairn.apply(change.id))
+        assert run.state == RunState.DONE, cairn.output(run.id)
+    assert set(Machines(site.path).where()) == {"web1", "web3", "db1"}
+
+
+def test_the_cluster_is_destroyed(site, play, host):
+    play("destroy", destroy_cluster=host("alpha").check_output("ceph fsid").partition("-")[0])
+    assert Machines(site.path).where() == {}
+    assert host("alpha").run("pgrep -x 'ceph-mon|ceph-osd|corosync'").stdout == ""

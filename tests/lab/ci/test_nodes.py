@@ -1,4 +1,4 @@
-"""What an operator does with nodes on an ordinary day. No guest may notice."""
+"""What an operator does with nodes and with the whole cluster."""
 
 from __future__ import annotations
 
@@ -37,3 +37,15 @@ def test_verify_names_a_vm_that_is_missing(site, play):
     del site.tree["vms"]["hosts"]["absentee"]
     assert done.status
     assert "absentee" in done.text
+
+
+def test_a_packet_on_a_bridge_is_traced(play):
+    assert "tcp/5432 arrives" in play("trace", "-e", "from=web1 to=db1 port=5432")
+
+
+def test_the_cluster_is_stopped_and_started(lab, play):
+    machines = Machines(lab.inventory)
+    play("cluster_stop")
+    assert machines.where() == {}
+    play("cluster_start")
+    assert set(machines.where()) == set(machines.guests)

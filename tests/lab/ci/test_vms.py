@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lab.harness.basics import wait
-from tests.lab.harness.machines import BOOT_SECONDS, Machines
+from tests.lab.harness.machines import Machines
 
 pytestmark = pytest.mark.lab("default")
 FOLDER = "/var/tmp/exports"
+GONE = {"vm_state": "absent", "vm_delete_disks": True}
 
 
 @pytest.fixture
@@ -18,7 +18,7 @@ def machines(lab):
 
 def write(machines, vm, word):
     """Leave a note on a guest's disk."""
-    wait(lambda: [] if machines.boot(vm) else [f"{vm} does not answer"], BOOT_SECONDS)
+    machines.await_ssh(vm)
     machines.run(vm, f"echo {word} > /data/note && sync")
 
 
@@ -54,19 +54,21 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     write(machines, "web1", "cloned")
     play("vm/clone", vm="web1", new_name="twin")
     site.adopt()
-    write(machines, "web1", "exported")
-    play("vm/export", vm="web1", to=f"beta:{FOLDER}")
+    write(machines, "web1", "later")
     play("vm/restore", vm="web1", new_name="again", connected=False)
-    site.adopt()
-    play("vm/import", vm="arrived", source=f"beta:{FOLDER}/web1.ova", network="lan", bus="virtio")
     site.adopt()
     hosts["sibling"] = hosts.pop("twin")
     play("vm/rename", vm="twin", new_name="sibling")
-    wanted = {"again": "saved", "sibling": "cloned", "arrived": "exported"}
-    assert {vm: note(site, vm) for vm in wanted} == wanted
-    for vm in wanted:
-        hosts[vm] |= {"vm_state": "absent", "vm_delete_disks": True}
-    play("site", "--tags", "vm,backup")
-    for vm in wanted:
+    assert (note(site, "again"), note(site, "sibling")) == ("saved", "cloned")
+    play("vm/export", vm="sibling", to=f"beta:{FOLDER}")
+    # The imported VM keeps the MAC address, so the other one has to go.
+    hosts["sibling"] |= GONE
+    play("vm/import", vm="arrived", source=f"beta:{FOLDER}/sibling.ova", network="lan", bus="virtio")
+    site.adopt()
+    assert note(site, "arrived") == "cloned"
+    hosts["again"] |= GONE
+    hosts["arrived"] |= GONE
+    play("site", "--tags", "vm")
+    for vm in ("again", "sibling", "arrived"):
         del hosts[vm]
     assert set(machines.where()) == {"web1", "web2", "db1"}

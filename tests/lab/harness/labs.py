@@ -47,7 +47,7 @@ class Lab:
     @property
     def environment(self) -> dict[str, str]:
         """The settings that the lab and Ansible need for it, unless the caller has chosen others."""
-        wanted = {"LAB_PACKAGES": "roles"} | self.variables.get("lab_environment", {})
+        wanted = {"LAB_PACKAGES": "roles", "LAB_MODULE_CACHE": 1} | self.variables.get("lab_environment", {})
         return {name: str(value) for name, value in wanted.items() if name not in os.environ}
 
     @property
@@ -95,7 +95,10 @@ class Lab:
 
     def _await(self) -> None:
         edited = self.inventory.with_name("hosts-now")
-        succeed(edited if edited.exists() else self.inventory, "cluster_start", "-e", f"wait={READY_SECONDS}")
+        machines = Machines(self.inventory)
+        # A lab for networks alone has no cluster.
+        if machines.ask(machines.nodes[0], "ls /etc/ceph/*.conf"):
+            succeed(edited if edited.exists() else self.inventory, "cluster_start", "-e", f"wait={READY_SECONDS}")
 
     def save_journals(self, folder: Path) -> None:
         """Save the journals of the nodes that answer."""

@@ -28,7 +28,7 @@ def nodes(**variables: Any) -> dict[str, Any]:
 
 def guest(**variables: Any) -> dict[str, Any]:
     """Return an inventory with another VM."""
-    return {"vms": {"hosts": {"app": {"ansible_host": "10.92.0.101", **variables}}}}
+    return {"vms": {"hosts": {"app": {"ansible_host": "10.122.0.101", **variables}}}}
 
 
 @pytest.fixture
@@ -61,7 +61,7 @@ CASES = {
         r"vm_nics\[0\]\.vlan is 5000; it must be from 1 to 4094",
     ),
     "mtu_too_large": (
-        nodes(network_storage={"interface": "storage", "cidr": "10.92.1.0/24", "mtu": 9000000}),
+        nodes(network_storage={"interface": "storage", "cidr": "10.122.1.0/24", "mtu": 9000000}),
         r"network_storage\.mtu is 9000000; it must be from 576 to 65535",
     ),
 }

@@ -1,4 +1,5 @@
 """Which images a lab builds."""
+
 from __future__ import annotations
 
 import images

@@ -1,4 +1,5 @@
 """The parts of the tiny guest's builder that need no download."""
+
 from __future__ import annotations
 
 import json

@@ -1,6 +1,6 @@
 """Like `python -m ansible`, without the work that each of the tests' hundreds of short runs would repeat.
 
-The first argument is a folder that these runs share.
+The first argument is a folder that the runs with the same collection share.
 """
 
 from __future__ import annotations
@@ -28,6 +28,7 @@ def keep_bytecode():
 def keep_modules(folder):
     """Ansible packs each module with all that it imports, once in each run."""
     own = importlib.import_module("ansible.constants").DEFAULT_LOCAL_TMP
+    os.makedirs(folder, exist_ok=True)
     os.symlink(folder, os.path.join(own, "ansiballz_cache"))
 
 
