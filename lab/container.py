@@ -122,11 +122,13 @@ class ContainerDriver(Driver):
         return loops
 
     def flush(self, node: Machine) -> None:
-        """Unmount a node's overlay, and write what the kernel has cached of its disks to their files."""
+        """Write what the kernel has cached of a node's disks to their files.
+
+        Unmounting is not enough: the file system lives on while any mount namespace has it.
+        """
         directory = self.directory(node)
-        host.run("umount", directory / "root")
+        host.run("sync", "--file-system", directory / "system")
         host.run("fstrim", directory / "system")
-        host.run("umount", directory / "system")
         for path in (directory / "disks").iterdir():
             host.run("blockdev", "--flushbufs", _loop(path))
 

@@ -83,7 +83,7 @@ class Driver(ABC):
 
     @abstractmethod
     def flush(self, node: Machine) -> None:
-        """Make the files of a node that is powered off complete, so that they can be copied. ``attach`` follows."""
+        """Make the files of a node that is powered off complete, so that they can be copied."""
 
     @abstractmethod
     def attach(self, node: Machine) -> None:

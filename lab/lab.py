@@ -100,11 +100,7 @@ class Lab:
         self.driver.kill(self.plan.machines)
         for machine in self.plan.machines:
             self.driver_of(machine).flush(machine)
-        try:
-            snapshots.save([self.driver.directory(machine) for machine in self.plan.machines], target)
-        finally:
-            for machine in self.plan.machines:
-                self.driver_of(machine).attach(machine)
+        snapshots.save([self.driver.directory(machine) for machine in self.plan.machines], target)
 
     def restore(self, name: str) -> None:
         """Replace the lab, if there is one, with a snapshot, and boot it."""
