@@ -161,6 +161,7 @@ CI_FAULTS := tests/lab/ci/test_faults.py
 CI_EVENING := tests/lab/ci/test_first_evening.py
 ci-verbs: venv
 	rm -rf build/lab-default
+	molecule destroy
 	$(LIMITED) molecule test --destroy=never
 	$(LAB_TESTS) --as-is --exitfirst tests/lab/ci --ignore=$(CI_FAULTS) --ignore=$(CI_EVENING)
 
@@ -235,6 +236,7 @@ test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
 SCENARIO = $(notdir $(call folders,$@))
 passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
 	rm -rf build/lab-$(SCENARIO)
+	molecule destroy --scenario-name $(SCENARIO)
 	$(RECORDED) $(LIMITED) sh -c "molecule test --destroy=never --scenario-name $(SCENARIO) && $(LAB_TESTS) --as-is $(SELECTED) $(call folders,$@)"
 	$(LAB) down -i molecule/$(SCENARIO)/hosts
 

@@ -20,4 +20,4 @@ ansible:
     destroy: ${MOLECULE_PROJECT_DIRECTORY}/molecule/destroy.yml
     converge: ${MOLECULE_PROJECT_DIRECTORY}/playbooks/site.yml
 scenario:
-  test_sequence: [destroy, create, converge, idempotence]
+  test_sequence: [create, converge, idempotence]

@@ -2,4 +2,4 @@
 # Like the scenario passthrough, but with one node.
 platforms: []
 scenario:
-  test_sequence: [destroy, create, converge]
+  test_sequence: [create, converge]
