@@ -44,8 +44,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # How restic reports a write that it will repeat for 15 minutes, and how many of them show that it is no accident.
 REFUSED_WRITE, REFUSALS = re.compile(r"Save\(<"), 3
-# restic needs the repository alone to remove a backup. A node that has served a restore holds it for five more minutes.
-LOCK_SECONDS = 360
+# restic needs the repository alone to remove a backup. Other backups may take hours, so the next run tries again.
+LOCK_SECONDS = 60
 SERVER = "cairn-restore.service"
 ALERTS_PAGE = "docs/handbook/recovery/backup-alerts.md"
 
