@@ -35,7 +35,7 @@ PATIENCE = 420
 def place_now(name: str) -> str | None:
     """Return the node that runs a guest, or `stopped`; None while that changes."""
     vm = moves.vms(cli.resources(cli.monitor())).get(name)
-    return vm and progress.place_of(vm)
+    return progress.place_of(vm) if vm else None
 
 
 def failures_of(name: str | None, since: float) -> list[str]:

@@ -72,7 +72,7 @@ def guest_networks(inventory: Inventory, servers: Sequence[Machine]) -> tuple[li
     for name, vlan in sorted(used | {(name, 0) for name in inventory.networks()}):
         isolated = name in inventory.isolated
         having = [node for node in servers if isolated or name in (node.facts or {})["bridges"]]
-        network = {
+        network: Object = {
             "name": f"{name} (VLAN {vlan})" if vlan else name,
             "network": name,
             "vlan": vlan,

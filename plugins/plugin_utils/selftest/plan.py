@@ -79,7 +79,7 @@ def receivers(inventory: Inventory) -> dict[str, int]:
 
 def impossible(inventory: Inventory, servers: Sequence[Machine], request: Request) -> dict[str, tuple[str, str]]:
     """Return the parts that can't be tried, each with a code and the reason."""
-    found = {}
+    found: dict[str, tuple[str, str]] = {}
     if len(servers) < 2:
         found |= dict.fromkeys(("packets", "migration"), ("one_node", "Fewer than two nodes run VMs."))
     if sum(bool(node.facts) for node in inventory.nodes.values()) < 2:
