@@ -33,7 +33,7 @@
     # The manager names a file that it offers with the run. The files of an AWX job vanish, so a node keeps the page then.
     selftest_kept: "{{ lookup('ansible.builtin.env', 'CAIRN_PAGE') }}"
     selftest_host: "{{ inventory_hostname if awx_job_id is defined else 'localhost' }}"
-    selftest_name: cairn-selftest-{{ _selftest.report.started[:16] | replace(' ', '-') | replace(':', '') }}.html
+    selftest_name: cairn-selftest-{{ _selftest_run.report.started[:16] | replace(' ', '-') | replace(':', '') }}.html
     selftest_default: "{{ ('/var/log/' if awx_job_id is defined else '~/') ~ selftest_name }}"
     selftest_page: "{{ page | default(selftest_kept, true) | default(selftest_default, true) | expanduser | realpath }}"
     selftest_where: >-
@@ -42,7 +42,7 @@
   tasks:
     - name: Write the page
       ansible.builtin.copy:
-        content: "{{ _selftest.page }}"
+        content: "{{ _selftest_run.page }}"
         dest: "{{ selftest_page }}"
         mode: "0644"
       delegate_to: "{{ selftest_host }}"
@@ -58,11 +58,11 @@
       ansible.builtin.import_tasks: steps/publish.yml
       vars:
         publish_name: cairn_selftest
-        publish_data: "{{ _selftest.report }}"
-        publish_lines: "{{ _selftest.lines + ([] if selftest_written is skipped else [selftest_note]) }}"
+        publish_data: "{{ _selftest_run.report }}"
+        publish_lines: "{{ _selftest_run.lines + ([] if selftest_written is skipped else [selftest_note]) }}"
         selftest_note: "{{ selftest_where if selftest_written.dest is defined else 'The page was not written: ' ~ selftest_written.msg }}"
 
     - name: Fail if a check has failed
       ansible.builtin.fail:
-        msg: "{{ _selftest.faults | join('\n') }}"
-      when: _selftest.faults | length > 0
+        msg: "{{ _selftest_run.faults | join('\n') }}"
+      when: _selftest_run.faults | length > 0

@@ -22,6 +22,6 @@
   when: "'benchmark' in _selftest_plan.parts and not ansible_check_mode"
 
 - name: Judge disks and links
-  cairn.hci.selftest: {step: benchmark, state: "{{ _selftest.state }}", answers: "{{ _selftest_measured }}"}
-  register: _selftest
+  cairn.hci.selftest: {step: benchmark, state: "{{ _selftest_run.state }}", answers: "{{ _selftest_measured }}"}
+  register: _selftest_run
   run_once: true

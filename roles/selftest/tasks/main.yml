@@ -1,31 +1,31 @@
 ---
-# Expects the groups and the answers of playbooks/selftest.yml, and leaves the report in _selftest.
+# Expects the groups and the answers of playbooks/selftest.yml, and leaves the report in _selftest_run.
 - name: Plan the self-test
   cairn.hci.selftest:
     step: plan
     only: "{{ _selftest_only }}"
     cut_power: "{{ _selftest_cut_power }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true
 
 - name: Fail if the request can't be met
   ansible.builtin.assert:
-    that: _selftest.refusals | length == 0
-    fail_msg: "{{ (_selftest.refusals + ['Nothing was changed.']) | join('\n') }}"
+    that: _selftest_run.refusals | length == 0
+    fail_msg: "{{ (_selftest_run.refusals + ['Nothing was changed.']) | join('\n') }}"
     quiet: true
   run_once: true
 
 - name: Remove what an earlier run has left, and look for room
-  cairn.hci.selftest: {step: begin, state: "{{ _selftest.state }}"}
+  cairn.hci.selftest: {step: begin, state: "{{ _selftest_run.state }}"}
   delegate_to: "{{ _selftest_plan.speaker }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true
 
 # Alertmanager holds it back for a minute or two, while the other checks run.
 - name: Send an alert
-  cairn.hci.selftest: {step: send_alert, state: "{{ _selftest.state }}"}
+  cairn.hci.selftest: {step: send_alert, state: "{{ _selftest_run.state }}"}
   delegate_to: "{{ _selftest_plan.manager }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true
 
 - name: Probe BMCs, packets and ports
@@ -39,9 +39,9 @@
   run_once: true
 
 - name: Remove the guests, and return a drained node to service
-  cairn.hci.selftest: {step: cleanup, state: "{{ _selftest.state }}"}
+  cairn.hci.selftest: {step: cleanup, state: "{{ _selftest_run.state }}"}
   delegate_to: "{{ _selftest_plan.speaker }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true
 
 - name: Remove the guests' files
@@ -55,12 +55,12 @@
 - name: Note the nodes that still have files
   cairn.hci.selftest:
     step: tidying
-    state: "{{ _selftest.state }}"
+    state: "{{ _selftest_run.state }}"
     answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_tidied'))) }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true
 
 - name: Write the report
-  cairn.hci.selftest: {step: report, state: "{{ _selftest.state }}"}
-  register: _selftest
+  cairn.hci.selftest: {step: report, state: "{{ _selftest_run.state }}"}
+  register: _selftest_run
   run_once: true

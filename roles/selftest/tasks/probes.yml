@@ -30,7 +30,7 @@
 - name: Judge BMCs, packets and ports
   cairn.hci.selftest:
     step: probes
-    state: "{{ _selftest.state }}"
+    state: "{{ _selftest_run.state }}"
     answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_probed'))) }}"
-  register: _selftest
+  register: _selftest_run
   run_once: true

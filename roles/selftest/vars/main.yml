@@ -1,6 +1,6 @@
 ---
-# Each step registers the state of the run as _selftest, on all nodes.
-_selftest_plan: "{{ _selftest.state.plan }}"
+# Each step registers the state of the run as _selftest_run, on all nodes.
+_selftest_plan: "{{ _selftest_run.state.plan }}"
 _selftest_own: "{{ _selftest_plan.probes[inventory_hostname] }}"
 _selftest_nodes: "{{ ansible_play_hosts | map('extract', hostvars) }}"
 _selftest_scripts: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/guest/*') }}"
