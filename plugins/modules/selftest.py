@@ -25,7 +25,7 @@ options:
     type: str
     required: true
     choices: [plan, send_alert, begin, probes, benchmark, image, networks, migration, snapshots, backup, await_alert,
-      drain, failover, cleanup, tidying, report]
+      drain, failover, cleanup, tidying, forget, report]
   state:
     description: The state that the step before has returned.
     type: dict

@@ -57,6 +57,10 @@ options:
     description: Whether V(tidy) leaves the guests' image for the next run.
     type: bool
     default: false
+  release:
+    description: Whether V(tidy) ends the idle server for restores, which locks the repository.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -98,6 +102,7 @@ OPTIONS = {
     "migration": {"type": "dict", "default": {}},
     "held": {"type": "dict", "default": {}},
     "keep_image": {"type": "bool", "default": False},
+    "release": {"type": "bool", "default": False},
 }
 
 

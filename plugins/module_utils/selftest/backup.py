@@ -29,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
-from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -46,7 +46,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import human
 REFUSED_WRITE, REFUSALS = re.compile(r"Save\(<"), 3
 # restic needs the repository alone to remove a backup. Other backups may take hours, so the next run tries again.
 LOCK_SECONDS = 60
-SERVER = "cairn-restore.service"
 ALERTS_PAGE = "docs/handbook/recovery/backup-alerts.md"
 
 
@@ -121,14 +120,13 @@ def check_backup(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]
     guests.remove([guests.name("restored")])
 
 
-def release_repository(pools: Pools, home: str) -> None:
-    """End this node's server for restores, which locks the repository, unless a VM needs it. Its socket stays."""
+def others_restore(pools: Pools, home: str) -> bool:
+    """Whether a VM, or the test of a backup, reads its disks from the repository."""
     tested = any(image.startswith(PROOF) for _pool, images in pools.homes() for image in images)
-    if not tested and not fetch.records(pools[home]):
-        run("systemctl", "stop", SERVER)
+    return tested or bool(fetch.records(pools[home]))
 
 
-def forget_backups(guests: Guests, name: str) -> str:
+def forget_backups(name: str) -> str:
     """Remove the backups of a guest; return the code of the reason if they stay."""
     settings = read_settings()
     found = settings.repository and Restic(settings, reader=True).run("snapshots", "--json", "--host", name)
@@ -136,7 +134,6 @@ def forget_backups(guests: Guests, name: str) -> str:
     if not ids or settings.append_only:
         return "append_only" if ids else ""
     restic = Restic(settings)
-    release_repository(guests.finder.pools, guests.pool)
 
     def is_forgotten() -> bool:
         try:

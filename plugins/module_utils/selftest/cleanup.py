@@ -10,7 +10,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import lock
@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, journal, mark
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups, others_restore
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
@@ -98,18 +98,27 @@ def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
     if guests.plan["ha"]:
         yield from return_nodes(guests)
     ioctx = guests.finder.pools[guests.pool]
-    runs = journal.read_runs(ioctx)
+    runs, guests.plan["backups"] = journal.read_runs(ioctx), False
     try:
         gone, images = remove_guests(guests), remove_images(guests, runs)
-        for run, left in runs.items():
-            code = forget_backups(guests, f"{run}-main") if left["backups"] else ""
-            if code:
-                text, remedy = (one.format(f"{run}-main") for one in STAYS[code])
-                yield record("cleanup", subject, WARNING, code, text, remedy=remedy)
-            if code != "store_locked":
-                journal.forget_run(ioctx, run)
+        # Those with backups stay in the journal until `remove_backups`.
+        for run in [run for run, left in runs.items() if not left["backups"]]:
+            journal.forget_run(ioctx, run)
+        guests.plan["backups"] = any(left["backups"] for left in runs.values())
+        guests.plan["release"] = guests.plan["backups"] and not others_restore(guests.finder.pools, guests.pool)
     except ResourceError as error:
         yield from_error("cleanup", subject, error, AGAIN)
         return
-    if runs or gone or not subject:
-        yield held("cleanup", subject, f"{len(gone)} guests and {len(images)} images removed")
+    if images or gone or not subject:
+        yield held("cleanup", subject, f"guests removed: {len(gone)}, images: {len(images)}")
+
+
+def remove_backups(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
+    """Remove the backups of the runs of which nothing else is left, once the nodes have released the repository."""
+    ioctx = guests.finder.pools[guests.pool]
+    for run in journal.read_runs(ioctx):
+        if code := forget_backups(f"{run}-main"):
+            text, remedy = (one.format(f"{run}-main") for one in STAYS[code])
+            yield record("cleanup", "backups", WARNING, code, text, remedy=remedy)
+        if code != "store_locked":
+            journal.forget_run(ioctx, run)

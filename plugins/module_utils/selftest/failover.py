@@ -116,7 +116,7 @@ def drain_node(guests: Guests, node: str) -> str:
         raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
     set_noout(node, "present")
     await_moves(begin)
-    return f"the guest and {sum(home == node for home in vms.values()) - 1} VMs moved"
+    return f"VMs moved beside the guest: {sum(home == node for home in vms.values()) - 1}"
 
 
 def check_drain(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
@@ -215,7 +215,7 @@ def undrain_node(guests: Guests, node: str) -> str:
         vms = set_availability(guests, node, "active")["vms"]
     if not osds_are_up:
         raise Fault("osds_down", f"OSDs of {node} stay down.", "See docs/handbook/maintenance/replace-disk.md.")
-    return f"OSDs up, {len(set(vms) - {guests.main})} VMs back"
+    return f"OSDs up, VMs back: {len(set(vms) - {guests.main})}"
 
 
 def return_nodes(guests: Guests) -> Iterator[Object]:

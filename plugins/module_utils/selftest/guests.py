@@ -199,9 +199,8 @@ class Guests:
         return self.agent(self.main)
 
     def copy_agent(self, name: str) -> Agent:
-        """Start a guest without networks whose disk is there already, if possible on this node; return its agent."""
-        nodes = self.plan["nodes"]
-        place = Place(name, self.finder.own if self.finder.own in nodes else nodes[0])
+        """Start a guest without networks whose disk is there already, and return its agent."""
+        place = Place(name, self.plan["nodes"][-1])
         self.prepare([place], disks=False)
         self.start([place])
         return self.agent(name)

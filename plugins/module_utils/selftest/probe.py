@@ -20,7 +20,9 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import mark
@@ -167,9 +169,20 @@ def guest_logs(folder: Path) -> Iterator[Path]:
             yield from folder.glob(f"{log.name}*")
 
 
-def tidy_node(*, keep_image: bool) -> bool:
+def release_repository() -> None:
+    """End the server for restores, whose lock would keep our backup in the repository. Its socket starts it again."""
+    # If this fails, so does the removal of the backup, which reports it.
+    with suppress(ResourceError):
+        run("systemctl", "stop", "cairn-restore.service")
+        # Only removes the locks of dead programs, which only their own node can tell.
+        Restic(read_settings()).run("unlock", seconds=FIRST_SECONDS)
+
+
+def tidy_node(*, keep_image: bool, release: bool) -> bool:
     """Remove what runs have left on this node; return whether there was something."""
     release_ports()
+    if release:
+        release_repository()
     logs = list(guest_logs(LOGS))
     for log in logs:
         log.unlink(missing_ok=True)
@@ -187,7 +200,7 @@ def run_probe(params: Object, check_mode: bool) -> Object:
         if params["step"] == "listen":
             return {"changed": False, "ports": hold_ports(params["address"])}
         if params["step"] == "tidy":
-            return {"changed": tidy_node(keep_image=params["keep_image"]), "tidy": True}
+            return {"changed": tidy_node(keep_image=params["keep_image"], release=params["release"]), "tidy": True}
         return {"changed": False, "found": probe_neighbors(params)}
     except OSError as error:
         raise ResourceError(f"{os.uname().nodename}: {error}.") from error

@@ -26,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     room,
     snapshots,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import clean_up
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import clean_up, remove_backups
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
@@ -67,6 +67,7 @@ STEPS: dict[str, tuple[Step, str]] = {
     "drain": (failover.check_drain, "drain"),
     "failover": (failover.check_failover, "failover"),
     "cleanup": (lambda guests, _earlier: clean_up(guests), "cleanup"),
+    "forget": (remove_backups, "cleanup"),
 }
 
 

@@ -99,7 +99,7 @@ def is_due(step: str, plan: Object) -> bool:
     """Whether a step has something to do, after all that earlier ones have noted in the plan."""
     if step in ("begin", "cleanup"):
         return step == "cleanup" or bool(plan["parts"])
-    needs = {"image": "room", "send_alert": "receivers", "await_alert": "alert"}
+    needs = {"image": "room", "send_alert": "receivers", "await_alert": "alert", "forget": "backups"}
     if step in needs:
         return bool(plan.get(needs[step]))
     return bool(plan.get("imported") and plan["nodes"]) and {"drain": "failover"}.get(step, step) in plan["parts"]

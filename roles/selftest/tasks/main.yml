@@ -48,6 +48,7 @@
   cairn.hci.selftest_probe:
     step: tidy
     keep_image: "{{ _selftest_keep_image }}"
+    release: "{{ _selftest_plan.release | default(false) }}"
   register: _selftest_tidied
   failed_when: false
   ignore_unreachable: true
@@ -57,6 +58,12 @@
     step: tidying
     state: "{{ _selftest_run.state }}"
     answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_tidied'))) }}"
+  register: _selftest_run
+  run_once: true
+
+- name: Remove the guest's backup
+  cairn.hci.selftest: {step: forget, state: "{{ _selftest_run.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_run
   run_once: true
 
