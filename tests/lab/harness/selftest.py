@@ -20,7 +20,7 @@ cibadmin --query --scope configuration
 cairn-backup forget
 """
 ON_NODES = """
-virsh list --all --name; ls /var/log/libvirt/qemu /etc/libvirt/qemu; ss -Hxl
+virsh list --all --name; ls /var/log/libvirt/qemu /etc/libvirt/qemu; ss -Hxl | grep cairn-selftest
 ovn-nbctl --timeout=5 list Logical_Switch_Port
 """
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.lab.harness.basics import wait
 from tests.lab.harness.selftest import left_behind, run_selftest
 
 pytestmark = pytest.mark.lab("selftest")
@@ -27,6 +28,7 @@ def plant(machines):
     yield run
     for name, repair in repairs:
         machines.run(name, repair)
+    wait(lambda: [] if machines.ask("node1", "timeout 30 ceph health") == "HEALTH_OK" else ["Ceph is unwell"], 600)
     assert left_behind(machines) == []
 
 
