@@ -15,8 +15,8 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
+import guest_images
 import host
-import images
 import network
 import plan as planning
 import snapshots
@@ -250,7 +250,7 @@ def act_on(lab: Lab, nodes: list[Machine], options: argparse.Namespace) -> None:
 def act(options: argparse.Namespace) -> int:
     """Run a command of the command line and return the exit status."""
     if options.verb == "guest-image":
-        print(*images.ensure(*images.named(read_settings(options.inventory))), sep="\n")
+        print(*guest_images.ensure(*guest_images.named(read_settings(options.inventory))), sep="\n")
         return 0
     lab = Lab(options.inventory)
     verb = options.verb

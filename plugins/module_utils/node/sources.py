@@ -105,8 +105,7 @@ def update(instead: Object | None) -> list[Object]:
         else:
             copy_lists(folder / "lists")
         command = ("timeout", str(PATIENCE), "apt-get", f"--config-file={folder}/apt.conf", "update")
-        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        with start(*command, **pipes) as process:
+        with start(*command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             text = process.communicate()[0]
     return failures(text, finished=process.returncode != TIME_UP) if process.returncode else []
 

@@ -13,8 +13,8 @@ import pytest
 from cairn.client import Cairn
 from container import MANAGER
 from guest_image import NAME_WITH_PACKAGES
+from guest_images import ensure
 from host import BUILD, read_variables, require, run, ssh_command
-from images import ensure
 from login import Manager
 
 from lab import Lab

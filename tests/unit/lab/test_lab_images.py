@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import images
+import guest_images
 import pytest
 
 TINY = {"tiny": {"path": "{{ inventory_dir }}/../../build/lab/guest-tiny.img"}}
@@ -19,4 +19,4 @@ DEBIAN = {"debian": {"path": "/build/lab/guest-debian-13.qcow2"}}
     ids=["tiny", "both", "none"],
 )
 def test_only_the_images_of_the_inventory_are_built(hosts, names):
-    assert images.named({"_meta": {"hostvars": dict(enumerate(hosts))}}) == names
+    assert guest_images.named({"_meta": {"hostvars": dict(enumerate(hosts))}}) == names
