@@ -52,6 +52,7 @@
       register: selftest_written
       # The table matters more.
       failed_when: false
+      ignore_unreachable: true
       when: not ansible_check_mode and only | default('') != 'cleanup'
 
     - name: Publish the results

@@ -501,7 +501,8 @@ verbs:
         type: node
         help: >-
           None by default. The node is drained, so your VMs on it migrate to the others and back. Then its BMC cuts its power under a test guest, to
-          measure the failover.
+          measure the failover. Its OSDs, monitor and storage VM lose power too: the disks of all VMs pause for some seconds, and data has one copy
+          less until the node is back.
       - {name: keep_image, title: Keep the guests' image for the next run, type: bool, default: false, help: It takes 25 MB on one node., advanced: true}
       - *lock
 

@@ -100,7 +100,8 @@ def last_error(journal: str, kind: str) -> str:
 
 def delivery_result(kind: str, wanted: int, since: Mapping[str, int], journal: str) -> Object:
     """Judge the requests to one kind of receiver since the alert was posted. Pure."""
-    if since["sent"] >= wanted:
+    # Receivers of a kind share their counters, and one that works also gets the end of the alert.
+    if since["sent"] >= wanted and not (wanted > 1 and since["failed"]):
         return held("alert", kind, "accepted by the mail server" if kind == "email" else f"accepted by {wanted}")
     if since["failed"]:
         cause = f"Alertmanager can't deliver by {kind}: {last_error(journal, kind)}."

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_
 from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import REFUSED, SILENT
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, failed, held, record
 
 AGENT = "fence_cairn_bmc"
 SECONDS = 120
@@ -88,6 +88,8 @@ def probe_bmc(node: str, declared: Object) -> Object:
     found = {"node": node, "address": login["address"], "applied": True, "differs": differs, "error": answer["error"]}
     if differs:
         found["declared_error"] = node_bmc.check(login | declared)["error"]
+    # Ansible masks the password in the words of the error, too, and it may well be "password".
+    found["refused"] = (found["error"] or found.get("declared_error")) == REFUSED
     # BMCs lock a user out after a few wrong passwords.
     if not answer["error"]:
         found["agent"] = run_agent(device, "status")
@@ -101,16 +103,22 @@ def same_server(one: str, other: str) -> bool:
     return first == second and len(set(first)) > 1
 
 
+def is_telling(identity: str) -> bool:
+    """Whether a UUID can identify a server. Placeholders repeat a few bytes. Pure."""
+    return len(set(re.findall("[0-9a-f]{2}", identity.lower()))) > 3
+
+
 def bmc_fault(asker: str, found: Object, servers: Mapping[str, str]) -> tuple[str, str, str] | None:
     """Return code, cause and remedy for what is wrong with a BMC. `servers` has the UUID of each node. Pure."""
     node = found["node"]
     what = f"The BMC of {node} ({found['address']})"
     if not found["applied"]:
         return "bmc_not_applied", f"{what} is in the inventory, but the cluster doesn't use it.", "Run site.yml."
+    error = REFUSED if found["refused"] else found["error"] or found.get("declared_error")
     if found["error"] and found["differs"] and not found["declared_error"]:
-        cause = f"{what} {found['error']} as {asker} has it, but accepts the inventory's login."
+        cause = f"{what} {error} as {asker} has it, but accepts the inventory's login."
         return "bmc_outdated", cause, "Run site.yml, which gives that to the nodes."
-    if error := found["error"] or found.get("declared_error"):
+    if error:
         cause = f"{what} {error}, asked by {asker}{'' if found['error'] else ' with the login of the inventory'}."
         code, remedy = next((one for words, one in REMEDIES.items() if error.startswith(words)), UNUSABLE)
         return code, cause, remedy.format(node=node, asker=asker)
@@ -126,5 +134,15 @@ def bmc_fault(asker: str, found: Object, servers: Mapping[str, str]) -> tuple[st
 
 def bmc_result(asker: str, found: Object, servers: Mapping[str, str]) -> Object:
     """Judge what `probe_bmc` has found. Pure."""
-    fault = bmc_fault(asker, found, servers)
-    return failed("bmc", found["node"], *fault) if fault else held("bmc", found["node"], f"asked by {asker}")
+    node = found["node"]
+    if fault := bmc_fault(asker, found, servers):
+        return failed("bmc", node, *fault)
+    told, own = "".join(found["system"].split()), servers.get(node, "")
+    if not (is_telling(told) and is_telling(own)):
+        return held("bmc", node, f"asked by {asker}; can't tell which server it controls")
+    if same_server(told, own):
+        return held("bmc", node, f"asked by {asker}")
+    # Only a warning, because some BMCs have a UUID of their own. It is enough to prevent the power cut.
+    cause = f"The BMC of {node} ({found['address']}) reports the server {told}, but {node} is {own}."
+    remedy = f"Make sure that ha_bmc names the BMC of {node}, or fencing would switch off another server."
+    return record("bmc", node, WARNING, "bmc_unproven", cause, remedy=remedy)

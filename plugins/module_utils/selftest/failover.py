@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from xml.etree.ElementTree import Element, SubElement
@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, dr
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
@@ -49,6 +50,8 @@ BAN = "cairn-selftest-ban"
 # If everything dies while the node is reserved for the guest, it takes VMs again after that long.
 BAN_LASTS = timedelta(minutes=30)
 DRAIN_SECONDS, FAILOVER_SECONDS, BOOT_SECONDS, OSD_SECONDS = 3600, 600, 1800, 300
+# A BMC may still switch a node off after the fence agent has given up.
+LATE_SECONDS = 120
 FENCING_REMEDY = "See 'crm_mon -1', 'stonith_admin --history \"*\"' and docs/handbook/setup/fencing.md."
 
 
@@ -149,6 +152,42 @@ def refuse_harm(guests: Guests, node: str) -> None:
         raise Fault("cut_refused", cause, "Run this again when the cluster is whole.")
 
 
+def is_online(node: str) -> bool:
+    """Whether Pacemaker has a node, and doesn't want it fenced."""
+    state = cli.nodes(cli.monitor()).get(node, {})
+    return bool(state.get("online")) and not state.get("unclean")
+
+
+def switch_off(node: str) -> None:
+    """Switch a node off and on again. If that fails, raise Fault, but only once it is clear what the BMC has done."""
+    device = fence_device(cli.query(), node)
+    # The agent powers the node on again by itself, unless it fails.
+    if not (why := run_agent(device, "off")):
+        return
+    if wait(lambda: not is_online(node), LATE_SECONDS, pause=1):
+        run_agent(device, "on")
+        cause = f"The BMC of {node} has switched it off, but too late for the fence agent."
+        raise Fault("bmc_slow", cause, f"Raise timeout in ha_bmc of {node}, and run site.yml.")
+    remedy = "Let the user in ha_bmc control the power; see docs/handbook/setup/fencing.md."
+    raise Fault("bmc_no_power", f"The BMC of {node} does not switch it off: {why}", remedy)
+
+
+def outlived(node: str) -> Fault:
+    """Return the fault of a guest that has not noticed the power cut. Pure."""
+    cause = f"The guest has outlived the power cut of {node}, so that BMC has switched off ANOTHER machine."
+    return Fault("bmc_swapped", cause, "Check that machine, correct ha_bmc of all nodes, and run site.yml.")
+
+
+def why_no_failover(agent: Agent, boot: str) -> Fault:
+    """Return the fault of a guest that no other node has started. `agent` and `boot` are from before the power cut."""
+    with suppress(ResourceError):
+        # A request to a node that is off would hang.
+        if is_online(agent.node) and agent.boot_id() == boot:
+            return outlived(agent.node)
+    cause = f"The guest runs on no other node {FAILOVER_SECONDS} s after the power cut."
+    return Fault("no_failover", cause, FENCING_REMEDY)
+
+
 def cut_power(guests: Guests, node: str) -> str:
     """Cut the power of a drained node under the guest, and return how long the guest was away."""
     name = guests.main
@@ -159,20 +198,16 @@ def cut_power(guests: Guests, node: str) -> str:
         boot, records = agent.boot_id(), agent.records()
         refuse_harm(guests, node)
         begin = time.monotonic()
-        # The agent powers the node on again by itself.
-        if why := run_agent(fence_device(cli.query(), node), "off"):
-            remedy = "Let the user in ha_bmc control the power; see docs/handbook/setup/fencing.md."
-            raise Fault("bmc_no_power", f"The BMC of {node} does not switch it off: {why}", remedy)
+        switch_off(node)
         if not wait(lambda: place_now(name) not in (None, node, "stopped"), FAILOVER_SECONDS, pause=0.5):
-            cause = f"The guest runs on no other node {FAILOVER_SECONDS} s after the power cut."
-            raise Fault("no_failover", cause, FENCING_REMEDY)
+            raise why_no_failover(agent, boot)
         started = time.monotonic() - begin
     finally:
         change_cib(gone=[BAN], standby={node: "on"})
     agent = guests.agent(name)
     booted = time.monotonic() - begin
     if agent.boot_id() == boot:
-        raise Fault("bmc_swapped", f"The guest has outlived the power cut of {node}.", "Correct ha_bmc of all nodes.")
+        raise outlived(node)
     return f"runs on {agent.node} after {started:.1f} s, answers after {booted:.0f} s, {agent.expect(records)}"
 
 
@@ -192,16 +227,12 @@ def undrain_node(guests: Guests, node: str) -> str:
     """Wait for a node, and do what undrain.yml does."""
     by_hand = f"playbooks/undrain.yml -e node={node}"
 
-    def is_online() -> bool:
-        state = cli.nodes(cli.monitor()).get(node, {})
-        return bool(state.get("online")) and not state.get("unclean")
-
     def has_osds() -> bool:
         cluster = guests.finder.cluster
         osds = [] if cluster.external else osd_map.read(cluster).values()
         return all(osd["up"] for osd in osds if osd["host"] == node and osd["in"])
 
-    if not wait(is_online, BOOT_SECONDS, pause=2):
+    if not wait(partial(is_online, node), BOOT_SECONDS, pause=2):
         change_cib(gone=[BAN, OURS], standby={node: "on"})
         cause = f"{node} is not back within {BOOT_SECONDS // 60} minutes, and stays drained."
         raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
@@ -223,6 +254,8 @@ def return_nodes(guests: Guests) -> Iterator[Object]:
     cib = cli.query()
     drained = [node for _identity, _vm, node in moves.pulls(cib, OURS)]
     for node in drained:
-        yield timed("undrain", partial(undrain_node, guests, node), node)
+        found = timed("undrain", partial(undrain_node, guests, node), node)
+        # The mark of our drain goes with the guest, so no later run would return the node.
+        yield found | {"remedy": f"Run playbooks/undrain.yml -e node={node}."} if found["code"] == "error" else found
     if not drained and moves.pulls(cib, BAN):
         change_cib(gone=[BAN])

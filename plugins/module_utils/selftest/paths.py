@@ -121,6 +121,13 @@ def network_results(network: Object, small: Mapping[Path, bool], large: Mapping[
     return found or [held("networks", name, f"{size} bytes on {len(small)} paths")]
 
 
+def dark_links(links: list[Object]) -> list[str]:
+    """Name the links of one node that have no carrier, except for spare ports: a bond works with one."""
+    has_cable = any(link["kind"] == "ether" and link["carrier"] for link in links)
+    harmless = ("bridge", "ether") if has_cable else ("bridge",)
+    return [link["name"] for link in links if link["kind"] not in harmless and not link["carrier"]]
+
+
 def why_cut_off(network: Object, place: Break) -> tuple[str, str]:
     """Return what the nodes know about a network that carries nothing, and the remedy."""
     links = named_links(network["links"], place.nodes)
@@ -128,7 +135,7 @@ def why_cut_off(network: Object, place: Break) -> tuple[str, str]:
         return "", f"Allow UDP {network['tunnel']} in the storage network, and run playbooks/verify.yml."
     if lone := [node for node in place.nodes if len(network["links"][node]) < 2]:
         return f": its bridge on {', '.join(lone)} has no port", "Run site.yml, which connects it."
-    if dark := [name for name, link in links if link["kind"] != "bridge" and not link["carrier"]]:
+    if dark := [f"{name} of {node}" for node in place.nodes for name in dark_links(network["links"][node])]:
         return f": {', '.join(dark)} has no link", "Check the cable and the switch port, and run site.yml."
     carries = f"carries VLAN {network['vlan']}" if network["vlan"] else "is in the same VLAN as the others"
     return "", f"Check that the switch port behind {outermost(links)} {carries}, and allows several MAC addresses."

@@ -50,7 +50,8 @@ def why_untried(network: Object, bridges: Sequence[Object], *, used: bool) -> st
     """Return why guests should not be expected to reach each other in a network. `bridges` are its declarations."""
     if len(network["nodes"]) < 2:
         return "Fewer than two nodes have it."
-    if bridges and not any(bridge.get("ports") for bridge in bridges):
+    connected = network["tunnel"] or any(len(own) > 1 for own in network["links"].values())
+    if not (any(bridge.get("ports") for bridge in bridges) if bridges else connected):
         return "Its bridge has no ports, so it ends at each node."
     if not used and bridges and all(one.get("vlan_aware") and one.get("addresses") == [] for one in bridges):
         return "It is a trunk in which no VM is without a VLAN."

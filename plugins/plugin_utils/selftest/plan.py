@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skip_part,
     skipped,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, known
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, is_remote, known
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.networks import guest_networks, storage_network
 
 CLEANUP = "cleanup"
@@ -60,6 +60,7 @@ def why_no_cut(node: Machine, controller: str, speakers: Sequence[str]) -> str:
         ),
         "has no ha_bmc": not node.get("ha_bmc"),
         "is a witness, which runs no guest": node.get("ha_witness"),
+        "is a remote node, whose BMC is not checked": is_remote(node),
         "does not answer": not node.facts,
         "runs this playbook": node.name.partition(".")[0] == controller.partition(".")[0],
         "is the only node that can speak for the cluster": not set(speakers) - {node.name},
@@ -113,9 +114,19 @@ def silent_nodes(inventory: Inventory) -> Iterator[Object]:
 
 def bmc_askers(inventory: Inventory) -> dict[str, str]:
     """Return whose BMC each node asks: that of the next one. Several at once could use up its sessions."""
-    ring = [name for name, node in inventory.nodes.items() if node.facts]
+    # Remote nodes fence nobody, so they have no passwords of BMCs.
+    ring = [name for name, node in inventory.nodes.items() if node.facts and not is_remote(node)]
     pairs = zip(ring, [*ring[1:], *ring[:1]], strict=True)
     return {asker: name for asker, name in pairs if asker != name and inventory.nodes[name].get("ha_bmc")}
+
+
+def unasked_bmcs(inventory: Inventory) -> Iterator[Object]:
+    """Yield a result for each node whose BMC is not checked."""
+    for name, node in inventory.nodes.items():
+        if not node.get("ha_bmc"):
+            yield skipped("bmc", name, "no_bmc", "It has no ha_bmc.")
+        elif is_remote(node):
+            yield skipped("bmc", name, "remote_node", "The BMCs of remote nodes are not checked.")
 
 
 def address_of(node: Machine, purpose: str) -> str:
@@ -159,8 +170,7 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     results = [*silent_nodes(inventory)] if chosen else []
     results += [one for part in chosen if part in cannot for one in skip_part(part, *cannot[part])]
     results += of_networks if "networks" in parts else []
-    without = [name for name, node in inventory.nodes.items() if "bmc" in parts and not node.get("ha_bmc")]
-    results += [skipped("bmc", name, "no_bmc", "It has no ha_bmc.") for name in without]
+    results += [*unasked_bmcs(inventory)] if "bmc" in parts else []
     plan = {
         "run": run,
         "parts": parts,

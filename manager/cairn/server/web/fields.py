@@ -58,7 +58,7 @@ LABELS = {
 SIZES = {"vm_memory", "vm_memory_max", "size", "bandwidth"}
 UNITS = ("MiB", "GiB", "TiB")
 # Settings for which an empty text means none, and what that is called.
-NONE = {"vm_image": "None: an empty disk", "vm_node": "None", "vm_cdroms": "None"}
+NONE = {"vm_image": "None: an empty disk", "vm_node": "None", "vm_cdroms": "None", "cut_power": "None"}
 MARKUP = re.compile(r"[A-Z]\(([^)]*)\)")
 
 

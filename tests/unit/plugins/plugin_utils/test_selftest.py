@@ -65,6 +65,26 @@ def test_what_is_known_before_a_guest_starts(running, change, check, code):
     assert planned(running)[1][check] == code
 
 
+def test_a_remote_node_asks_no_bmc_and_keeps_its_power(running):
+    running.facts["node3"]["ha"]["services"] = ["pacemaker_remote.service"]
+    plan, known = planned(running)
+    assert [own["bmc"] for own in plan["probes"].values()] == ["node2", "node1", None]
+    assert known["bmc", "node3"] == "remote_node"
+    (sentence,) = refusals(Request([], "node3"), running.inventory(), NODES)
+    assert "node3 is a remote node" in sentence
+
+
+@pytest.mark.parametrize(("ports", "tried"), [([], False), ([link("eno3", "ether", "own")], True)])
+def test_a_bridge_that_is_not_declared_is_only_tried_with_a_port(running, ports, tried):
+    running.vms["vm_nics"] = [{"network": "own"}]
+    for name in NODES:
+        running.facts[name]["bridges"].append("own")
+        running.facts[name]["interfaces"] += [link("own", "bridge"), *ports]
+    plan, known = planned(running)
+    assert ("own" in [one["name"] for one in plan["networks"]]) == tried
+    assert known.get(("networks", "own")) == (None if tried else "not_shared")
+
+
 def test_a_trunk_is_tried_in_the_vlans_of_its_vms(running):
     trunk = {"lan": {"ports": ["eno1"], "vlan_aware": True, "addresses": []}}
     both(put("nodes", "network_bridges", trunk), put("vms", "vm_nics", [{"network": "lan", "vlan": 30}]))(running)

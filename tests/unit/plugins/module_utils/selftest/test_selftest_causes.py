@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible.module_utils.common.parameters import remove_values
 from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import REFUSED
-from ansible_collections.cairn.hci.plugins.module_utils.selftest import alert
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import alert, bmc
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import write_fault
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import bmc_result
 
@@ -12,6 +13,7 @@ A, B = "4c4c4544-0031-3210-8033-b4c04f333435", "4c4c4544-0039-3810-8037-b6c04f35
 # That of A as ipmitool prints it, with the first three fields reversed.
 RAW_A = " 44 45 4c 4c 31 00 10 32 80 33 b4 c0 4f 33 34 35\n"
 FINE = {"node": "b", "address": "192.0.2.9", "applied": True, "differs": False, "error": None, "agent": "", "system": B}
+FINE |= {"refused": False}
 RETRY = "Save(<lock/1a2b>) returned error, retrying after 1.2s: "
 
 
@@ -19,7 +21,9 @@ RETRY = "Save(<lock/1a2b>) returned error, retrying after 1.2s: "
     ("found", "code", "words"),
     [
         ({}, "ok", "asked by a"),
-        ({"system": ""}, "ok", "asked by a"),
+        ({"system": ""}, "ok", "can't tell which server"),
+        ({"system": " 00" * 14 + " 18 57\n"}, "ok", "can't tell which server"),
+        ({"system": B.replace("39", "77")}, "bmc_unproven", f"but b is {B}"),
         ({"applied": False}, "bmc_not_applied", "the cluster doesn't use it"),
         ({"error": REFUSED}, "bmc_password", "The BMC of b (192.0.2.9) rejects the user or password, asked by a."),
         ({"differs": True, "declared_error": REFUSED}, "bmc_password", "with the login of the inventory"),
@@ -34,6 +38,22 @@ def test_a_bmc(found, code, words):
     result = bmc_result("a", FINE | found, {"a": A, "b": B, "c": ""})
     assert result["code"] == code
     assert words in result["text"]
+
+
+@pytest.mark.parametrize("servers", [{}, {"b": ""}, {"b": "ffffffff-ffff-ffff-ffff-ffffffffffff"}])
+def test_the_bmc_of_a_node_without_a_uuid_holds(servers):
+    assert bmc_result("a", FINE, servers)["state"] == "held"
+
+
+def test_a_masked_password_does_not_hide_the_cause(monkeypatch):
+    login = {"address": "192.0.2.9", "user": "admin", "password": "password"}
+    monkeypatch.setattr(bmc.cli, "query", lambda: None)
+    monkeypatch.setattr(bmc, "fence_device", lambda _cib, node: {"plug": node})
+    monkeypatch.setattr(bmc, "login_of", lambda _device: login)
+    monkeypatch.setattr(bmc.node_bmc, "check", lambda _login: {"error": REFUSED})
+    result = bmc_result("a", remove_values(bmc.probe_bmc("b", login), {"password"}), {})
+    assert result["code"] == "bmc_password"
+    assert result["text"] == "The BMC of b (192.0.2.9) rejects the user or password, asked by a."
 
 
 def test_servers_with_the_same_uuid_are_not_swapped():
@@ -68,7 +88,7 @@ alertmanager_notification_requests_total{integration="email"} 5
 
 
 @pytest.mark.parametrize(
-    ("sent", "failed", "code"), [(2, 0, "ok"), (2, 3, "ok"), (1, 6, "alert_refused"), (1, 0, "alert_unsent")]
+    ("sent", "failed", "code"), [(2, 0, "ok"), (2, 3, "alert_refused"), (1, 6, "alert_refused"), (1, 0, "alert_unsent")]
 )
 def test_all_webhooks_must_accept_the_alert(sent, failed, code):
     journal = r'level=WARN integration=webhook[1] err="Post \"https://chat/hooks/S3cret\": connection refused"'
@@ -76,3 +96,7 @@ def test_all_webhooks_must_accept_the_alert(sent, failed, code):
     assert result["code"] == code
     assert ("connection refused" in result["text"]) == (code == "alert_refused")
     assert "S3cret" not in result["text"]
+
+
+def test_a_single_receiver_may_accept_a_repetition():
+    assert alert.delivery_result("webhook", 1, {"sent": 1, "failed": 3}, "")["code"] == "ok"

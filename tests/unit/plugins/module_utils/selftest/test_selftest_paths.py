@@ -91,6 +91,15 @@ def test_a_network_that_carries_nothing_is_one_failure(given, words):
     assert words in f"{found['text']} {found['remedy']}"
 
 
+@pytest.mark.parametrize(
+    ("carriers", "dark"),
+    [((True, True, False), []), ((False, True, False), ["bond0"]), ((False,) * 3, ["bond0", "eno1", "eno2"])],
+)
+def test_the_spare_port_of_a_bond_is_no_cause(carriers, dark):
+    links = zip(("bond0", "eno1", "eno2"), ("bond", "ether", "ether"), carriers, strict=True)
+    assert paths.dark_links([{"name": name, "kind": kind, "carrier": up} for name, kind, up in links]) == dark
+
+
 @pytest.mark.parametrize("limit", [0, 100, 1400, 8999, 9000])
 def test_the_largest_packet_is_found(limit):
     assert probe.largest_packet(lambda size: size <= limit, 9000) == limit

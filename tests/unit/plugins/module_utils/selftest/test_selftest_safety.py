@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import new_uuid
-from ansible_collections.cairn.hci.plugins.module_utils.selftest import mark, probe
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import failover, mark, probe
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import own_images
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import obstacle
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import undefine
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import tour
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, Fault, failed, held, record
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.room import why_no_guest
 
 RUN = "selftest-0a1b2c3d"
@@ -77,6 +80,7 @@ def test_a_guest_needs_room(state, left, words):
         ("ac", PASSED, False),
         ("abc", PASSED[:1], False),
         ("abc", PASSED[1:], False),
+        ("abc", [record("bmc", "b", WARNING, "bmc_unproven", ""), *PASSED[1:]], False),
         *(
             ("abc", [*PASSED, failed(check, "c", "", "", "")], False)
             for check in ("cluster", "bmc", "ports", "networks")
@@ -90,3 +94,37 @@ def test_no_vm_is_moved_after_a_failure_that_could_harm_it(nodes, earlier, allow
 @pytest.mark.parametrize(("home", "stops"), [("a", "bca"), ("c", "abc"), ("x", "abc")])
 def test_each_node_receives_the_guest(home, stops):
     assert tour(list("abc"), home) == list(stops)
+
+
+@pytest.mark.parametrize(
+    ("online", "code", "actions"),
+    [([True, True, False], "bmc_slow", ["off", "on"]), ([True] * 3, "bmc_no_power", ["off"])],
+)
+def test_a_node_that_goes_off_late_is_awaited_and_switched_on(monkeypatch, online, code, actions):
+    asked, states = [], iter(online)
+    monkeypatch.setattr(failover.cli, "query", lambda: None)
+    monkeypatch.setattr(failover, "fence_device", lambda _cib, node: {"plug": node})
+    monkeypatch.setattr(failover, "run_agent", lambda _device, action: asked.append(action) or "exit status 1")
+    monkeypatch.setattr(failover, "is_online", lambda _node: next(states))
+    monkeypatch.setattr(failover, "wait", lambda holds, _seconds, pause: any(holds() for _look in online))
+    with pytest.raises(Fault) as caught:
+        failover.switch_off("b")
+    assert (caught.value.code, asked) == (code, actions)
+
+
+@pytest.mark.parametrize(
+    ("online", "boot", "code"), [(True, "1", "bmc_swapped"), (True, "2", "no_failover"), (False, "1", "no_failover")]
+)
+def test_a_guest_that_runs_on_shows_that_another_machine_was_cut(monkeypatch, online, boot, code):
+    monkeypatch.setattr(failover, "is_online", lambda _node: online)
+    assert failover.why_no_failover(SimpleNamespace(node="b", boot_id=lambda: boot), "1").code == code
+
+
+def test_a_node_that_stays_drained_is_named_with_its_remedy(monkeypatch):
+    def undrain(_guests, _node):
+        raise ResourceError("The CIB does not answer.")
+
+    monkeypatch.setattr(failover.cli, "query", lambda: None)
+    monkeypatch.setattr(failover.moves, "pulls", lambda _cib, identity: [(identity, MAIN, "b")])
+    monkeypatch.setattr(failover, "undrain_node", undrain)
+    assert [one["remedy"] for one in failover.return_nodes(None)] == ["Run playbooks/undrain.yml -e node=b."]
