@@ -32,6 +32,8 @@ DATA_AT, SIZE = 48 * MIB, 256 * MIB
 SECOND_PARTITION, LINUX = 462, 0x83
 KERNEL_OPTIONS = (
     "console=ttyS0,115200 quiet loglevel=3 panic=1 memhp_default_state=online "
+    # With slots for more memory, Linux would set 64 MiB aside for DMA, and run out of the rest.
+    "swiotlb=noforce "
     # The rest saves time under emulation.
     "mitigations=off nokaslr norandmaps no5lvl nowatchdog no_timer_check rcupdate.rcu_expedited=1 cryptomgr.notests "
     "audit=0 lsm=capability init_on_alloc=0 noreplace-smp rodata=off 8250.nr_uarts=1 i8042.noaux clearcpuid=erms,fsrm"
