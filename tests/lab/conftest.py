@@ -60,7 +60,11 @@ def pytest_runtest_makereport(item, call):
         if item.get_closest_marker("story") or (call.when == "setup" and labs.user is None):
             item.config.stash[BROKEN].setdefault(item.path, item.name)
         labs.user = None
-        labs.lab.save_journals(ROOT / "build/journals" / re.sub(r"\W+", "-", item.name))
+        folder = item.config.rootpath / "build/journals" / re.sub(r"\W+", "-", item.name)
+        folder.mkdir(parents=True, exist_ok=True)
+        # pytest only shows it at the end of the suite.
+        (folder / f"{call.when}.txt").write_text(f"{report.longreprtext}\n{report.capstdout}")
+        labs.lab.save_journals(folder)
     if call.when == "teardown":
         for name, value in item.user_properties:
             record(name, value)

@@ -38,6 +38,7 @@ def test_it_shuts_down_when_asked_and_its_records_go_on(lab, mode, record_proper
     record_property("shutdown and boot", f"{time.monotonic() - start:.1f} s")
 
     assert "recovery complete" not in machines.run(VM, "dmesg"), "/data was not unmounted"
+    assert int(machines.run(VM, "grep MemAvailable /proc/meminfo").split()[1]) > 16 * 1024
     after = records(machines, records(machines)["last"])
     assert after["whole"]
     assert after["run"] != before["run"]

@@ -102,7 +102,6 @@ class Lab:
 
     def save_journals(self, folder: Path) -> None:
         """Save the journals of the nodes that answer."""
-        folder.mkdir(parents=True, exist_ok=True)
         machines = Machines(self.inventory)
         for node in machines.nodes:
             with (folder / f"{node}.log").open("wb") as file:
