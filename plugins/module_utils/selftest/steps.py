@@ -11,7 +11,6 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeAlias
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
@@ -31,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import C
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
 
-Step: TypeAlias = "Callable[[Guests, Sequence[Object]], Iterator[Object]]"
+Step = Callable[[Guests, Sequence[Object]], Iterator[Object]]
 # The module of an interrupted run goes on until its step ends.
 LOCK_SECONDS = 900
 

@@ -22,6 +22,12 @@ def test_a_node_is_drained_and_gets_its_vms_back(lab, site, play, record_propert
         assert len(set(machines.where().values())) > 1
 
     record_property("migrate, drain, undrain and balance", site.undisturbed(drain_and_return))
+    # At the full rate, they would take a third of a core from the later tests.
+    site.cluster.install_witness(period=2)
+
+
+def test_the_status_has_the_nodes_and_the_vms(play):
+    assert {"alpha", "beta", "gamma", "web1", "web2", "db1"} <= set(play("status").split())
 
 
 def test_a_report_has_the_vms_and_the_pool(play):

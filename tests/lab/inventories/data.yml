@@ -1,6 +1,6 @@
 # The cluster whose data the tests lose and bring back. Those that need Debian in a guest add one.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: data
     lab_environment: {LAB_SSH_TIMEOUT: 20}

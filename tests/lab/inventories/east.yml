@@ -1,6 +1,6 @@
 # One of two clusters on one server each. The other one is west.yml.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: east
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

@@ -1,6 +1,6 @@
 # The lab of test-faults. The passwords must occur nowhere else, because a test searches for them.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: faults
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

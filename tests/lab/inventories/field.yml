@@ -1,6 +1,6 @@
 # The lab of test-field. Its manager has secrets, too. The passwords must occur nowhere else, because tests search for them.
 lab:
-  children: {nodes: , vms: , manager: }
+  children: {nodes: {}, vms: {}, manager: {}}
   vars:
     lab_name: field
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

@@ -1,6 +1,6 @@
 # Three nodes with isolated networks. Stand-ins take the places of the VMs, which are off.
 lab:
-  children: {nodes: , vms: }
+  children: {nodes: {}, vms: {}}
   vars:
     lab_name: networks
     # Like Debian's own image.
