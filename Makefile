@@ -13,7 +13,7 @@ RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
-SUITES := $(addprefix test-,faults field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
+SUITES := $(addprefix test-,evening faults field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
   manager brought bootstrap installer fourth release night services rooms second-year)
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
@@ -29,7 +29,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything ci-verbs ci-faults ci-evening nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything ci-verbs ci-faults nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -71,7 +71,7 @@ test: venv $(CONSOLE)/.stamp ## run everything that CI runs
 everything:
 	$(MAKE) --jobs=2 --output-sync=target ci-verbs lint types units galaxy sanity console site
 	$(MAKE) ci-faults
-	$(MAKE) --jobs=2 --output-sync=target ci-evening last-release
+	$(MAKE) last-release
 
 # antsibull-docs would spend minutes on the collections of the package "ansible", which our plugins don't refer to.
 lint: venv ## run ruff and ansible-lint, and check the documentation
@@ -154,29 +154,26 @@ sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
 molecule: venv $(TOOLS) ## install a cluster on a separate lab, check idempotence, and test it
-	$(MAKE) --jobs=1 ci-verbs ci-faults ci-evening
+	$(MAKE) --jobs=1 ci-verbs ci-faults
 
-# The parts share one lab, which Molecule builds and the evening ends. It stays if a part fails.
+# The parts share one lab, which Molecule builds. It stays if a part fails.
 CI_FAULTS := tests/lab/ci/test_faults.py
-CI_EVENING := tests/lab/ci/test_first_evening.py
 ci-verbs: venv
 	rm -rf build/lab-default
 	molecule destroy
 	$(LIMITED) molecule test --destroy=never
-	$(LAB_TESTS) --as-is --exitfirst tests/lab/ci --ignore=$(CI_FAULTS) --ignore=$(CI_EVENING)
+	$(LAB_TESTS) --as-is --exitfirst tests/lab/ci --ignore=$(CI_FAULTS)
 
 ci-faults: venv
 	$(LAB_TESTS) --as-is --exitfirst $(CI_FAULTS)
-
-ci-evening: venv
-	$(LAB_TESTS) --as-is --exitfirst $(CI_EVENING)
-	$(LAB) down -i build/lab-default/hosts-now
+	$(LAB) down -i molecule/default/hosts
 
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
 	$(LAB_TESTS) tests/lab/release --only 341
 
 ##### Suites on a lab: test-NAME is the folder tests/lab/NAME. ONLY selects tests by name or number. A lab stays if its last test fails.
 
+test-evening: venv ## follow the handbook's first evening word for word
 test-faults: venv ## inject every fault into a lab
 test-field: venv ## test changed networks, hanging daemons, expired certificates and leaked secrets
 test-selftest: venv ## test that selftest.yml finds planted faults and leaves nothing behind

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import re
 from pathlib import Path
 
 import pytest
@@ -36,11 +35,8 @@ def played(source: str) -> set[str]:
 
 
 def played_in(folder: str) -> set[str]:
-    """Return the playbooks that the tests of a folder run, with those of the page that one of them follows."""
-    page = (ROOT / "docs/handbook/first-evening.md").read_text()
-    commands = re.findall(r"^    ansible-playbook playbooks/(\S+)\.yml(.*)", page, re.MULTILINE)
-    followed = {name_of(playbook, "over=" in words) for playbook, words in commands}
-    return followed.union(*(played(path.read_text()) for path in (ROOT / folder).rglob("*.py")))
+    """Return the playbooks that the tests of a folder run."""
+    return set().union(*(played(path.read_text()) for path in (ROOT / folder).rglob("*.py")))
 
 
 @pytest.mark.parametrize(
@@ -61,5 +57,5 @@ def test_every_verb_has_a_lab_test():
 
 
 def test_ci_runs_25_verbs():
-    found = played_in("tests/lab/ci")
+    found = played_in("tests/lab/ci") | played((ROOT / "tests/lab/harness/selftest.py").read_text())
     assert len([verb for verb in VERBS if wanted(verb) in found]) >= 25
