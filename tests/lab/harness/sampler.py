@@ -22,8 +22,9 @@ PERIOD_SECONDS = 0.05
 RAN_NANOSECONDS = 500_000
 # A virtual CPU needs 2 ms to start, before a migration has handed it the guest, and the other QEMU still runs it then.
 START_NANOSECONDS = 10_000_000
-# A process that hasn't become a QEMU (by execve) after this time never will.
-YOUNG_SECONDS = 2.0
+# A process that hasn't become a QEMU (by execve) after so many looks never will.
+# Seconds won't do, because they can pass without a look on a busy machine.
+YOUNG_LOOKS = 40
 # Samples in which a migration shows the old process beside the new: one at the hand-over, and on a busy machine two
 # more, because the old process's virtual CPU works for another 15 ms when the process ends.
 HAND_OVER = 3
@@ -74,7 +75,7 @@ class Sampler:
         self.late = 0.0
         self.qemus: dict[int, Qemu] = {}
         self._place = re.compile(rf"/cairn-lab/{lab_id}/([^/\n]+)/")
-        self._others: dict[int, float] = {}
+        self._looks: dict[int, int] = {}
         self._closed = threading.Event()
         threading.Thread(target=self._look, daemon=True).start()
 
@@ -91,7 +92,7 @@ class Sampler:
         self._closed.set()
 
     def _sample(self, now: float) -> None:
-        self._find(now)
+        self._find()
         nodes: dict[str, set[str]] = {guest: set() for guest in self.seen}
         running: dict[str, set[str]] = {guest: set() for guest in self.seen}
         # Check the youngest process first. Otherwise, if a migration completes between the two checks, the old process
@@ -113,22 +114,23 @@ class Sampler:
             else:
                 self.seen[guest].append(sighting)
 
-    def _find(self, now: float) -> None:
+    def _find(self) -> None:
         """Find new QEMU processes."""
         alive = {int(name) for name in os.listdir("/proc") if name.isdigit()}
         for pid in alive - self.qemus.keys():
-            if now - self._others.setdefault(pid, now) > YOUNG_SECONDS:
+            self._looks[pid] = self._looks.get(pid, 0) + 1
+            if self._looks[pid] > YOUNG_LOOKS:
                 continue
             with suppress(OSError):
                 line = Path(f"/proc/{pid}/cmdline").read_bytes()
                 if b"libvirtd" in line.partition(b"\0")[0]:
                     # Its child becomes QEMU only when all is prepared, which takes many seconds on a busy machine.
-                    self._others[pid] = now
+                    self._looks[pid] = 0
                 guest = re.search(rb"qemu-system-.*?\0-name\0guest=([^,\0]+)", line, re.DOTALL)
                 node = self._place.search(Path(f"/proc/{pid}/cgroup").read_text())
                 if guest and node:
                     self.qemus[pid] = Qemu(pid, guest[1].decode(), node[1])
-        self._others = {pid: since for pid, since in self._others.items() if pid in alive}
+        self._looks = {pid: looks for pid, looks in self._looks.items() if pid in alive}
 
     def nodes(self, guest: str) -> frozenset[str]:
         """Return the nodes on which a guest has a process."""

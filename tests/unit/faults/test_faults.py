@@ -11,7 +11,7 @@ import pytest
 from tests.lab.harness import witness
 from tests.lab.harness.acks import Ack, Acks, lost
 from tests.lab.harness.locks import Owner, returned
-from tests.lab.harness.sampler import Qemu, Sampler, Sighting, first_elsewhere, ran_twice
+from tests.lab.harness.sampler import YOUNG_LOOKS, Qemu, Sampler, Sighting, first_elsewhere, ran_twice
 from tests.lab.harness.scenarios import SCENARIOS
 from tests.lab.harness.witness import Record
 
@@ -135,9 +135,9 @@ def test_a_guest_that_libvirt_prepares_for_long_is_seen(monkeypatch: pytest.Monk
         assert child.stdin
         assert child.stdout
         child.stdout.readline()
-        for second in range(10):
-            sampler._find(second)
+        for _look in range(2 * YOUNG_LOOKS):
+            sampler._find()
         child.stdin.write(b"\n")
         child.stdout.readline()
-        sampler._find(10)
+        sampler._find()
         assert sampler.pids("late") == [child.pid]

@@ -19,11 +19,11 @@ def test_site_is_short_and_has_nothing_but_groups_and_roles() -> None:
     assert keys == {"name", "hosts", "gather_facts", "any_errors_fatal", "roles", "ansible.builtin.import_playbook"}
 
 
-def test_site_runs_every_role() -> None:
+def test_site_runs_every_role_but_the_self_test() -> None:
     preflight = PLAYBOOKS.parent / "roles/preflight/tasks/main.yml"  # It runs the role cairn.
     text = "".join(path.read_text() for path in (SITE, preflight, *PLAYBOOKS.glob("steps/*.yml")))
     roles = sorted(path.parent.name for path in PLAYBOOKS.parent.glob("roles/*/tasks"))
-    assert [role for role in roles if f"cairn.hci.{role}" not in text] == []
+    assert [role for role in roles if f"cairn.hci.{role}" not in text] == ["selftest"]
 
 
 def test_no_folder_hides_a_playbook() -> None:
