@@ -10,7 +10,8 @@ import pytest
 from tests.unit.programs import ansible
 
 ROOT = Path(__file__).resolve().parents[3]
-ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.name not in ("cairn", "installer", "preflight"))
+WITHOUT_PLAN = ("cairn", "installer", "preflight", "selftest")
+ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.name not in WITHOUT_PLAN)
 
 
 @pytest.fixture(scope="module")
