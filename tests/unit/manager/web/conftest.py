@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -58,6 +59,8 @@ class Desk:
         inventory = demo_inventory(folder / "home", self._write(folder, shared))
         inventory.reader = reader
         (inventory.settings.waiting / "192.0.2.14").write_text(KEY)
+        # It keeps waiting, however slow this machine is.
+        os.utime(inventory.settings.waiting / "192.0.2.14", (0, 1 << 32))
         self.cluster, self.runs = DemoCluster(), DemoRuns(Catalogue(inventory.settings))
         self.parts = assemble(inventory, self.runs, self.cluster)
         self.cluster.now.vms = []
