@@ -110,7 +110,7 @@ class ContainerDriver(Driver):
             path.mkdir(exist_ok=True)
         host.run("mount", "-o", "loop,noatime", directory / "system.img", system)
         # A volatile overlay leaves a mark there, and refuses to be mounted again.
-        shutil.rmtree(system / "work", ignore_errors=True)
+        host.remove(system / "work")
         for name in ("upper", "work"):
             (system / name).mkdir(exist_ok=True)
         layers = f"lowerdir={(directory / 'lower').read_text()},upperdir={system}/upper,workdir={system}/work,volatile"

@@ -61,6 +61,12 @@ def spawn(command: Sequence[str | Path], cgroup: Path, log: Path) -> subprocess.
     return process
 
 
+def remove(folder: Path) -> None:
+    """Remove a folder, if it exists."""
+    if folder.exists():
+        shutil.rmtree(folder)
+
+
 def say(text: str) -> None:
     """Print a progress message."""
     print(f"lab: {text}", file=sys.stderr, flush=True)

@@ -6,7 +6,6 @@ import argparse
 import ipaddress
 import json
 import os
-import shutil
 import subprocess
 import sys
 import time
@@ -270,7 +269,7 @@ def act(options: argparse.Namespace) -> int:
         else:
             act_on(lab, lab.select(options.node), options)
         if verb == "down" and not options.keep_snapshots:
-            shutil.rmtree(lab.snapshots, ignore_errors=True)
+            host.remove(lab.snapshots)
     return 0
 
 

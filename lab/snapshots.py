@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -33,8 +32,8 @@ def copy(source: Path, target: Path) -> None:
 def save(directories: Sequence[Path], target: Path) -> None:
     """Make a snapshot of machines. It replaces one of the same name only when it is complete."""
     partial = target.with_suffix(".partial")
-    shutil.rmtree(partial, ignore_errors=True)
+    host.remove(partial)
     for directory in directories:
         copy(directory, partial / directory.name)
-    shutil.rmtree(target, ignore_errors=True)
+    host.remove(target)
     partial.rename(target)

@@ -129,7 +129,6 @@ def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(si
 
 @pytest.mark.number(56)
 def test_an_exported_vm_is_imported_and_takes_the_place_of_the_original(site, debian, cluster, play, record_property):
-    """Its disks arrive on SATA, for which the tiny guest has no driver."""
     Repository(site)
     # Like most machines that are imported, it keeps its address by itself.
     debian.run(DEBIAN, "sudo touch /etc/cloud/cloud-init.disabled")

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from host import CACHE
+from host import CACHE, remove
 from plan import lab_id
 
 from tests.lab.harness import ROOT
@@ -61,7 +61,7 @@ class Lab:
 
     def copy_inventory(self) -> None:
         """Begin with the inventory of the repository, and nothing beside it."""
-        shutil.rmtree(self.inventory.parent, ignore_errors=True)
+        remove(self.inventory.parent)
         self.inventory.parent.mkdir(parents=True)
         shutil.copy(self.source, self.inventory)
 
@@ -88,7 +88,7 @@ class Lab:
 
     def restore(self) -> None:
         """Return to the snapshot."""
-        shutil.rmtree(self.inventory.parent, ignore_errors=True)
+        remove(self.inventory.parent)
         shutil.copytree(self._kept, self.inventory.parent)
         self("restore", SNAPSHOT)
         self._await()

@@ -27,7 +27,7 @@ class StandIns:
     """The lab with stand-ins for all VMs."""
 
     def __init__(self, inventory):
-        """Start them all anew."""
+        """Restart them all."""
         self.lab = Lab(inventory)
         self.nodes = {node.name: node.address.partition("/")[0] for node in self.lab.plan.nodes}
         self.places = dict(PLACES)

@@ -28,7 +28,7 @@ class RememberingReader(Reader):
 
 
 def share_routes(monkeypatch):
-    """FastAPI builds the models of all routes anew for each application, although routes have no state."""
+    """FastAPI builds the models of all routes again for each application, although routes have no state."""
     include, known = Described.include_router, {}
 
     def include_router(app, router):
