@@ -24,6 +24,7 @@ module:
   - support_archive
   - support_info
   - tiny_guest
+  - xapi_vm
 filter:
   - balance_table
   - benchmark_table

@@ -96,3 +96,4 @@ action_groups:
     - vm_rename
     - vm_snapshot
     - vm_snapshot_info
+    - xapi_vm

@@ -157,8 +157,8 @@ verbs:
     title: Import a VM
     playbook: vm/import.yml
     help: >-
-      From VMware, Proxmox VE, libvirt or a disk image. Its disks are copied while it runs. A machine that still runs elsewhere is shut down
-      first.
+      From VMware, Proxmox VE, XCP-ng, libvirt or a disk image. Its disks are copied while it runs, those of XCP-ng before it starts. A machine
+      that still runs elsewhere is shut down first.
     page: vms/import
     role: change
     done: "{vm}: imported from {source}"
@@ -167,14 +167,15 @@ verbs:
       - name: source
         title: Old machine
         required: true
-        help: Such as /srv/web9.ova, node1:/srv/web9.ova, a URL, libvirt://root@old1/web9 or proxmox://root@pve1/100.
+        help: Such as /srv/web9.ova, node1:/srv/web9.ova, a URL, libvirt://root@old1/web9, proxmox://root@pve1/100 or xcpng://root@xcp1/web9.
       - {name: network, title: Network, help: The bridge for its interfaces. Needed if no bridge of the cluster has the old name.}
       - {name: bus, title: Disk drivers, type: choice, choices: [virtio, scsi, sata], help: Virtio if the old machine used it; otherwise SATA., advanced: true}
       - {name: firmware, title: Firmware, type: choice, choices: [bios, uefi], help: The default is that of the old machine., advanced: true}
       - {name: memory, title: Memory, help: "With its unit, such as 4GiB. The default is that of the old machine.", advanced: true}
       - {name: vcpus, title: CPUs, type: integer, advanced: true}
       - {name: url_username, title: User for the URL, advanced: true}
-      - {name: url_password, title: Password for the URL, type: secret, advanced: true}
+      - {name: url_password, title: Password for the URL or the XCP-ng pool, type: secret, advanced: true}
+      - {name: fingerprint, title: Fingerprint of the XCP-ng pool, help: "SHA-256 of its certificate, unless the nodes trust that.", advanced: true}
       - {name: shutdown_timeout, title: Seconds to wait for the old machine to shut down, type: integer, default: 300, advanced: true}
       - *lock
 

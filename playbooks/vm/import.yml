@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/vm/import.yml -e vm=web9 -e source=/srv/web9.ova
-# The source can also be node1:/srv/web9.ova, a URL, libvirt://root@old1/web9 or proxmox://root@pve1/100.
+# The source can also be node1:/srv/web9.ova, a URL, libvirt://root@old1/web9, proxmox://root@pve1/100 or xcpng://root@xcp1/web9.
 - name: Compare the inventory with the manager's
   ansible.builtin.import_playbook: ../steps/inventory.yml
 
@@ -16,6 +16,13 @@
   vars:
     # Not below /var/tmp, where any user of the node could exchange the files.
     import_folder: "/var/lib/cairn-upload/{{ vm }}"
+    import_pool: &pool
+      host: "{{ import_from.host }}"
+      port: "{{ import_from.port }}"
+      user: "{{ import_from.user }}"
+      password: "{{ url_password | string }}"
+      fingerprint: "{{ fingerprint | default('', true) }}"
+      vm: "{{ import_from.name }}"
   tasks:
     - name: Fail if the VM or the source is missing
       ansible.builtin.assert:
@@ -28,7 +35,7 @@
         import_from: "{{ source | cairn.hci.import_source(groups['nodes']) }}"
 
     - name: Read the old machine
-      ansible.builtin.include_tasks: "{{ (import_from.kind in ['libvirt', 'proxmox']) | ternary('foreign/read_host.yml', 'foreign/read_file.yml') }}"
+      ansible.builtin.include_tasks: "foreign/read_{{ {'libvirt': 'host', 'proxmox': 'host', 'xcpng': 'pool'}.get(import_from.kind, 'file') }}.yml"
 
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
@@ -94,6 +101,7 @@
     import_copies: "{{ (import_from.kind == 'controller') | ternary(import_folder, '') }}"
     import_options: "{{ import_machine.disks | cairn.hci.import_disks(import_images, import_copies, import_shown | default([])) }}"
     import_folder: "/var/lib/cairn-upload/{{ vm }}"
+    import_pool: *pool
   tasks:
     # Before the old machine is stopped.
     - name: Check that the disks can be created
@@ -105,6 +113,11 @@
       check_mode: true
       changed_when: false
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
+      register: import_checked
+
+    - name: Stop the old machine in its pool
+      ansible.builtin.include_tasks: foreign/stop_pool.yml
+      when: import_from.kind == 'xcpng'
 
     - name: Stop the old machine and show its disks
       ansible.builtin.include_tasks: foreign/show.yml
@@ -114,10 +127,12 @@
       ansible.builtin.include_tasks: foreign/upload.yml
       when: import_from.kind == 'controller'
 
-    - name: Create disks that can be used at once
+    # Those of an XVA are copied here. All others can be used at once.
+    - name: Create the images
       cairn.hci.rbd_import:
         machine: "{{ vm }}"
         disks: "{{ import_options }}"
+        xapi: "{{ import_pool if import_from.kind == 'xcpng' else omit }}"
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
 
 - name: Start the VM

@@ -5,8 +5,8 @@ DOCUMENTATION:
   version_added: 1.0.0
   author: The cairn.hci authors (@cairn-hci)
   description:
-    - Splits a source, such as C(/srv/web9.ova), C(node1:/srv/web9.ova), C(https://example.com/web9.ova), C(libvirt://root@old1/web9) or
-      C(proxmox://root@pve1/100). Fails for anything else.
+    - Splits a source, such as C(/srv/web9.ova), C(node1:/srv/web9.ova), C(https://example.com/web9.ova), C(libvirt://root@old1/web9),
+      C(proxmox://root@pve1/100) or C(xcpng://root@xcp1/web9). Fails for anything else.
   positional: nodes
   options:
     _input:
@@ -26,5 +26,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: Its C(kind) (C(controller), C(node), C(url), C(libvirt) or C(proxmox)), C(host), and C(path) or C(name).
+    description: Its C(kind) (C(controller), C(node), C(url), C(libvirt), C(proxmox) or C(xcpng)), C(host), and C(path) or C(name).
     type: dict

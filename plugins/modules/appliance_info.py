@@ -12,7 +12,7 @@ short_description: Read a virtual machine that another system has exported
 version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
-  - Reads an OVA, an OVF description with its disks beside it, or a single disk image, without writing anything.
+  - Reads an OVA, an OVF description with its disks beside it, an XVA, or a single disk image. Nothing is written.
   - Fails if a disk is missing, damaged or depends on other files, and if the machine could not boot as a VM.
 extends_documentation_fragment:
   - cairn.hci._attributes.info
@@ -27,7 +27,7 @@ options:
     choices: [auto, raw, qcow2, vmdk, vdi, vpc, vhdx]
     default: auto
   verify:
-    description: Whether to compare the files with the checksums of the OVF manifest.
+    description: Whether to compare the files with the checksums of the OVF manifest, or those in an XVA.
     type: bool
     default: true
   name:

@@ -18,9 +18,11 @@ description:
   - QEMU reads the source where it is, so no space is needed for converting it.
   - Only a disk with O(pieces) is unpacked first, below C(/var/lib/cairn-import), where it stays until it is copied.
     That fails if less than a tenth of the file system would stay free.
+  - Disks in the O(format) V(xva) are copied completely at once, from O(path) or from the VM O(xapi).
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph
+  - cairn.hci._xapi
 options:
   machine:
     description: The name of the VM.
@@ -41,13 +43,13 @@ options:
     type: int
     default: 0
   length: &length
-    description: The number of bytes that the disk has in O(path).
+    description: The number of bytes that the disk has in O(path). For a disk in an XVA, its size.
     type: int
     default: 0
   format: &format
     description: The format of the disk in O(path).
     type: str
-    choices: [raw, qcow2, vmdk, vdi, vpc, vhdx]
+    choices: [raw, qcow2, vmdk, vdi, vpc, vhdx, xva]
     default: raw
   pieces: &pieces
     description:
@@ -72,17 +74,17 @@ options:
   data: &data
     description:
       - The bytes of the disk that hold data, if known. Check mode fails if they don't fit into O(pool).
-      - A real run measures the disk itself.
+      - A real run measures the disk itself, unless it is in an XVA.
     type: int
     version_added: 1.1.0
   host: &host
-    description: The host whose C(qemu-nbd) shows the disk, instead of O(path).
+    description: The host whose C(qemu-nbd) shows the disk, or that of O(xapi), instead of O(path).
     type: str
   port: &port
     description: The port of C(qemu-nbd) on O(host).
     type: int
   export: &export
-    description: The name of the disk on O(host).
+    description: The name of the disk on O(host), or its UUID in an XVA.
     type: str
     default: ""
   key: &key
@@ -150,6 +152,7 @@ disks:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import XAPI
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import ArrivingImages
 
@@ -164,7 +167,7 @@ OPTIONS = {
     "path": {"type": "path"},
     "offset": {"type": "int", "default": 0},
     "length": {"type": "int", "default": 0},
-    "format": {"type": "str", "choices": list(FORMATS), "default": "raw"},
+    "format": {"type": "str", "choices": [*FORMATS, "xva"], "default": "raw"},
     "pieces": {"type": "list", "elements": "dict", "options": PIECE},
     "data": {"type": "int"},
     "host": {"type": "str"},
@@ -177,7 +180,8 @@ OPTIONS = {
 
 def main() -> None:
     """Entry point."""
-    run_module(ArrivingImages, OPTIONS, {**CONNECTION, "machine": {"type": "str", "required": True}})
+    common = {"machine": {"type": "str", "required": True}, "xapi": {"type": "dict", "options": XAPI}}
+    run_module(ArrivingImages, OPTIONS, CONNECTION | common)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
   ansible.builtin.file:
     path: "{{ import_folder }}"
     state: absent
-  when: import_from.kind != 'node'
+  when: import_from.kind not in ['node', 'xcpng']
 
 - name: Stop showing the disks of the old machine
   ansible.builtin.raw: |

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a machine that another system has exported: an OVA, an OVF beside its disks, or only a disk image.
+"""Read a machine that another system has exported: an OVA, an OVF beside its disks, an XVA, or a disk image.
 
 Nothing is written. A disk is a part of a file, which QEMU can read where it is, unless it is compressed or split.
 
@@ -37,6 +37,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.parts import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import refuse_missing_end
 from ansible_collections.cairn.hci.plugins.module_utils.image.vhdx import vhdx_size
+from ansible_collections.cairn.hci.plugins.module_utils.image.xva import is_xva, read_xva
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
@@ -155,7 +156,7 @@ def only_description(parts: dict[str, Part]) -> str:
     names = ending_with(".ovf", parts)
     if len(names) != 1:
         if "ova.xml" in parts:
-            raise ResourceError("is an XVA of XenServer or XCP-ng; export the machine as OVA instead")
+            raise ResourceError("is an XVA that was unpacked, or packed in another order; give the file as exported")
         raise ResourceError(f"has {len(names)} OVF descriptions instead of one; give the path of an unpacked .ovf file")
     return names[0]
 
@@ -179,8 +180,12 @@ def read_file(path: str, wanted: str, name: str, verify: bool) -> Object:
         return read_ovf(parts[only_description(parts)].path, name, verify)
     if path.lower().endswith(".ovf"):
         return read_ovf(path, name, verify)
+    if is_xva(path):
+        return read_xva(path, name, verify)
     whole = Part(path, 0, os.path.getsize(path))
     if whole.read(257, 5) != b"ustar":
+        if path.lower().endswith(".xva") and wanted == "auto":
+            raise ResourceError("doesn't begin as an XVA does: it is damaged, or an encrypted backup; export it again")
         # A compressed one too, because nothing says how large it may become.
         if whole.length:
             refuse_other(whole.read(0, BLOCK))

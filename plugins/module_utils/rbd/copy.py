@@ -38,17 +38,27 @@ def data_blocks(handle: int, length: int) -> Iterator[tuple[int, bytes]]:
             at += len(data)
 
 
-def copy_raw(source: Source, image: Any) -> None:
-    """Copy a raw file into an open, empty RBD image."""
+def write_all(writes: Iterator[tuple[Any, int, bytes]]) -> None:
+    """Write bytes at offsets of open RBD images, several at a time."""
     pending: deque[Future[Any]] = deque()
     with ThreadPoolExecutor(WRITERS) as pool:
-        for offset, data in data_blocks(source.handle, source.length):
-            source.remaining()
+        for image, offset, data in writes:
             pending.append(pool.submit(image.write, data, offset))
             if len(pending) > 2 * WRITERS:
                 pending.popleft().result()
         while pending:
             pending.popleft().result()
+
+
+def copy_raw(source: Source, image: Any) -> None:
+    """Copy a raw file into an open, empty RBD image."""
+
+    def writes() -> Iterator[tuple[Any, int, bytes]]:
+        for offset, data in data_blocks(source.handle, source.length):
+            source.remaining()
+            yield image, offset, data
+
+    write_all(writes())
     image.flush()
 
 

@@ -31,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADA
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaCopy
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 FOLDER = Path("/var/lib/cairn-import")
@@ -66,7 +67,8 @@ def code_place() -> str:
 def source_name(disk: Object) -> str:
     """Return what identifies a disk of another system."""
     place = f"{disk['host']}/{disk['export']}" if disk.get("host") else f"{disk['path']}@{disk['offset']}"
-    return f"{place}:{disk['length']}"
+    inside = f"/{disk['export']}" if disk.get("format") == "xva" and not disk.get("host") else ""
+    return f"{place}{inside}:{disk['length']}"
 
 
 class ArrivingImages(RbdResource):
@@ -136,6 +138,9 @@ class ArrivingImages(RbdResource):
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Show the disks, create all images, then copy them one after the other."""
+        if any(wanted.get("format") == "xva" for _current, wanted, _changes in work):
+            self.copy_xva([wanted for _current, wanted, _changes in work])
+            return
         self.show(next(iter(self.urls.values()), ""))
         ready = json.loads((self.folder / serve.READY).read_text())
         new = [wanted for current, wanted, _changes in work if current is None]
@@ -147,6 +152,14 @@ class ArrivingImages(RbdResource):
                 self.copy(wanted)
         if all(image["copied"] for image in self.read(self.wanted).values()):
             self.hide()
+
+    def copy_xva(self, new: list[Object]) -> None:
+        """Create complete images, without a server."""
+        if any(item["format"] != "xva" for item in new):
+            raise ResourceError(f"{self.params['machine']}: either all of its disks have the format xva, or none.")
+        self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
+        disks = [item | {"metadata": {SOURCE: source_name(item)}} for item in new]
+        XvaCopy(self.pools, self.params["machine"], disks).run(self.params["xapi"])
 
     def show(self, url: str) -> None:
         """Start the server, at the address that images already know."""

@@ -15,6 +15,7 @@ import os
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any
+from urllib.parse import unquote
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
@@ -24,6 +25,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, T
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name
 
 REMOTE = re.compile(r"(libvirt|proxmox)://(?:([\w.-]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d+))?/([\w.+ -]+)")
+# Names in a pool are free text, and its users may be those of a Windows domain.
+POOL = re.compile(r"xcpng://(?:([^/:]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d{1,5}))?/(.+)")
+WITH_PASSWORD = re.compile(r"[^/:]+://[^/@\[]*:.*@")
 NIC_MODELS = ("virtio", "e1000e", "e1000", "rtl8139")
 OLD_MODELS = ("virtio", "e1000", "rtl8139")
 # A machine from a disk image alone.
@@ -37,13 +41,19 @@ def locate(source: str, nodes: Sequence[str]) -> Object:
         return {"kind": kind, "user": user or "root", "host": host.strip("[]"), "port": int(port or 22), "name": name}
     if source.startswith(("http://", "https://")):
         return {"kind": "url", "host": None, "path": source}
+    if WITH_PASSWORD.match(source):
+        raise ResourceError("source: it has a password, which logs would show; for a pool, give that as url_password.")
+    if match := POOL.fullmatch(source):
+        user, host, port, name = match.groups()
+        place = {"host": host.strip("[]"), "port": int(port or 443)}
+        return {"kind": "xcpng", "user": unquote(user or "root"), **place, "name": unquote(name)}
     node, colon, path = source.partition(":")
     if colon and node in nodes and path.startswith("/"):
         return {"kind": "node", "host": node, "path": path}
     if not source or "://" in source:
         raise ResourceError(
             f"source: {source!r} is not a machine; give a file such as /srv/web9.ova or {nodes[0]}:/srv/web9.ova, a "
-            "URL, libvirt://root@HOST/NAME or proxmox://root@HOST/NUMBER."
+            "URL, libvirt://root@HOST/NAME, proxmox://root@HOST/NUMBER or xcpng://root@HOST/NAME."
         )
     return {"kind": "controller", "host": None, "path": os.path.abspath(os.path.expanduser(source))}
 
@@ -177,6 +187,8 @@ def import_tasks(
                 "correct vm_disks."
             )
         place: Object = {key: disk[key] for key in ("path", "offset", "length", "format", "pieces") if key in disk}
+        if disk.get("format") == "xva":
+            place |= {key: disk[key] for key in ("host", "export", "data") if key in disk}
         if folder and place:
             place = moved(place, folder)
         if shown:

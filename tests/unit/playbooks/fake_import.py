@@ -24,7 +24,9 @@ class ActionModule(ActionBase):
             result["cairn_plan"] = {"disks_absent": [], "disks": disks, "vm_pool": "vms"}
         for disk in options.get("disks", []):
             assert not ArgumentSpecValidator(OPTIONS).validate(disk).error_messages
-            assert self._task.check_mode or all(Path(one["path"]).exists() for one in disk.get("pieces", [disk]))
+            files = [] if self._task.check_mode or "host" in disk else disk.get("pieces", [disk])
+            assert all(Path(one["path"]).exists() for one in files)
+        result["disks"] = [{"changed": not task_vars.get("copied_before")} for _disk in options.get("disks", [])]
         file = Path(os.environ["CAIRN_WORLD"])
         state = json.loads(file.read_text())
         state["calls"].append([name, "check" if self._task.check_mode else "", options])

@@ -14,6 +14,8 @@ from threading import Thread
 import pytest
 
 from tests.unit.plugins.module_utils.image.appliances import MIB, disk, drive, envelope, item, ova, raw, system
+from tests.unit.plugins.module_utils.image.pool import PASSWORD, Host
+from tests.unit.plugins.module_utils.image.xvas import xva
 from tests.unit.programs import ROOT
 
 INVENTORY = {"nodes": {"hosts": {"node1": {"network_bridges": {"lan": {}}}}}}
@@ -23,7 +25,8 @@ INVENTORY = {"nodes": {"hosts": {"node1": {"network_bridges": {"lan": {}}}}}}
 def run(play, tmp_path):
     plugins = tmp_path / "ansible_collections/cairn/hci/plugins"
     (plugins / "modules").symlink_to(ROOT / "plugins/modules")
-    (plugins / "action/appliance_info.py").unlink()
+    for name in ("appliance_info", "xapi_vm"):
+        (plugins / f"action/{name}.py").unlink()
     for name in ("preflight", "rbd_import"):
         (plugins / f"action/{name}.py").unlink()
         (plugins / f"action/{name}.py").symlink_to(Path(__file__).with_name("fake_import.py"))
@@ -56,6 +59,26 @@ def test_an_appliance_with_a_cd_whose_gzipped_second_disk_boots(run, tmp_path):
     assert "Its TPM starts empty" in done.words
     assert (vm.get("vm_cdroms"), len(imports)) == (["box-cd0"], 3)
     assert imports[0]["disks"][0]["name"] == f"base.box-cd0.{hashlib.sha256(raw()).hexdigest()[:8]}"
+
+
+def test_an_xva_is_copied_to_the_node(run, tmp_path):
+    (tmp_path / "a.xva").write_bytes(xva([raw()]))
+    first = calls(run(str(tmp_path / "a.xva")), "rbd_import")[0]
+    place = {"path": str(tmp_path / "upload/a.xva"), "format": "xva", "export": "disk-0", "length": MIB}
+    assert first == {"machine": "box", "disks": [{"name": "box.disk0", "pool": "vms", "data": 131072} | place]}
+
+
+def test_a_vm_of_a_pool_is_shut_down_and_the_password_is_not_shown(run, tmp_path):
+    with Host(tmp_path, [raw()], power_state="Running") as host:
+        (tmp_path / "secret.yml").write_text(json.dumps({"url_password": PASSWORD, "fingerprint": host.fingerprint}))
+        words = (f"xcpng://127.0.0.1:{host.server_port}/old web", "-e", f"@{tmp_path / 'secret.yml'}")
+        assert "has disks from an earlier import" in run(*words, "-e", "copied_before=1", status=2).words
+        assert host.vm["power_state"] == "Running"
+        done = run(*words, "-vvv")
+    assert (host.vm["power_state"], host.sessions) == ("Halted", set())
+    first = calls(done, "rbd_import")[0]
+    assert (first["xapi"]["password"], first["disks"][0]["export"]) == (PASSWORD, "disk-0")
+    assert "<pass>" not in done.text
 
 
 DOMAIN = """<domain><memory>524288</memory><devices><watchdog/>

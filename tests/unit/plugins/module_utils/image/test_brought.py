@@ -59,9 +59,9 @@ def test_a_refusal_names_the_cause(tmp_path, files, message):
         read(tmp_path, files)
 
 
-def test_an_export_of_xenserver_is_named(tmp_path):
-    with pytest.raises(ResourceError, match="is an XVA"):
-        read_machine(ova(tmp_path / "a.xva", {"ova.xml": b"<value/>"}))
+def test_an_xva_in_another_order_is_named(tmp_path):
+    with pytest.raises(ResourceError, match="is an XVA that was unpacked"):
+        read_machine(ova(tmp_path / "a.xva", {"Ref:1/00000000": b"", "ova.xml": b"<value/>"}))
 
 
 def test_a_raw_disk_that_is_shorter_than_its_description_is_named(tmp_path):

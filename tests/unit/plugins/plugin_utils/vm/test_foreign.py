@@ -51,6 +51,8 @@ LIBVIRT = """\
         ("https://x/a.ova", {"kind": "url", "host": None, "path": "https://x/a.ova"}),
         ("proxmox://pve1/100", {"kind": "proxmox", "user": "root", "host": "pve1", "port": 22, "name": "100"}),
         ("libvirt://me@[fd00::1]:2/a", {"kind": "libvirt", "user": "me", "host": "fd00::1", "port": 2, "name": "a"}),
+        ("xcpng://x/a%20(b/c)", {"kind": "xcpng", "user": "root", "host": "x", "port": 443, "name": "a (b/c)"}),
+        ("xcpng://me@ad@[::1]:2/a@b", {"kind": "xcpng", "user": "me@ad", "host": "::1", "port": 2, "name": "a@b"}),
     ],
 )
 def test_sources(source: str, expected: dict[str, object]) -> None:
@@ -61,6 +63,13 @@ def test_sources(source: str, expected: dict[str, object]) -> None:
 def test_no_source(source: str) -> None:
     with pytest.raises(ResourceError, match="is not a machine; give a file such as"):
         locate(source, ["node1"])
+
+
+@pytest.mark.parametrize("source", ["xcpng://root:Secret@x/a", "xcpng://root:1/Secret@x/a", "proxmox://a:Secret@x/1"])
+def test_a_password_in_the_source_is_refused_without_showing_it(source: str) -> None:
+    with pytest.raises(ResourceError, match="it has a password") as refusal:
+        locate(source, ["node1"])
+    assert "Secret" not in str(refusal.value)
 
 
 def test_proxmox() -> None:

@@ -1,0 +1,183 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Talk to a pool of XCP-ng or XenServer: XML-RPC and downloads, over HTTPS (XAPI's "Wire Protocol").
+
+Errors are whole sentences. The password only goes to a host whose certificate is verified.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+import ssl
+import xmlrpc.client
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from http import HTTPStatus
+from http.client import HTTPException, HTTPResponse, HTTPSConnection
+from urllib.parse import urlencode, urlsplit
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, excerpt
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+# The options of a module for a VM in a pool.
+XAPI = {
+    "host": {"type": "str", "required": True},
+    "port": {"type": "int", "default": 443},
+    "user": {"type": "str", "default": "root"},
+    "password": {"type": "str", "required": True, "no_log": True},
+    "fingerprint": {"type": "str", "default": ""},
+    "vm": {"type": "str", "required": True},
+}
+CONNECT_SECONDS = 30
+LONGEST_ANSWER = 16 * 1024**2
+SHOW_FINGERPRINT = "openssl x509 -in /etc/xensource/xapi-ssl.pem -noout -fingerprint -sha256"
+RIGHTS = "give a user with the role vm-admin or a higher one"
+REMEDIES = {
+    "SESSION_AUTHENTICATION_FAILED": "check the user in the source, and url_password",
+    "RBAC_PERMISSION_DENIED": RIGHTS,
+    "OTHER_OPERATION_IN_PROGRESS": "wait until 'xe task-list' no longer shows that operation, and run this again",
+}
+
+
+class Refused(ResourceError):
+    """The pool has answered a call with an error `code`."""
+
+    def __init__(self, host: str, method: str, words: list[str]) -> None:
+        """`words` are the code and its parameters."""
+        self.code, *details = words or ["no answer of XAPI"]
+        if self.code == "HOST_IS_SLAVE":
+            text = f"{host} is not the coordinator of its pool; give {excerpt(' '.join(details))} in the source."
+        else:
+            # A reference says nothing to people, and that of a session is a secret.
+            said = excerpt(" ".join([self.code, *(one for one in details if not one.startswith("OpaqueRef:"))]))
+            text = f"{host} refuses {method} ({said}); {REMEDIES.get(self.code, 'see /var/log/xensource.log there')}."
+        super().__init__(text)
+
+
+def digits_of(fingerprint: str) -> str:
+    """Return a fingerprint as openssl or a browser shows it, in plain digits. Raise ResourceError for other texts."""
+    digits = re.sub(r"[\s:]", "", fingerprint.lower().rpartition("=")[2]).removeprefix("sha256")
+    if fingerprint and not re.fullmatch(r"[0-9a-f]{64}", digits):
+        raise ResourceError(f"fingerprint: {fingerprint!r} is not one of SHA-256; '{SHOW_FINGERPRINT}' shows it.")
+    return digits
+
+
+def connect(host: str, port: int, fingerprint: str) -> HTTPSConnection:
+    """Return a connection to a host that has this fingerprint, or without one a certificate that this node trusts."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if fingerprint else ssl.create_default_context()
+    if fingerprint:
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    connection = HTTPSConnection(host, port, timeout=CONNECT_SECONDS, context=context)
+    # A second connection would not be compared with the fingerprint.
+    connection.auto_open = 0
+    try:
+        connection.connect()
+    except ssl.SSLCertVerificationError as error:
+        raise ResourceError(
+            f"The certificate of {host} is not trusted ({error.verify_message}); run '{SHOW_FINGERPRINT}' there, and "
+            "give its digits with -e fingerprint=..."
+        ) from error
+    except (OSError, UnicodeError) as error:
+        raise ResourceError(
+            f"{host} can't be reached from this node on port {port} ({error}); check the source and the firewall."
+        ) from error
+    found = hashlib.sha256(connection.sock.getpeercert(binary_form=True) or b"").hexdigest()
+    if fingerprint and found != fingerprint:
+        connection.close()
+        raise ResourceError(
+            f"The certificate of {host} has the fingerprint {found}, not {fingerprint}; compare it with what "
+            f"'{SHOW_FINGERPRINT}' shows there."
+        )
+    return connection
+
+
+class Pool:
+    """A pool, by its coordinator."""
+
+    def __init__(self, options: Object) -> None:
+        """`options` are those of XAPI. Nothing is sent yet."""
+        self.host: str = options["host"]
+        self.port: int = options["port"]
+        self.login: tuple[str, str] = options["user"], options["password"]
+        self.fingerprint = digits_of(options["fingerprint"])
+        self.reference = ""
+
+    def send(self, method: str, *values: str, seconds: float = PATIENCE) -> Value:
+        """Return the result of a call. Raise Refused for an error of XAPI."""
+        body = xmlrpc.client.dumps(values, method).encode()
+        with closing(connect(self.host, self.port, self.fingerprint)) as connection:
+            connection.sock.settimeout(seconds)
+            try:
+                connection.request("POST", "/", body, {"Content-Type": "text/xml"})
+                with connection.getresponse() as response:
+                    if response.status != HTTPStatus.OK:
+                        raise HTTPException(f"status {response.status}")
+                    answer = Value.parse(response.read(LONGEST_ANSWER))
+            except (OSError, HTTPException, ValueError) as error:
+                raise ResourceError(
+                    f"{self.host} doesn't answer {method} as XAPI does ({excerpt(error)}); give the pool's coordinator "
+                    "in the source, not Xen Orchestra, and run this again."
+                ) from error
+        if answer["Status"].text != "Success":
+            raise Refused(self.host, method, [one.text for one in answer["ErrorDescription"].entries()])
+        return answer["Value"]
+
+    def call(self, method: str, *values: str, seconds: float = PATIENCE) -> Value:
+        """The same within :meth:`session`."""
+        return self.send(method, self.reference, *values, seconds=seconds)
+
+    @contextmanager
+    def session(self) -> Iterator[None]:
+        """Be logged in."""
+        self.reference = self.send("session.login_with_password", *self.login, "1.0", "cairn.hci").text
+        try:
+            yield
+        finally:
+            # A session that can't be ended expires.
+            with suppress(ResourceError):
+                self.call("session.logout", seconds=CONNECT_SECONDS)
+
+    def member(self, location: str) -> tuple[str, int, str]:
+        """Return address, port and fingerprint of the host of a redirection, for which the coordinator vouches."""
+        target = urlsplit(location)
+        with self.session():
+            for reference, host in self.call("host.get_all_records").fields().items():
+                if host["address"].text.lower() == target.hostname:
+                    chain = self.call("host.get_server_certificate", reference).text
+                    first = chain.partition(ssl.PEM_HEADER)[2].partition(ssl.PEM_FOOTER)[0]
+                    return target.hostname, target.port or 443, hashlib.sha256(base64.b64decode(first)).hexdigest()
+        raise ResourceError(f"{self.host} refers to {target.hostname!r}, which is no host of its pool; see its log.")
+
+    def get(self, place: tuple[str, int, str], path: str) -> HTTPResponse:
+        """Ask a host for a download. With the password instead of a session, a killed import leaves none behind."""
+        login = base64.b64encode(":".join(self.login).encode()).decode()
+        connection = connect(*place)
+        connection.sock.settimeout(PATIENCE)
+        connection.request("GET", path, headers={"Authorization": f"Basic {login}", "Connection": "close"})
+        return connection.getresponse()
+
+    def download(self, path: str, **query: str) -> HTTPResponse:
+        """Return an open download. If only another host sees the VM's disks, it comes from that one."""
+        address = f"{path}?{urlencode(query)}"
+        try:
+            response = self.get((self.host, self.port, self.fingerprint), address)
+            if response.status == HTTPStatus.FOUND:
+                response.close()
+                response = self.get(self.member(response.getheader("Location", "")), address)
+        except (OSError, HTTPException, ValueError) as error:
+            raise ResourceError(
+                f"{self.host} doesn't deliver {path} ({excerpt(error)}); check that a host can reach all disks of the "
+                "VM, and run this again."
+            ) from error
+        if response.status != HTTPStatus.OK:
+            response.close()
+            denied = response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
+            remedy = RIGHTS if denied else "check in 'xe task-list' that nothing else uses the VM, and run this again"
+            raise ResourceError(f"{self.host} refuses {path} with the status {response.status}; {remedy}.")
+        return response
