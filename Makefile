@@ -13,7 +13,7 @@ RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
-SUITES := $(addprefix test-,evening faults field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
+SUITES := $(addprefix test-,evening faults random field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
   manager brought bootstrap installer fourth release night services rooms second-year)
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
@@ -192,6 +192,7 @@ test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
 test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console
+test-random: venv ## test FAULTS faults that are drawn from SEED, beside migrations and backups
 test-release: venv ## test a cluster of the last release through reboots and new secrets
 test-night: venv $(TOOLS) /usr/bin/hbal ## test balance, placement and sleeping nodes
 test-services: venv ## test an external Ceph, and storage for others

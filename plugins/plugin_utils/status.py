@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import HARMLESS
+from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -143,6 +144,16 @@ def node_headline(nodes: Mapping[str, Object | None]) -> list[str]:
     return [*found, ""] if found else []
 
 
+def cause_headline(nodes: Mapping[str, Object | None]) -> list[str]:
+    """The links and disks that are at fault, or were in the last hour."""
+    lines = []
+    for cause in merged(one for facts in nodes.values() for one in (facts or {}).get("ha", {}).get("causes", [])):
+        since, until = (f"{datetime.fromtimestamp(cause[key] or 0).astimezone():%T}" for key in ("since", "until"))
+        when = f"From {since} to {until} (over)" if cause["until"] else f"Since {since}"
+        lines.append(f"{when}: {cause['text']}")
+    return [*lines, ""] if lines else []
+
+
 def seen(resource: Object | None) -> str:
     """Where Pacemaker runs a resource, and what it is doing with it."""
     if resource is None:
@@ -185,6 +196,7 @@ def status(
     osd_rows = (osd_row(osd) for osd in known.get("osds", []))
     pool_rows = (pool_row(pool) for pool in known.get("pools", []))
     return [
+        *cause_headline(nodes),
         *headline(ceph),
         *ha_headline(ha),
         *node_headline(nodes),

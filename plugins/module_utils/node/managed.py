@@ -67,6 +67,7 @@ SERVICES = (
     "cairn-snapshots.timer",
     "cairn-guard.service",
     "cairn-guests.service",
+    "cairn-lookout.service",
     "cairn-manager.service",
     "cairn-metrics.timer",
     "cairn-ovn-tunnels.service",

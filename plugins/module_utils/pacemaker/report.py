@@ -15,6 +15,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
+from ansible_collections.cairn.hci.plugins.module_utils.node import causes
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text, softdog, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM
@@ -137,4 +138,5 @@ def report(root: Path = ROOT) -> Object:
         "watchdogs": [device["path"] for device in watchdogs(root)],
         "softdog": softdog(root),
         "watchdog_timeout": sbd(root),
+        "causes": causes.found_here(root),
     }

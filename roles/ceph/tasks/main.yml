@@ -7,9 +7,11 @@
   ansible.builtin.meta: end_role
   when: cairn_external
 
-- name: Write ceph.conf
+- name: Write ceph.conf and the settings of Ceph's units
   cairn.hci.config_file:
-    files:
+    files: "{{ ceph_files + ceph_unit_files }}"
+  vars:
+    ceph_files:
       - path: /etc/ceph/ceph.conf
         content: "{{ lookup('ansible.builtin.template', 'ceph.conf.j2') }}"
       - path: /etc/tmpfiles.d/cairn-ceph.conf

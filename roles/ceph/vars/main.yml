@@ -18,9 +18,10 @@ ceph_mgr_disabled_modules: >-
 # (a fifth of osd_heartbeat_grace instead of four fifths).
 # A lease is renewed after 0.6 of its duration; the rest allows for clocks that differ. After twice the lease without an answer,
 # for example from a disk that hangs for 2 s, the monitors hold an election. cairn-guard triggers one as soon as a node is lost.
+# An OSD ends for good when it is marked down five times in ten minutes, which here each short pause of its node does.
 ceph_failover:
   mon: {mon_lease: 2, mon_election_timeout: 1, mon_tick_interval: 1, paxos_propose_interval: 0.25}
-  osd: {osd_pool_default_read_lease_ratio: 0.2}
+  osd: {osd_pool_default_read_lease_ratio: 0.2, osd_max_markdown_count: 1000}
   global: {mon_client_ping_interval: 1, mon_client_ping_timeout: 2, mon_client_hunt_interval: 0.5}
 # When Ceph copies the data of lost OSDs again. It leaves alone whatever is as large as the subtree limit, so also a whole failure domain.
 # There is no check for room, because the OSDs have one that also works between runs: they only take data that leaves them less than 90 %
@@ -42,6 +43,25 @@ ceph_section_list: >-
       'osd': {'osd_memory_target': lookup('cairn.hci.checked', 'ceph_osd_memory')}}
      | combine(ceph_failover if cairn_plan.ha is not none else {}, cairn_plan.ceph.config, lookup('cairn.hci.checked', 'ceph_config'), recursive=true)
      | dict2items(key_name='name', value_name='options') }}
+
+# An OSD or manager that hears no monitor ends after five minutes, and Debian's units give up after three starts.
+ceph_restart_unit: |
+  # Written by cairn.hci: start again however long the monitors are away.
+  [Unit]
+  StartLimitIntervalSec=0
+ceph_unit_files:
+  - {path: /etc/systemd/system/ceph-mon@.service.d/cairn-restart.conf, content: "{{ ceph_restart_unit }}"}
+  - {path: /etc/systemd/system/ceph-mgr@.service.d/cairn-restart.conf, content: "{{ ceph_restart_unit }}"}
+  - {path: /etc/systemd/system/ceph-osd@.service.d/cairn-restart.conf, content: "{{ ceph_restart_unit }}"}
+  # An encrypted OSD gets its key from the monitors. ceph-volume tries 30 times, and then ends as if it had succeeded. That takes
+  # minutes if the disk is missing. Without monitors it takes hours, so this timeout comes first, and systemd begins again.
+  - path: /etc/systemd/system/ceph-volume@.service.d/cairn-restart.conf
+    content: |
+      # Written by cairn.hci: start again however long the monitors are away.
+      [Service]
+      Environment=CEPH_VOLUME_TIMEOUT=3600
+      Restart=on-failure
+      RestartSec=10
 
 # The keys on every node with a monitor. Other nodes get the last two.
 ceph_node_keys:

@@ -148,6 +148,7 @@ argument_specs:
           - Seconds in which Ceph's monitors must answer a node. A node without quorum doesn't join the others until they do.
           - Increase it, along with O(ha_token_ms), for very slow nodes. A node that has lost its storage then gives up its VMs that many times
             later, and one that is cut off needs up to 1.5 times this long to take its VMs off the network.
+          - It also multiplies the time after which a frozen OSD, a hanging disk or a broken link is noticed.
       ha_members_max:
         type: int
         default: 16

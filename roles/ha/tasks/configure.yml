@@ -2,7 +2,7 @@
 - name: Create the Ceph key for fencing
   cairn.hci.ceph_key:
     name: client.fence
-    caps: {mon: 'allow r, allow command "osd blocklist", allow command "osd down"'}
+    caps: {mon: 'allow r, allow command "osd blocklist", allow command "osd down", allow command "osd primary-affinity"'}
     with_secret: true
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

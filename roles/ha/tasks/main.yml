@@ -27,6 +27,10 @@
   # In check mode, the unit may not be installed yet.
   failed_when: _ha_guard_started is failed and not ansible_check_mode
 
+- name: Watch the links and the OSDs
+  ansible.builtin.import_tasks: lookout.yml
+  when: not cairn_external
+
 - name: Start Pacemaker
   ansible.builtin.systemd_service:
     name: "{{ ha_service }}"

@@ -98,6 +98,16 @@ def test_a_vm_was_banned_by_hand(healthy: Recording) -> None:
     assert "crm_resource -r vm-db1 --clear" in problem.text
 
 
+def test_the_console_names_the_disks_and_links_that_are_at_fault(healthy: Recording) -> None:
+    link = {"kind": "link", "node": "", "text": "A link.", "since": 1, "until": None}
+    disks = [link | {"kind": "disk", "node": "node2", "text": f"Disk {name}."} for name in "ab"]
+    healthy.known.machines["node1"].causes = (link,)
+    healthy.known.machines["node2"].causes = (link, *disks)
+    assert {one.key: one.text for one in healthy.problems} == {"link": "A link.", "disk:node2": "Disk a. Disk b."}
+    healthy.watch.hear("node2", None)
+    assert "disk:node2" not in [one.key for one in healthy.problems]
+
+
 def test_a_lost_node(healthy: Recording) -> None:
     healthy.watch.hear("node2", None)
     healthy.cib(away("node2", expected="member"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import re
 from typing import Any
 
 import pytest
@@ -335,3 +336,20 @@ def test_updates_that_wait() -> None:
     ]
     (alone,) = update_warnings({"node1": packages}, False)
     assert "rolling_update" not in alone
+
+
+def test_the_causes_come_first_and_once() -> None:
+    def cause(kind: str, since: int, until: int | None) -> dict[str, Any]:
+        return {"kind": kind, "node": "node2", "text": f"The {kind}.", "since": since, "until": until}
+
+    seen = {
+        "node1": [cause("disk", 10, 20), cause("mtu", 30, 40), cause("detour", 10, 20), cause("aside", 60, None)],
+        "node2": [cause("mtu", 50, None), cause("aside", 61, None)],
+    }
+    lines = status({name: facts() | {"ha": {"causes": own}} for name, own in seen.items()} | {"lost": None}, ceph(), {})
+    assert [re.sub(r"\d\d:\d\d:", "", text) for text in lines[:4]] == [
+        "Since 50: The mtu.",
+        "Since 01: The aside.",
+        "From 10 to 20 (over): The disk.",
+        "",
+    ]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
@@ -41,6 +41,7 @@ class Machine:
     domains: Mapping[str, Domain] = field(default_factory=dict)
     current: bool = False  # whether the domains are those of now
     addresses: Mapping[str, list[str]] = field(default_factory=dict)  # of all VMs in isolated networks
+    causes: Sequence[dict[str, Any]] = ()  # the links and disks that it finds at fault
 
     def __post_init__(self) -> None:
         """Begin to count."""
@@ -49,10 +50,10 @@ class Machine:
 
     def hear(self, news: Mapping[str, Any] | None) -> bool:
         """Take what the node says, None if the connection has ended. Return whether something has happened."""
-        before = self.answers, self.libvirt, self.current, self.addresses, events(self.domains)
+        before = self.answers, self.libvirt, self.current, self.addresses, self.causes, events(self.domains)
         self.answers = news is not None
         if news is None:
-            self.current = False
+            self.current, self.causes = False, ()
         else:
             self.seen = datetime.now(UTC)
             if "machine" in news:
@@ -60,7 +61,7 @@ class Machine:
             if "domains" in news:
                 self._take_domains(news)
             self.addresses = news.get("addresses", self.addresses)
-        return before != (self.answers, self.libvirt, self.current, self.addresses, events(self.domains))
+        return before != (self.answers, self.libvirt, self.current, self.addresses, self.causes, events(self.domains))
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
         """Take the domains, or that libvirt doesn't answer; then, the last ones stay."""
@@ -76,6 +77,7 @@ class Machine:
         self.cpus, self.memory = found["cpus"], found["memory"]
         self.memory_used = found["memory"] - found["available"]
         self.pacemaker = found["pacemaker"]
+        self.causes = tuple(found.get("causes", ()))
         self.booted = datetime.fromtimestamp(found["booted"], UTC)
         self.interfaces = {name: self._interface(at, name, one) for name, one in found["links"].items()}
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
+from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.mark import is_guest
@@ -23,7 +24,9 @@ SAID = ("OSD_DOWN", "OSD_HOST_DOWN", "OSD_ZONE_DOWN", "OSD_ROOT_DOWN", "MON_DOWN
 
 def problems(known: Known, state: State, losses: Sequence[Loss]) -> list[Problem]:
     """Return all problems, the urgent ones first."""
-    found = chain(_cluster(known, state), _nodes(known, state), _storage(known, state), _vms(known, state))
+    found = chain(
+        _causes(known), _cluster(known, state), _nodes(known, state), _storage(known, state), _vms(known, state)
+    )
     more = chain(_by_hand(known), _fencing(known, state), _reserve(state, losses), _backups(known, state))
     return sorted((*found, *more), key=lambda one: one.level != Level.ERROR)
 
@@ -37,6 +40,15 @@ def _problem(key: str, text: str, about: str = "", page: str = "", *, soon: bool
 def _watched(known: Known) -> bool:
     """Whether the cluster should have Pacemaker."""
     return any(node.get("ha_enabled", True) for node in known.nodes.values())
+
+
+def _causes(known: Known) -> Iterator[Problem]:
+    """Yield the links and disks that are at fault. They come first, because much of the rest follows from them."""
+    texts: dict[tuple[str, str], list[str]] = {}
+    for cause in merged(one for machine in known.machines.values() for one in machine.causes):
+        texts.setdefault((cause["kind"], cause["node"]), []).append(cause["text"])
+    for (kind, node), own in texts.items():
+        yield _problem(kind, " ".join(sorted(own)), node, page="recovery/partial", soon=kind in ("loss", "detour"))
 
 
 def _cluster(known: Known, state: State) -> Iterator[Problem]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import threading
@@ -17,6 +18,8 @@ INTERFACES = Path("/sys/class/net")
 SOCKETS = Path("/proc/net/unix")
 # Has the VMs in isolated networks, see roles/vm/tasks/networks.yml.
 HOSTS = Path("/etc/hosts")
+# The links and disks that are at fault, see roles/ha/files/causes.py.
+CAUSES = Path("/run/cairn/causes.json")
 
 
 def machine(watcher: Watcher, bell: threading.Event) -> None:
@@ -56,7 +59,15 @@ def figures() -> dict[str, Any]:
         "links": dict(links()),
         # The socket on which Pacemaker answers.
         "pacemaker": b"cib_ro" in SOCKETS.read_bytes(),
+        "causes": causes(),
     }
+
+
+def causes() -> list[Any]:
+    """Return the faults that cairn-lookout sees now."""
+    with suppress(OSError, ValueError):
+        return [one for one in json.loads(CAUSES.read_bytes()) if one["until"] is None]
+    return []
 
 
 def links() -> Iterator[tuple[str, Any]]:

@@ -1,0 +1,157 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry out the verdict of partition.py on this node, and mark OSDs down that can't serve."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import subprocess
+import threading
+import time
+from collections.abc import Collection
+from pathlib import Path
+from typing import Any
+
+import osds
+import rados
+from elections import ADMIN_SOCKETS, MONITOR, ask_own, voters_at
+from unfence import CLIENT, ask
+
+MEMORY = Path("/var/lib/cairn-lookout/memory.json")
+LIMITS = {"client_mount_timeout": "3", "rados_mon_op_timeout": "2", "mon_client_hunt_interval": "0.5"}
+# Seconds after which the map is read again, and the failures in a row after which the connection is replaced.
+FRESH, FAILURES = 2.0, 3
+CEPH_PORTS, COROSYNC_PORTS = "{ 3300, 6789, 6800-7568 }", "5405-5412"
+# Deleting a table that doesn't exist would fail, so create it first.
+OPEN = "".join(f"table {kind} cairn_lookout {{}}\ndelete table {kind} cairn_lookout\n" for kind in ("inet", "bridge"))
+
+
+class Memory:
+    """What must outlast this process and a power cut, because only this node can undo it or know it."""
+
+    def __init__(self) -> None:
+        """Read the file."""
+        self._lock = threading.Lock()
+        self.values: dict[str, Any] = {}
+        with contextlib.suppress(OSError, ValueError):
+            self.values = json.loads(MEMORY.read_bytes())
+
+    def keep(self, **values: object) -> None:
+        """Change some values. A full system disk must not keep the storage from being saved."""
+        if values.items() <= self.values.items():
+            return
+        with self._lock, contextlib.suppress(OSError):
+            self.values = self.values | values
+            with MEMORY.with_suffix(".new").open("w", encoding="utf-8") as file:
+                json.dump(self.values, file)
+                file.flush()
+                os.fsync(file.fileno())
+            MEMORY.with_suffix(".new").replace(MEMORY)
+
+
+def aside_rules(own: list[str], others: Collection[str], *, corosync: bool) -> str:
+    """Firewall rules that cut Ceph on this node off from all others. `own` has its address, then its storage VM's."""
+    ip = "ip6" if ":" in own[0] else "ip"
+    here, there, ceph = ", ".join(own), ", ".join(others), f"tcp dport {CEPH_PORTS} drop;"
+    both = f"udp dport {COROSYNC_PORTS} drop;" if corosync else ""
+    rules = f"""table inet cairn_lookout {{
+  chain in {{ type filter hook input priority -300; {both} {ip} saddr != {{ {here} }} {ip} daddr {own[0]} {ceph} }}
+  chain out {{ type filter hook output priority -300; {both} {ip} daddr {{ {there} }} {ceph} }}
+}}
+"""
+    for vm in own[1:]:
+        chain = f"type filter hook forward priority -300; {ip} saddr {vm} {ceph} {ip} daddr {vm} {ceph}"
+        rules += f"table bridge cairn_lookout {{\n  chain through {{ {chain} }}\n}}\n"
+    return rules
+
+
+def filter_packets(rules: str) -> bool:
+    """Replace our firewall rules. Return whether that has worked."""
+    return not subprocess.run(("nft", "-f", "-"), input=OPEN + rules, text=True, check=False).returncode
+
+
+def reconnect(addresses: Collection[str]) -> None:
+    """Reset Ceph's connections with some nodes. After a long silence, TCP would wait up to two minutes more."""
+    peers = " or ".join(f"dst [{address}]" if ":" in address else f"dst {address}" for address in addresses)
+    ports = " or ".join(f"{side} = 3300 or ( {side} >= 6789 and {side} <= 7568 )" for side in ("sport", "dport"))
+    command = ("ss", "--kill", "--tcp", "state", "established", f"( {peers} ) and ( {ports} )")
+    subprocess.run(command, capture_output=True, check=False)
+
+
+def steer_monitor(memory: Memory, lost: Collection[str], *, abstains: bool) -> None:
+    """Have the monitors elect without those at the addresses `lost`, and take this node's out of the quorum or back."""
+    left = memory.values.get("abstains", False)
+    for admin_socket in ADMIN_SOCKETS.glob(MONITOR) if lost or abstains or left else ():
+        # One that starts, stops or hangs doesn't answer.
+        with contextlib.suppress(OSError, ValueError, KeyError):
+            status = json.loads(ask_own(admin_socket, "mon_status"))
+            if abstains and (not left or status["state"] in {"leader", "peon"}):
+                memory.keep(abstains=True)
+                ask_own(admin_socket, "quorum exit")
+            elif not abstains and (left or voters_at(status, lost)):
+                ask_own(admin_socket, "quorum enter")
+                memory.keep(abstains=False)
+
+
+class Storage:
+    """The connection to the monitors, and the last map of the OSDs that they have sent."""
+
+    def __init__(self, memory: Memory) -> None:
+        """Begin with an empty map."""
+        self.map: osds.Map = {"osds": [], "pools": [], "pg_temp": [], "flags_set": []}
+        self._memory = memory
+        self._ceph: rados.Rados | None = None
+        self._read, self._failures = 0.0, 0
+
+    def _ask(self, **command: Any) -> Any:
+        """Run a command. Raise OSError if it fails."""
+        try:
+            if self._ceph is None:
+                self._failures = FAILURES
+                self._ceph = rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=LIMITS)
+                self._ceph.connect()
+            answer = ask(self._ceph, **command)
+        except (rados.Error, OSError) as error:
+            self._failures += 1
+            if self._ceph and self._failures >= FAILURES:
+                # In a separate thread, because it may hang.
+                threading.Thread(target=self._ceph.shutdown, daemon=True).start()
+                self._ceph = None
+            raise OSError(str(error)) from error
+        self._failures = 0
+        return answer
+
+    def refresh(self, seconds: float = FRESH) -> None:
+        """Read the map, unless it is younger than that."""
+        if time.monotonic() - self._read >= seconds:
+            self.map, self._read = self._ask(prefix="osd dump"), time.monotonic()
+
+    def mark_down(self, ids: Collection[int], addresses: Collection[str]) -> None:
+        """Mark OSDs at these addresses down, unless they have last copies. They come back by themselves.
+
+        Not as dead: they may still serve reads, so the others must wait until their leases have run out.
+        """
+        if not osds.markable(self.map, ids):
+            return
+        self.refresh(0)
+        if (up := osds.markable(self.map, ids)) and osds.can_spare(self.map, up, addresses):
+            self._ask(prefix="osd down", ids=[str(osd) for osd in up])
+            print(f"Marked down: {', '.join(f'osd.{osd}' for osd in up)}.", flush=True)
+            self.refresh(0)
+
+    def avoid_as_primaries(self, own: list[osds.Map], *, avoid: bool) -> None:
+        """Keep this node's OSDs from being primaries, or give them back the affinity that they had."""
+        before: dict[str, float] = self._memory.values.get("affinity", {})
+        wanted = {osd["uuid"]: osd["primary_affinity"] for osd in own if osd["primary_affinity"]} if avoid else {}
+        if wanted:
+            self._memory.keep(affinity=wanted | before)
+        changes = dict.fromkeys(wanted, 0.0) if avoid else before
+        for osd in self.map["osds"]:
+            if osd["uuid"] in changes:
+                self._ask(prefix="osd primary-affinity", id=osd["osd"], weight=float(changes[osd["uuid"]]))
+        if changes:
+            self._memory.keep(affinity=wanted | before if avoid else {})
+            self.refresh(0)

@@ -1,0 +1,26 @@
+---
+- name: Install cairn-lookout
+  cairn.hci.config_file:
+    files: "{{ ha_lookout_files | map('combine', {'unit': 'cairn-lookout.service'}) }}"
+  vars:
+    ha_lookout_files:
+      - {path: /usr/local/lib/cairn/lookout.json, content: "{{ lookup('ansible.builtin.template', 'lookout.json.j2') }}"}
+      - {path: /usr/local/lib/cairn/partition.py, content: "{{ lookup('ansible.builtin.file', 'partition.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/causes.py, content: "{{ lookup('ansible.builtin.file', 'causes.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/links.py, content: "{{ lookup('ansible.builtin.file', 'links.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/daemons.py, content: "{{ lookup('ansible.builtin.file', 'daemons.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/osds.py, content: "{{ lookup('ansible.builtin.file', 'osds.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/steering.py, content: "{{ lookup('ansible.builtin.file', 'steering.py', rstrip=false) }}"}
+      - {path: /usr/local/lib/cairn/lookout.py, content: "{{ lookup('ansible.builtin.file', 'lookout.py', rstrip=false) }}"}
+      - {path: /etc/systemd/system/cairn-lookout.service, content: "{{ lookup('ansible.builtin.file', 'cairn-lookout.service', rstrip=false) }}"}
+  register: _ha_lookout
+
+- name: Start cairn-lookout
+  ansible.builtin.systemd_service:
+    name: cairn-lookout.service
+    state: "{{ (_ha_lookout is changed) | ternary('restarted', 'started') }}"
+    enabled: true
+  when: _ha_lookout is changed or not cairn_node.services['cairn-lookout.service'].ready
+  register: _ha_lookout_started
+  # In check mode, the unit may not be installed yet.
+  failed_when: _ha_lookout_started is failed and not ansible_check_mode
