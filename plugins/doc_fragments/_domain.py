@@ -29,7 +29,7 @@ options:
     type: int
   vcpus_max: &vcpus_max
     description:
-      - Maximum number of virtual CPUs without a restart, in whole sockets if the XML defines a CPU topology.
+      - Maximum number of virtual CPUs without a restart, in whole sockets if the XML has a CPU topology of its own.
       - The default is twice O(vcpus), at least 4 and at most 240. Each unused vCPU costs the guest about 100 KiB.
     type: int
   memory: &memory
@@ -43,11 +43,18 @@ options:
     type: str
   memory_max: &memory_max
     description:
-      - Maximum memory without a restart. The default is four times O(memory).
+      - Maximum memory without a restart. The default is four times O(memory), but at most 960 GiB, which 40 address
+        bits hold. For a domain that is larger, it is twice O(memory).
       - Unlike the maximum of a balloon, it is not allocated, so it does not count in capacity planning. A Linux guest
         with less than 4 GiB reserves 64 MiB (swiotlb) if its memory could exceed 4 GiB. To avoid that, set this option
         to the value of O(memory). Memory changes then require a restart.
     type: str
+  address_bits: &address_bits
+    description:
+      - Width of the guest's physical addresses, from 40 to 52. The processor of its node must have as many.
+      - By default, and with V(0), it is left to QEMU, and raised when O(memory_max) needs more.
+    type: int
+    version_added: 1.1.0
   cpu_model: &cpu_model
     description:
       - CPU model, which is V(host-model), V(host-passthrough), V(maximum), or a named model such as V(EPYC-Milan).
@@ -59,6 +66,15 @@ options:
       - Machine type. The default is V(q35).
       - A domain keeps its version of the type (V(pc-q35-10.0)) until another type or version is set.
     type: str
+  hardware: &hardware
+    description:
+      - Version of the virtual hardware. The default is V(1), or what O(new_hardware) says. A change needs a restart.
+      - With V(1), each vCPU is a socket. With V(2), the vCPUs are the cores of one socket, an I/O thread serves virtio
+        and SCSI disks, new virtio NICs have a queue for each vCPU (at most 8), the guest returns free memory to its
+        node unless it has O(hugepages), and O(hyperv) includes C(tlbflush) and C(frequencies).
+    type: int
+    choices: [1, 2]
+    version_added: 1.1.0
   firmware: &firmware
     description:
       - Firmware of the domain. The default is V(bios).
@@ -239,7 +255,7 @@ options:
         description: MTU in bytes. The default is V(0), which means the MTU of the bridge.
         type: int
       queues:
-        description: Number of queue pairs, for guests with many vCPUs. The default is 1.
+        description: Number of queue pairs, for guests with many vCPUs. The default is 1, unless O(hardware=2).
         type: int
       model:
         description: Model of the NIC that the guest sees. The default is V(virtio).
@@ -341,8 +357,10 @@ LIST = r"""
       vcpus_max: *vcpus_max
       memory: *memory
       memory_max: *memory_max
+      address_bits: *address_bits
       cpu_model: *cpu_model
       machine: *machine
+      hardware: *hardware
       firmware: *firmware
       secure_boot: *secure_boot
       nvram: *nvram
@@ -385,6 +403,11 @@ STORAGE = r"""
     type: str
     choices: [auto, kvm, qemu]
     default: auto
+  new_hardware:
+    description:
+      - By name, the O(hardware) that a domain gets if this task creates it. Existing domains keep theirs.
+    type: dict
+    version_added: 1.1.0
   warn_of_defaults:
     description: Whether to warn if a new guest gets a default that differs from that of version 0.1.
     type: bool

@@ -25,6 +25,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
 
+# What grows by itself when a domain outgrows it.
+CEILINGS = ("vcpus_max", "memory_max", "address_bits")
+
 
 def has_virtualization(arch: str, cpuinfo: str) -> bool:
     """Whether the CPU supports KVM; /dev/kvm alone proves nothing (it exists in containers and on nested hosts)."""
@@ -185,7 +188,7 @@ class Domains(LibvirtResource):
         root = ET.fromstring(self.configured[name])
         edit(root, wanted)
         self.planned[name] = after = to_dict(root)
-        ceilings = {field: after[field] for field in ("vcpus_max", "memory_max") if after[field] != current[field]}
+        ceilings = {field: after[field] for field in CEILINGS if after[field] != current[field]}
         return plan(current, live, wanted | ceilings)
 
     def warn_of_defaults(self, name: str) -> None:

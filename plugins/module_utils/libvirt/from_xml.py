@@ -14,6 +14,8 @@ from functools import lru_cache
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import platform, tuning
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import address_bits
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
@@ -251,8 +253,10 @@ def to_dict(root: ET.Element) -> Object:
         "vcpus_max": vcpus_max,
         "memory": size_of(kib(root.find("currentMemory")) or memory),
         "memory_max": size_of(kib(root.find("maxMemory")) or memory),
+        "address_bits": address_bits(root),
         "cpu_model": cpu_model(root),
         "machine": "" if machine is None else machine.get("machine", ""),
+        "hardware": hardware_of(root),
         **platform.to_dict(root),
         "nvram": variables_image(root),
         **tuning.to_dict(root),
@@ -279,6 +283,7 @@ def live_facts(root: ET.Element) -> Object:
     used = {int(a.get("bus", "0"), 16) for a in root.iterfind("devices/*/address[@type='pci']")}
     return {
         "total": kib(root.find("memory")),
+        "plugged": sum(kib(dimm.find("target/size")) for dimm in plugged),
         "ceiling": kib(slots),
         "slots": number_attribute(slots, "slots") - len(plugged),
         "vcpus_fixed": len(fixed),

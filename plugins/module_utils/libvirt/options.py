@@ -18,6 +18,8 @@ from ipaddress import ip_address
 from string import ascii_lowercase
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import hardware
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import default_maximum, lacking_bits
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import LOOPBACK, SOURCES, is_managed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import RETURNED
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
@@ -36,6 +38,7 @@ DEFAULTS: Object = {
     "vcpus": 1,
     "memory": "1GiB",
     "machine": "q35",
+    "hardware": hardware.PLAIN,
     "firmware": "bios",
     "secure_boot": False,
     "nvram": {},
@@ -105,8 +108,8 @@ def head_room_vcpus(vcpus: int, socket: int = 1) -> int:
 
 @lru_cache
 def head_room_memory(memory: str) -> str:
-    """The default maximum of memory: four times as much. Empty DIMM slots use none."""
-    return format_size(4 * parse_size(memory))
+    """The default maximum of memory: as a rule, four times as much. Empty DIMM slots use none."""
+    return format_size(default_maximum(parse_size(memory)))
 
 
 def overhead(disks: int = 0) -> int:
@@ -207,13 +210,14 @@ class Normaliser:
                 if host is None
                 else {"kvm": {"cpu_model": "host-model"}, "qemu": {"cpu_model": "maximum"}}.get(host.domain_type, {})
             )
-            wanted = {"uuid": new_uuid(self.name)} | DEFAULTS | model | wanted
+            wanted = {"uuid": new_uuid(self.name)} | DEFAULTS | model | self.new_hardware() | wanted
         elif self.domain_type != "auto":
             wanted = wanted | {"domain_type": self.domain_type}
         wanted = wanted | self.identity(wanted) | self.sizes(wanted) | self.machine(wanted) | self.storage(wanted)
         wanted |= self.node_parts(wanted)
+        wanted = self.with_address_bits(wanted)
         if "nics" in wanted:
-            wanted |= {"nics": self.nics(wanted["nics"])}
+            wanted |= {"nics": self.nics(wanted["nics"], (self.current or {}) | wanted)}
         if "pci_devices" in wanted:
             wanted |= {"pci_devices": self.pci_devices(wanted["pci_devices"])}
         if "usb_devices" in wanted:
@@ -223,6 +227,21 @@ class Normaliser:
         if not self.holds("power", wanted) and wanted.get("power") in {"crashed", "suspended"}:
             raise self.fail(f"power can't be set to {wanted['power']}; use running, stopped or paused.")
         return wanted
+
+    def new_hardware(self) -> Object:
+        """The version of the hardware that the module's options give this domain if it is new."""
+        version = (self.common.get("new_hardware") or {}).get(self.name)
+        if version is not None and str(version) not in map(str, hardware.VERSIONS):
+            raise self.fail(f"new_hardware is {version!r}; choose from {', '.join(map(str, hardware.VERSIONS))}.")
+        return {} if version is None else {"hardware": int(version)}
+
+    def with_address_bits(self, wanted: Object) -> Object:
+        """The options with the address bits that somebody chose, or those without which the domain can't start."""
+        found = {field: value for field, value in wanted.items() if field != "address_bits" or value}
+        now = self.current or {}
+        if now.get("power") == "stopped" and (bits := lacking_bits(now | found)):
+            return found | {"address_bits": bits}
+        return found
 
     def holds(self, field: str, wanted: Object) -> bool:
         """Whether the domain already has the value."""
@@ -416,14 +435,24 @@ class Normaliser:
         if twice:
             raise self.fail(f"{what} {twice} is listed twice; a domain can have it only once.")
 
-    def nics(self, items: list[Object]) -> list[Object]:
-        """The NICs, each with its MAC address: as set, or else the current one, or else a derived one."""
+    def nics(self, items: list[Object], domain: Object) -> list[Object]:
+        """The `domain`'s NICs, each with its MAC address: as set, or else the current one, or else a derived one."""
         self.once([item["name"] for item in items], "nic")
         current = [] if self.current is None else self.current["nics"]
-        found = [self.nic(item, now or {}) for item, now in pair_nics([given(**item) for item in items], current)]
+        pairs = pair_nics([given(**item) for item in items], current)
+        found = [self.nic(self.queues(item, now, domain) | item, now or {}) for item, now in pairs]
         macs = [nic["mac"] for nic in current]
         self.once([nic["mac"] for nic in found if macs.count(nic["mac"]) < 2], "MAC address")
         return found
+
+    @staticmethod
+    def queues(item: Object, now: Object | None, domain: Object) -> Object:
+        """The default queues of a NIC that is new, or of another model. Others keep theirs, to need no restart."""
+        version = domain.get("hardware", hardware.PLAIN)
+        if version == hardware.PLAIN or (now and item.get("model") in (None, now["model"])):
+            return {}
+        model = item.get("model") or NIC_DEFAULTS["model"]
+        return {"queues": hardware.nic_queues(version, domain["vcpus"], model)}
 
     def nic(self, item: Object, now: Object) -> Object:
         """One NIC; `now` is its current state, if the domain has it."""

@@ -13,6 +13,7 @@ Private to the collection.
 from __future__ import annotations
 
 from dataclasses import replace
+from math import gcd
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import is_managed
@@ -25,13 +26,15 @@ HOW = ("state", "restart", "shutdown_timeout", "force_after")
 LIVE_SCALARS = ("title", "description", "vcpus", "memory", "usb_devices")
 SCALARS = (
     *("title", "description", "domain_type", "vcpus_max", "vcpus", "memory_max", "memory", "cpu_model", "machine"),
+    *("address_bits", "hardware"),
     *("firmware", "secure_boot", "nvram", "tpm", "clock", "hyperv", "pinned_cpus", "numa_nodes", "hugepages"),
     *("cloud_init", "cdroms", "pci_devices", "usb_devices", "console_log", "vnc", "guest_agent", "watchdog", "rng"),
 )
 LIVE_FIELDS = {"disks": ("iops", "bandwidth"), "nics": ("bridge", "network", "port", "vlan", "link")}
 PLUGGABLE_BUSES = ("virtio", "scsi", "usb")
-# Linux guests add memory in blocks of 128 MiB.
-DIMM_STEP = 128 * 1024
+# Linux guests add memory in blocks of 128 MiB. If their memory ends at 64 GiB or above, after a gap of 2 GiB, they take
+# the largest block up to 2 GiB that ends there, too (probe_memory_block_size in arch/x86/mm/init_64.c). All are in KiB.
+DIMM_STEP, LARGEST_STEP, LARGE_GUEST = 128 * 1024, 2 * 1024**2, 62 * 1024**2
 POWER_VERBS = {"running": "start", "stopped": "stop", "paused": "pause"}
 
 
@@ -120,7 +123,9 @@ def takes_memory(facts: Object, size: int) -> bool:
     """Whether the balloon or a DIMM (in whole blocks, within slots and maximum) can set the memory to `size` KiB."""
     if size <= facts["total"]:
         return True
-    return bool(facts["slots"] > 0 and size <= facts["ceiling"] and (size - facts["total"]) % DIMM_STEP == 0)
+    at_boot = facts["total"] - facts.get("plugged", 0)
+    step = max(DIMM_STEP, gcd(at_boot, LARGEST_STEP)) if at_boot >= LARGE_GUEST else DIMM_STEP
+    return bool(facts["slots"] > 0 and size <= facts["ceiling"] and (size - facts["total"]) % step == 0)
 
 
 def takes_devices(live: Object, value: set[str]) -> bool:

@@ -13,6 +13,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child, devices_of, drop_children
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import enlighten
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # What Windows uses of them is faster than emulated hardware: timers, interrupts, spinlocks.
@@ -104,6 +105,7 @@ def set_hyperv(root: ET.Element, value: bool) -> None:
             ET.SubElement(found, name, {"state": "on"})
         child(found, "spinlocks", retries=SPINLOCK_RETRIES)
         ET.SubElement(clock, "timer", {"name": HYPERV_CLOCK, "present": "yes"})
+        enlighten(root)
 
 
 SETTERS: dict[str, Callable[[ET.Element, Any], None]] = {

@@ -18,6 +18,7 @@ from xml.etree import ElementTree
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import text_digest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connection as libvirt_connection
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import cpu_models, domain_capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -84,6 +85,7 @@ def domain(found: Any) -> Object:
         "paused": state == libvirt_connection.binding().VIR_DOMAIN_PAUSED,
         "isolated": is_isolated(tree),
         "macs": macs(tree),
+        "hardware": hardware_of(tree),
     }
 
 
@@ -119,6 +121,7 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "transient": not (root / "etc/libvirt/qemu" / file).exists(),
                 "isolated": is_isolated(tree),
                 "macs": macs(tree),
+                "hardware": hardware_of(tree),
             }
         )
     return found

@@ -15,6 +15,7 @@ from xml.etree import ElementTree as ET
 from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import put_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import (
     disk_to_dict,
     disks_of,
@@ -25,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
     to_dict,
     usb_devices,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import io_thread
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import LIVE_FIELDS
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import NIC_SETTERS, put, scsi_controller
@@ -183,15 +185,12 @@ class Domain(Guest):
 
     def plug(self, kind: str, name: str, change: Change) -> None:
         """Plug in a disk or NIC, and first a SCSI controller if it needs one."""
-        element = self.configured(kind, name)
-        scsi = (
-            change.after.get("bus") == "scsi"
-            and self.xml(inactive=False).find("devices/controller[@type='scsi']") is None
-        )
-        if scsi:
-            self.domain.attachDeviceFlags(
-                ET.tostring(scsi_controller(), "unicode"), self.libvirt.VIR_DOMAIN_AFFECT_LIVE
-            )
+        element, root = self.configured(kind, name), self.xml(inactive=False)
+        if change.after.get("bus") == "scsi" and root.find("devices/controller[@type='scsi']") is None:
+            self.attach(scsi_controller(root))
+        if not io_thread(root):
+            # Its configuration may have one that waits for the next start.
+            put_attribute(element, "driver", "iothread", "")
         self.attach(element)
 
     def attach(self, element: ET.Element) -> None:

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import VERSIONS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # Default number of seconds that a guest has to shut down.
@@ -58,7 +59,8 @@ SEED: Object = {"pool": TEXT, "image": TEXT, "file": PATH, "ceph_user": TEXT, "c
 DOMAIN: Object = {
     "name": NAME,
     **dict.fromkeys(("uuid", "title", "description", "memory", "memory_max", "cpu_model", "machine"), TEXT),
-    **dict.fromkeys(("vcpus", "vcpus_max"), NUMBER),
+    **dict.fromkeys(("vcpus", "vcpus_max", "address_bits"), NUMBER),
+    "hardware": {"type": "int", "choices": VERSIONS},
     "firmware": {"type": "str", "choices": ["bios", "uefi"]},
     **dict.fromkeys(("secure_boot", "tpm", "hyperv"), FLAG),
     **dict.fromkeys(("clock", "pinned_cpus", "numa_nodes", "hugepages"), TEXT),
@@ -101,5 +103,6 @@ STORAGE: Object = {
     "ceph_user": {"type": "str", "default": "libvirt"},
     "ceph_secret_uuid": SECRET,
     "domain_type": {"type": "str", "choices": ["auto", "kvm", "qemu"], "default": "auto"},
+    "new_hardware": {"type": "dict"},
     "warn_of_defaults": {"type": "bool", "default": True},
 }

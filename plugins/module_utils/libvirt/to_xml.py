@@ -18,7 +18,7 @@ from math import prod
 from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import platform, tuning
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import address_space, hardware, platform, tuning
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import (
     child,
     devices_of,
@@ -62,6 +62,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 # Each live increase takes a DIMM; QEMU has up to 256 slots.
 DIMM_SLOTS = 16
+CPU_LEVELS = ("sockets", "dies", "clusters", "cores", "threads")
 # Free PCIe ports of a new q35 domain: every hot-plugged disk or NIC takes one, and ports can't be added live.
 SPARE_PORTS = 12
 # Later than all disks, so that a new VM boots from its CD until a system is installed.
@@ -97,7 +98,16 @@ def naming(what: str) -> Iterator[None]:
 def edit(root: ET.Element, wanted: Object) -> None:
     """Make the XML match `wanted` (normalized). Raise ResourceError for what this domain doesn't support."""
     with naming(f"domain {root.findtext('name')}"):
-        put(root, to_dict(root), wanted, SETTERS)
+        now, before = to_dict(root), maximum_memory(root)
+        put(root, now, wanted, SETTERS)
+        others = any(wanted.get(field) not in (None, now[field]) for field in ("cpu_model", "address_bits"))
+        if others or maximum_memory(root) != before:
+            address_space.make_room(root, maximum_memory(root), wanted.get("address_bits"))
+
+
+def maximum_memory(root: ET.Element) -> int:
+    """The bytes of memory that the guest may ever get."""
+    return 1024 * (kib(root.find("maxMemory")) or kib(root.find("memory")))
 
 
 def domain_xml(wanted: Object, host: Capabilities) -> ET.Element:
@@ -121,34 +131,34 @@ def domain_xml(wanted: Object, host: Capabilities) -> ET.Element:
     return root
 
 
-def socket_size(root: ET.Element) -> int:
-    """The number of vcpus per socket."""
-    topology = root.find("cpu/topology")
-    return prod(number_attribute(topology, level, 1) for level in ("dies", "clusters", "cores", "threads"))
+def vcpu_step(root: ET.Element) -> int:
+    """The number of vcpus that each further socket, or core, brings."""
+    topology, growing = root.find("cpu/topology"), hardware.growing_level(root)
+    return prod(number_attribute(topology, level, 1) for level in CPU_LEVELS if level != growing)
 
 
 def set_vcpus(root: ET.Element, value: int) -> None:
     """Set the vcpus that are online at boot. Drops the list of individual vcpus, which no longer matches."""
     vcpu = child(root, "vcpu")
     if value > int(vcpu.text or 1):
-        set_vcpus_max(root, head_room_vcpus(value, socket_size(root)))
+        set_vcpus_max(root, head_room_vcpus(value, vcpu_step(root)))
     drop_children(root, "vcpus")
     vcpu.set("current", str(value))
 
 
 def set_vcpus_max(root: ET.Element, value: int) -> None:
     """Set the maximum, and a topology that matches it."""
-    sockets, rest = divmod(value, socket_size(root))
+    count, rest = divmod(value, vcpu_step(root))
     if rest:
         raise ResourceError(
-            f"vcpus_max {value} does not fit the CPU topology in its XML; choose a multiple of {socket_size(root)}."
+            f"vcpus_max {value} does not fit the CPU topology in its XML; choose a multiple of {vcpu_step(root)}."
         )
     vcpu, topology, cells = child(root, "vcpu"), root.find("cpu/topology"), root.findall("cpu/numa/cell")
     drop_children(root, "vcpus")
     vcpu.set("current", vcpu.get("current", vcpu.text or "1"))
     vcpu.text = str(value)
     if topology is not None:
-        topology.set("sockets", str(sockets))
+        topology.set(hardware.growing_level(root), str(count))
     if len(cells) == 1:
         cells[0].set("cpus", f"0-{value - 1}")
 
@@ -176,7 +186,7 @@ def set_boot_memory(root: ET.Element, size: int) -> None:
         cell.set("memory", str(node))
     memory.text = str(size)
     if slots is not None and size > kib(slots):
-        slots.text = str(4 * size)
+        slots.text = str(address_space.default_maximum(size * 1024) // 1024)
 
 
 def set_memory_max(root: ET.Element, value: str) -> None:
@@ -316,15 +326,18 @@ def set_disks(root: ET.Element, disks: list[Object]) -> None:
     devices = devices_of(root)
     left = {id(item): (item, disk) for item, disk in disks_of(root)}
     for item, now in pair_disks(disks, [item for item, _disk in left.values()]):
+        disk = new_disk(devices) if now is None else left.pop(id(now))[1]
         with naming(f"disk {item['name']}"):
-            put_disk(devices, new_disk(devices) if now is None else left.pop(id(now))[1], item)
+            put_disk(devices, disk, item)
+        if now is None or item.get("bus", now["bus"]) != now["bus"]:
+            hardware.serve_by_thread(root, disk)
     for item, disk in left.values():
         if is_managed(item):
             devices.remove(disk)
     check_boot(root)
     wants_scsi = any(item.get("bus") == "scsi" for item in disks)
     if wants_scsi and devices.find("controller[@type='scsi']") is None:
-        devices.append(scsi_controller())
+        devices.append(scsi_controller(root))
 
 
 def check_boot(root: ET.Element) -> None:
@@ -340,9 +353,11 @@ def check_boot(root: ET.Element) -> None:
         raise ResourceError("its XML has a list of boot devices (<os><boot>); remove that, or leave boot_order out.")
 
 
-def scsi_controller() -> ET.Element:
-    """A virtio SCSI controller; libvirt's default is an old LSI one."""
-    return ET.Element("controller", {"type": "scsi", "index": "0", "model": "virtio-scsi"})
+def scsi_controller(root: ET.Element) -> ET.Element:
+    """A virtio SCSI controller for a domain; libvirt's default is an old LSI one."""
+    controller = ET.Element("controller", {"type": "scsi", "index": "0", "model": "virtio-scsi"})
+    hardware.serve_by_thread(root, controller)
+    return controller
 
 
 def place_setter(kind: str) -> Callable[[ET.Element, str], None]:
@@ -582,7 +597,10 @@ SETTERS: Setters = {
     "memory": set_memory,
     "memory_max": set_memory_max,
     "cpu_model": set_cpu_model,
+    "address_bits": address_space.set_address_bits,
     "machine": set_machine,
+    # Before the devices, whose own options count more.
+    "hardware": hardware.set_hardware,
     **platform.SETTERS,
     "nvram": set_nvram,
     **tuning.SETTERS,

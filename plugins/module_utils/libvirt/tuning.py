@@ -15,6 +15,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child, drop_children
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import is_tuned, report_free_pages
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
@@ -76,6 +77,8 @@ def set_hugepages(root: ET.Element, value: str) -> None:
         child(child(backing, "hugepages"), "page", size=page, unit="KiB")
     elif not len(backing):
         root.remove(backing)
+    if is_tuned(root):
+        report_free_pages(root)
 
 
 SETTERS: dict[str, Callable[[ET.Element, Any], None]] = {

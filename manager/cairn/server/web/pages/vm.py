@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import default_maximum
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -110,9 +112,12 @@ def spaced(text: Any) -> str:
 
 
 def _most(values: dict[str, Any]) -> str:
-    """Return how much memory a VM can have without a restart; by default four times as much as now."""
+    """Return how much memory a VM can have without a restart; as a rule four times as much as now."""
     if values["vm_memory_max"]:
         return spaced(values["vm_memory_max"])
+    memory = parse_size(values["vm_memory"])
+    if default_maximum(memory) != 4 * memory:
+        return spaced(format_size(default_maximum(memory)))
     return re.sub(r"[\d.]+", lambda found: number(4 * float(found[0])), spaced(values["vm_memory"]))
 
 

@@ -335,7 +335,7 @@ def test_facts_of_a_running_domain() -> None:
         <controller type='pci' index='17' model='pcie-root-port'><address type='pci' bus='0x00'/></controller>
         <disk><address type='pci' bus='0x02'/></disk></devices></domain>""")
     facts = {"total": 4096, "ceiling": 8192, "slots": 15, "vcpus_fixed": 1, "ports": 2, "scsi": False}
-    assert live_facts(root) == facts
+    assert live_facts(root) == facts | {"plugged": 0}
     assert live_facts(ET.fromstring(FOREIGN))["ports"] is None
 
 
