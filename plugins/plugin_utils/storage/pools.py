@@ -25,15 +25,19 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, OF_MANAGERS, pool_parts, rule_for
 from ansible_collections.cairn.hci.plugins.module_utils.osd import capacity, selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
     Machine,
     answers,
     attempt,
+    cluster_exists,
     first_pool,
+    or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage import placement_groups
 
 ZONED = CrushRule(3, ZONE).name
 # Ceph's default nearfull_ratio.
@@ -58,6 +62,11 @@ class PoolPlan:
         declared = (inventory.cluster("ceph_pools") or {}) | self.served
         self.pools = [self._pool(name, options) for name, options in declared.items()]
         self.present = [pool for pool in self.pools if pool["state"] == "present"]
+        self.groups = self._groups()
+        # While Ceph doesn't answer, every pool looks new.
+        for pool in self.pools if reported or not cluster_exists(inventory) else ():
+            if pool["name"] not in self.existing:
+                self._start_groups(pool)
 
     def _host(self, node: Machine, disks: list[Object]) -> Object:
         """A node as the CRUSH map will have it. Ceph calls everything that doesn't rotate ssd."""
@@ -76,11 +85,53 @@ class PoolPlan:
         rotating = sum(disk["size"] for disk in disks if kinds.get(disk["path"]) == "hdd")
         mixed = {"hdd": rotating, "ssd": space[None] - rotating} if 0 < rotating < space[None] and not chosen else {}
         return {
+            "osds": self._osds(node, disks, kinds),
             "space": space | mixed,
             "domain": node.get("ha_failure_domain"),
             "classes": {chosen} if chosen else classes,
             "unsure": unsure or not classes,
         }
+
+    @staticmethod
+    def _osds(node: Machine, disks: list[Object], kinds: dict[str, str]) -> Counter[str]:
+        """The number of a node's OSDs that are large enough for their share of placement groups, by class."""
+        found = Counter[str]()
+        if parse_size(node.get("ceph_osd_memory") or "4GiB") >= placement_groups.LEAST_MEMORY:
+            for disk in (one for one in disks if one["size"] >= placement_groups.LEAST_DISK):
+                kind = node.get("ceph_osd_class") or ("hdd" if kinds.get(disk["path"]) == "hdd" else "ssd")
+                found[kind] += disk["osds"]
+        return found
+
+    def _groups(self) -> dict[str, int]:
+        """The placement groups that suit the first pool of VMs on each kind of disk, unless the inventory decides."""
+        osds = sum((host["osds"] for host in self.hosts.values()), Counter[str]())
+        off = self.settings.get("osd_pool_default_pg_autoscale_mode", "on") not in ("on", True)
+        found = {}
+        for pool in [] if off else self.present:
+            sharing = [one for one in self.present if placement_groups.share_disks(pool, one)]
+            chosen = any(key in pool for key in placement_groups.CHOICES)
+            chosen |= any(one.get("target_size_ratio") for one in sharing)
+            count = osds[pool["device_class"]] if pool.get("device_class") else osds.total()
+            if count and not chosen and sharing[0] is pool and pool["name"] not in self.served:
+                parts = or_none(pool_parts, pool) or [pool]
+                found[pool["name"]] = placement_groups.groups_for(count, parts[0]["size"])
+        return found
+
+    def _start_groups(self, pool: Object) -> None:
+        """Give a new pool its placement groups. An existing one only gets more on request: its data would move."""
+        if pool["name"] in self.groups:
+            pool |= {"pg_num": self.groups[pool["name"]], "target_size_ratio": 1.0}
+        pool.setdefault("pg_num", placement_groups.USUAL)
+
+    def _few_groups(self) -> Iterator[str]:
+        """The existing pools that have far fewer placement groups than their OSDs need."""
+        for name, wanted in self.groups.items():
+            now = self.existing.get(name + DATA) or self.existing.get(name)
+            if now and placement_groups.too_few(now, wanted):
+                yield (
+                    f"The pool {name} has {now['pg_num']} placement groups, but its OSDs are faster with {wanted}; set "
+                    f"ceph_pools.{name}.target_size_ratio: 1 at a quiet time, because Ceph then moves its data."
+                )
 
     def _rule_of(self, name: str) -> str:
         """The rule that a pool has now; empty if it is new."""
@@ -95,7 +146,7 @@ class PoolPlan:
         size = options.get("size") or self.copies or 3
         # The witness may be the node that is missing.
         pair = size == self.copies == 2 and (self.inventory.witnesses or len(self.hosts) <= 2)
-        defaults = {"size": size, "min_size": 1 if pair else 2, "pg_num": 32, "application": "rbd"}
+        defaults = {"size": size, "min_size": 1 if pair else 2, "application": "rbd"}
         return {
             "name": name,
             "state": "present",
@@ -313,5 +364,5 @@ class PoolPlan:
             "locations": [{"name": name, "domain": domain} for name, domain in self._domains().items()],
             "config": self._config(),
             "replaces_nodes": capacity.can_replace_nodes(len(self.hosts) + len(away), sizes),
-            "notes": list(self._notes(parts)),
+            "notes": [*self._notes(parts), *self._few_groups()],
         }
