@@ -42,8 +42,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import check as check_inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan import build, cluster, placement, plan_osds
+from ansible_collections.cairn.hci.plugins.plugin_utils.plan import build, cluster, plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.room import Room
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
@@ -176,9 +177,7 @@ class ActionModule(ActionBase):
             return None
         # A cluster that doesn't exist yet has no OSDs, even if labels on disks contain its ID.
         devices = plan_osds(inventory, ceph["fsid"] if ceph["exists"] else None, problems)
-        where = attempt(problems, "", placement, inventory, among, devices)
-        if where is not None:
-            ha_checks.check_room(inventory, where.free, where.left, problems)
+        where = Room(inventory, among, devices).settle(problems)
         if where is None or problems:
             return None
         return attempt(problems, "", build, inventory, ceph, devices, where, among)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that need the nodes' facts: systems, clocks, links, package sources, capacity. Pure.
+"""Checks that need the nodes' facts: systems, clocks, links, package sources. Pure.
 
 Private to the collection.
 """
@@ -12,13 +12,10 @@ import re
 from collections.abc import Iterator
 from itertools import combinations
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, check_once, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
 
 SUPPORTED = {("debian", "12"), ("debian", "13")}
 # Seconds by which the clocks may differ before chrony is installed.
@@ -250,26 +247,3 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     check_clocks(inventory, problems)
     check_macs(inventory, problems)
     check_virtualization(inventory, problems, bad)
-
-
-def room_for_vms(node: Machine, facts: Object, osds: int, declared: set[str]) -> NodeRoom:
-    """The room for VMs of the inventory: a node's resources without those of the host, OSDs and other domains."""
-    if node.get("ha_witness"):
-        return NodeRoom(node.name, 0, 0)
-    others = [domain for domain in facts["domains"] if domain["active"] and domain["name"] not in declared]
-    memory = (
-        facts["memory"]
-        - parse_size(node.get("libvirt_reserved_memory"))
-        - parse_size(node.get("ceph_osd_memory") or "4GiB") * osds
-        - sum(domain["memory"] + overhead() for domain in others)
-    )
-    vcpus = facts["cpus"] * node.get("libvirt_cpu_overcommit") - sum(domain["vcpus"] for domain in others)
-    return NodeRoom(node.name, memory, vcpus)
-
-
-def room_for_pacemaker(room: NodeRoom, inventory: Inventory) -> NodeRoom:
-    """Give back what Pacemaker's VMs outside the inventory take, because it counts them itself. They are transient."""
-    domains = (inventory.nodes[room.name].facts or {})["domains"]
-    own = [one for one in domains if one.get("transient") and one["name"] not in inventory.vms]
-    memory, vcpus = sum(one["memory"] + overhead() for one in own), sum(one["vcpus"] for one in own)
-    return NodeRoom(room.name, room.memory + memory, room.vcpus + vcpus)

@@ -9,7 +9,6 @@ Private to the collection.
 from __future__ import annotations
 
 import uuid
-from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -22,14 +21,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups im
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool, known, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import room_for_pacemaker, room_for_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.room import Placement, room_for_pacemaker
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds, place
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
 
 
@@ -162,48 +159,6 @@ def expected_checks(inventory: Inventory) -> list[str]:
     pools = (inventory.cluster("ceph_pools") or {}).values()
     single = any(pool.get("size") == 1 and pool.get("state") != "absent" for pool in pools)
     return [*(members.ABSENCE if inventory.absent else ()), *(["POOL_NO_REDUNDANCY"] if single else [])]
-
-
-@dataclass(frozen=True)
-class Placement:
-    """The node of each VM that is bound to one, the other VMs, and the room that is left for those."""
-
-    placed: dict[str, str]
-    free: list[VmNeeds]
-    left: list[NodeRoom]
-
-
-def placement(inventory: Inventory, among: dict[str, frozenset[str]], devices: dict[str, list[Object]]) -> Placement:
-    """Place the VMs that should exist. Raise ResourceError if there is not enough room."""
-    declared, homes = set(inventory.vms), vm_options.homes(inventory)
-    free = {name for name in among if ha_plan.protected(inventory.vms[name], inventory)}
-    # A VM that can't move would keep its node from sleeping.
-    sleepers = {name for name, node in inventory.nodes.items() if node.get("ha_sleep")}
-    among = {name: nodes if name in free else nodes - sleepers for name, nodes in among.items()}
-    needs = [
-        vm_options.needs_of(inventory.vms[name], homes[name], nodes, name not in free) for name, nodes in among.items()
-    ]
-    # The memory of a storage VM includes that of its OSDs.
-    osds = {
-        name: 0 if storage_vms.given_away(node) else sum(device["osds"] for device in devices[name])
-        for name, node in inventory.nodes.items()
-    }
-    nodes = [
-        room_for_vms(node, node.facts, osds[node.name], declared) for node in inventory.nodes.values() if node.facts
-    ]
-    reserved = services.service_memory(inventory)
-    for room in nodes:
-        room.memory -= reserved.get(room.name, 0)
-    placed = place(nodes, needs)
-    left = {node.name: node for node in nodes}
-    for vm in needs:
-        if vm.name not in free:
-            left[placed[vm.name]].take(vm)
-    return Placement(
-        {name: node for name, node in placed.items() if name not in free},
-        [vm for vm in needs if vm.name in free],
-        nodes,
-    )
 
 
 def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[str, Object]:

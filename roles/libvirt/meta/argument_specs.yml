@@ -16,7 +16,9 @@ argument_specs:
       libvirt_reserved_memory:
         type: str
         default: 2GiB
-        description: Memory to reserve for the node itself, with a unit. VMs get the rest, minus the memory of the OSDs.
+        description:
+          - Memory to reserve for the node itself, with a unit. VMs get the rest, minus 1.2 times the memory of the OSDs, and minus huge pages.
+          - With the default, the node also keeps 2 % of its memory, and up to 5 GiB for a monitor. Any other value includes these.
       libvirt_cpu_overcommit:
         type: float
         default: 4.0

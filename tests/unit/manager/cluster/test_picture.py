@@ -57,7 +57,7 @@ def test_a_healthy_cluster(healthy: Recording) -> None:
     assert (node.address, node.monitor, node.fenced_by) == ("10.77.0.11", True, ["bmc", "storage"])
     assert [(link.network, link.interface) for link in node.links] == [("lan", "eno1"), ("storage", "eno2")]
     assert [osd.up for osd in node.osds] == [True]
-    assert node.memory - node.room == 5 * GIB
+    assert node.memory - node.room == 5 * GIB + 204 * 1024**2
     assert (vm.state, vm.node, vm.vcpus, vm.memory, vm.waits) == (VmState.RUNNING, "node2", 1, 384 << 20, [])
     assert [(disk.name, disk.pool, disk.size) for disk in vm.disks] == [
         ("disk0", "vms", 4 * GIB),

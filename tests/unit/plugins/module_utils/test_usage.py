@@ -33,10 +33,10 @@ def test_groups_have_the_images_of_their_vms() -> None:
     assert "Images of no VM in the inventory take 1 GiB: vms/gone.disk0." in lines
 
 
-@pytest.mark.parametrize(("spare", "gib"), [(True, 20), (False, 78)])
-def test_the_largest_node_is_kept_for_a_failover(spare: bool, gib: int) -> None:
+@pytest.mark.parametrize(("spare", "mib"), [(True, 2 * 9094), (False, 2 * 9094 + 57263)])
+def test_the_largest_node_is_kept_for_a_failover(spare: bool, mib: int) -> None:
     memory = report_of({}, ha_spare=spare)[0]["limits"][0]
-    assert (memory["used"], memory["capacity"]) == (3 * GIB + 2 * overhead(), gib * GIB)
+    assert (memory["used"], memory["capacity"]) == (3 * GIB + 2 * overhead(), mib * 1024**2)
 
 
 def test_a_node_that_is_off_keeps_its_size() -> None:

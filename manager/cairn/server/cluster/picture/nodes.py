@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.units import natural
+from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve
 
 from cairn.models import Link, Node, NodeState
 from cairn.server.cluster.news.known import Known
@@ -23,6 +24,7 @@ def nodes(known: Known) -> Iterator[Node]:
     for name in sorted({*known.nodes, *others}, key=natural):
         machine, settings = known.machines.get(name) or Machine(name), known.nodes.get(name, {})
         osds = known.ceph.osds_of(name) if known.ceph else []
+        monitor = known.ceph.has_monitor(name) if known.ceph else None
         yield Node(
             name=name,
             state=state(machine, others.get(name), watched=known.pacemaker is not None, asleep=name in asleep),
@@ -31,8 +33,8 @@ def nodes(known: Known) -> Iterator[Node]:
             cpus=machine.cpus,
             cpu=machine.cpu if machine.answers else None,
             memory=machine.memory,
-            room=room(machine, settings, len(osds)),
-            monitor=known.ceph.has_monitor(name) if known.ceph else None,
+            room=room(machine, settings, len(osds), monitor=bool(monitor)),
+            monitor=monitor,
             fenced_by=[kind for node, kind in fences if node == name],
             osds=osds,
             links=list(links(machine, settings)),
@@ -56,15 +58,13 @@ def state(machine: Machine, member: Mapping[str, Any] | None, *, watched: bool, 
     return NodeState.UNWATCHED if member.get("maintenance") else NodeState.ONLINE
 
 
-def room(machine: Machine, settings: Mapping[str, Any], osds: int) -> int:
+def room(machine: Machine, settings: Mapping[str, Any], osds: int, *, monitor: bool) -> int:
     """Return the memory for VMs, as preflight calculates it."""
     if settings.get("ha_witness"):
         return 0
     if settings.get("ceph_osd_placement") == "vm":
         osds = 0
-    reserved, own = (settings.get(name) for name in ("libvirt_reserved_memory", "ceph_osd_memory"))
-    taken = (parse_size(reserved) if reserved else 0) + osds * parse_size(own or "4GiB")
-    return max(machine.memory - taken, 0)
+    return max(machine.memory - advised_reserve(settings, osds, machine.memory, monitor=monitor), 0)
 
 
 def links(machine: Machine, settings: Mapping[str, Any]) -> Iterator[Link]:

@@ -40,7 +40,8 @@ def test_members_and_room(cluster: Any) -> None:
     ]
     assert ha["remotes"] == []
     # 32 GiB, less 2 GiB for the host and 4 GiB for the OSD; 8 cores, 4 vcpus on each.
-    assert ha["capacity"]["node1"] == {"memory": 26 * 1024, "vcpus": 32}
+    # Of 32 GiB, 2 are for the system, 0.64 for the kernel, 2 for the monitor and 4.8 for the OSD.
+    assert ha["capacity"]["node1"] == {"memory": 23102, "vcpus": 32}
     assert ha["domains"] == {name: name for name in ("node1", "node2", "node3")}
     assert (ha["token"], ha["migrations"], ha["migration_network"], ha["ipc_limit"]) == (1000, 2, "storage", 500)
 
@@ -254,7 +255,7 @@ def test_vms(cluster: Any) -> None:
     assert made["ha_released"] == ["db1"]
     assert (made["vms"]["web1"]["node"], made["vms"]["web1"]["ha"], made["vms"]["db1"]["ha"]) == (None, True, False)
     # db1's share of its node is not available to others: 1 GiB, 96 MiB for QEMU and 32 MiB for each of its two disks.
-    assert made["ha"]["capacity"]["node1"] == {"memory": 25 * 1024 - 96 - 2 * 32, "vcpus": 31}
+    assert made["ha"]["capacity"]["node1"] == {"memory": 23102 - 1024 - 96 - 2 * 32, "vcpus": 31}
 
 
 def test_all_nodes_are_no_restriction(cluster: Any) -> None:

@@ -138,7 +138,7 @@ def test_the_memory_of_the_osds_is_counted_once(storage: Any) -> None:
     storage.available()
     made = storage.plan()
     # 32 GiB less 2 for the node, 5952 MiB for the storage VM and 128 MiB for its QEMU.
-    assert made["ha"]["capacity"]["node1"]["memory"] == (32 - 2) * 1024 - 5952 - 128
+    assert made["ha"]["capacity"]["node1"]["memory"] == (32 - 2) * 1024 - 2703 - 5952 - 128
 
 
 def test_a_storage_vm_that_is_there(storage: Any) -> None:
