@@ -68,6 +68,16 @@ EMULATED = {
 }
 
 
+def with_apparmor(root: Path) -> Path:
+    """Return a root file system with AppArmor, which Debian's installer adds because the kernel recommends it."""
+    with host.locked(host.CACHE / "rootfs.lock"):
+        # The link is the last thing that the package makes.
+        if not (root / "etc/systemd/system/sysinit.target.wants/apparmor.service").is_symlink():
+            install = ("apt-get", "install", "--yes", "--no-install-recommends", "apparmor")
+            host.run("chroot", root, "env", "DEBIAN_FRONTEND=noninteractive", *install)
+    return root
+
+
 def adapt_to_emulation(address: str) -> None:
     """Put the files that help a slow node on a running system that the lab has not installed."""
     steps = [f"printf %s {shlex.quote(text)} | install -Dm 644 /dev/stdin /{path}" for path, text in EMULATED.items()]
@@ -128,7 +138,7 @@ class QemuDriver(Driver):
 
     def _install_system(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         directory = self.directory(node)
-        lower = rootfs.ensure(self.release, kernel=True)
+        lower = with_apparmor(rootfs.ensure(self.release, kernel=True))
         work = directory / "install"
         for name in ("upper", "overlay", "root"):
             (work / name).mkdir(parents=True)
