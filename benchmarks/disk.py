@@ -1,0 +1,47 @@
+"""Compare QEMU's block layer, with the settings of a new VM's disk, with librbd alone and with libvirt's defaults.
+
+There is no guest: qemu-img makes the requests, 16 at a time. It drives the block layer itself, and then a virtio queue
+of qemu-storage-daemon, because only that can have an I/O thread. RUNS in the environment sets the number of runs.
+"""
+
+from __future__ import annotations
+
+import os
+
+from _bench import Bench, script
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import VERSIONS
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml
+
+RUNS = int(os.environ.get("RUNS", "7"))
+
+
+def our_settings() -> tuple[str, str, int]:
+    """Return the cache mode, the handling of discards, and the number of I/O threads of a new VM's disk."""
+    host = Capabilities("kvm", "x86_64", frozenset({"q35"}), 0)
+    options = {"name": "new", "hardware": VERSIONS[-1], "disks": [{"name": "disk0", "pool": "vms", "image": "new"}]}
+    (driver,) = domain_xml(Normaliser(options, None, host, {}).options(), host).iterfind("devices/disk/driver")
+    return driver.get("cache", "writeback"), driver.get("discard", "ignore"), int("iothread" in driver.attrib)
+
+
+def shares(rates: list[float], others: list[float]) -> list[float]:
+    """Return the ratio of each pair of runs, which were made right after each other."""
+    return [rate / other for rate, other in zip(rates, others, strict=True)]
+
+
+def main() -> None:
+    """Measure on the first node."""
+    bench = Bench("disk")
+    for load, ways in script("disk_node.py", RUNS, *our_settings()).items():
+        bench.add(f"{load}, librbd alone", ways["librbd"], "/s")
+        compared = {"QEMU's block layer with our settings": "block"}
+        if "ours" in ways:
+            compared |= {"a virtio queue with our settings": "ours", "a virtio queue with libvirt's defaults": "plain"}
+        for title, way in compared.items():
+            target = {"target": "at least 0.9"} if way == "block" else {}
+            bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd", against=None, **target)
+    bench.finish()
+
+
+if __name__ == "__main__":
+    main()
