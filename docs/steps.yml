@@ -17,6 +17,7 @@ module:
   - rbd_import
   - recovery
   - restored_vm
+  - secure_boot_certificates
   - selftest
   - selftest_probe
   - server_info

@@ -74,6 +74,7 @@ action_groups:
     - recovery
     - restored_vm
     - s3_user
+    - secure_boot_certificates
     - selftest
     - selftest_probe
     - server_info

@@ -82,12 +82,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 vms:
-  description: The VMs, and from which backup their disks come if they were created now.
+  description: The VMs and, if their disks were created now, the backup and the version of the hardware that it had.
   returned: success
   type: list
   elements: dict
   sample:
-    - {name: web1-old, vm: web1, backup: 621d7c33, at: "2026-12-24T22:10:03Z", state: present, changed: true}
+    - {name: web1-old, vm: web1, backup: 621d7c33, at: "2026-12-24T22:10:03Z", hardware: 2,
+       state: present, changed: true}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION

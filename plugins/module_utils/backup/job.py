@@ -15,6 +15,7 @@ import json
 import zlib
 from contextlib import suppress
 from datetime import UTC, datetime
+from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import changes, chunks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
@@ -22,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Res
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -105,6 +107,7 @@ class VmBackup:
             "cluster": self.finder.cluster.fsid(),
             "number": number,
             "full": record["at"] if full or last is None else last["full"],
+            "hardware": hardware_of(ET.fromstring(vm.text)),
             "chunk": chunks.CHUNK,
             "disks": disks,
         }

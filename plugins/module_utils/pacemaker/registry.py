@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     read_omap,
     write_omap,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import is_isolated, macs
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -37,8 +38,8 @@ def read(ioctx: Any) -> tuple[dict[str, str], dict[str, str]]:
 
 
 def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
-    """Return which VMs are in isolated networks, and their MAC addresses. While they are off, no node has them."""
-    isolated, addresses = [], {}
+    """Return the VMs in isolated networks, and MAC addresses and hardware of all. While they are off, no node knows."""
+    isolated, addresses, versions = [], {}, {}
     for pool in pools:
         with cluster.ioctx(pool) as context:
             texts = read(context)[0]
@@ -46,9 +47,9 @@ def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):
                 tree = ElementTree.fromstring(text)
-                addresses[name] = macs(tree)
+                addresses[name], versions[name] = macs(tree), hardware_of(tree)
                 isolated += [name] if is_isolated(tree) else []
-    return {"isolated_vms": sorted(isolated), "vm_macs": addresses}
+    return {"isolated_vms": sorted(isolated), "vm_macs": addresses, "vm_hardware": versions}
 
 
 def write_definitions(cluster: Cluster, pool: str, put: dict[str, str], remove: list[str]) -> None:

@@ -19,6 +19,8 @@ HELD = ".cairn-rollback"
 PROOF = "cairn-proof-"
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
+# The version of the virtual hardware for which a VM's disk was made.
+HARDWARE = "cairn.hardware"
 
 # Bits of the feature mask, in the spelling of `rbd feature` (src/include/rbd/features.h).
 FEATURES = {

@@ -24,10 +24,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLocation
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr, bcrypt_fails
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool, erasure_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import number_in, read_header
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, number_in, read_header
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
-NOTHING: Object = {"images": None, "objects": None, "isolated_vms": None, "vm_macs": None}
+NOTHING: Object = dict.fromkeys(("images", "image_hardware", "objects", "isolated_vms", "vm_macs", "vm_hardware"))
 ADMIN = Path("/etc/ceph/ceph.client.admin.keyring")
 # Seconds to wait for the cluster, which this run may be about to repair.
 PATIENCE = 5
@@ -59,9 +60,11 @@ def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> O
         return NOTHING
     try:
         with Cluster(CONNECTION) as cluster:
-            images = image_sizes(cluster)
+            images = image_headers(cluster)
+            notes = {name: header.get(METADATA + HARDWARE, b"") for name, header in images.items()}
             return {
-                "images": images,
+                "images": {name: number_in(header["size"]) for name, header in images.items()},
+                "image_hardware": {name: int(note) for name, note in notes.items() if note.isdigit()},
                 "objects": managed_objects(cluster) if objects and not cluster.external else None,
                 **of_vms(cluster, {image.partition("/")[0] for image in images}),
             }
@@ -90,24 +93,20 @@ def managed_objects(cluster: Cluster) -> dict[str, Object]:
     }
 
 
-def image_sizes(cluster: Cluster) -> dict[str, int]:
-    """Return the size in bytes of every RBD image, by `pool/name`.
-
-    They are read from the images' header objects, because opening a thousand images takes seconds.
-    """
+def image_headers(cluster: Cluster) -> dict[str, Header]:
+    """Return the header object of every RBD image, by `pool/name`. Opening a thousand images would take seconds."""
     pools = cluster.pool_details()
     names = [pool["pool_name"] for pool in pools if "rbd" in pool["application_metadata"] and not erasure_of(pool)]
     ours = [name for name in names if not name.startswith(SERVED)]
-    return {f"{pool}/{name}": size for pool in ours for name, size in pool_images(cluster, pool)}
+    return {f"{pool}/{name}": header for pool in ours for name, header in pool_images(cluster, pool)}
 
 
-def pool_images(cluster: Cluster, pool: str) -> Iterator[tuple[str, int]]:
-    """Yield name and size of each image in a pool."""
+def pool_images(cluster: Cluster, pool: str) -> Iterator[tuple[str, Header]]:
+    """Yield name and header of each image in a pool."""
     with cluster.ioctx(pool) as context:
         for name, number in directory(context).items():
-            size = (read_header(context, number) or {}).get("size")
-            if size is not None:
-                yield name, number_in(size)
+            if "size" in (header := read_header(context, number) or {}):
+                yield name, header
 
 
 def directory(context: Any) -> dict[str, str]:

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Res
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, read_side, record_text
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
@@ -126,7 +127,8 @@ class RestoredVms(RbdResource):
             # In check mode, before the programs for backups are installed.
             return {"name": wanted["name"], "vm": source, "backup": wanted["point"], "over": wanted["over"]}
         point = choose(self.restic.points(source), source, wanted["point"])
-        disks = disks_to_make(self.restic.manifest(point["id"]), wanted, self.home, self.existing)
+        manifest = self.restic.manifest(point["id"])
+        disks = disks_to_make(manifest, wanted, self.home, self.existing)
         self.disks[wanted["name"]] = disks
         # Before the VM is shut down for it.
         for disk in disks if current is not None else ():
@@ -134,7 +136,8 @@ class RestoredVms(RbdResource):
         for pool in {disk["image"].partition("/")[0] for disk in disks}:
             need = sum(disk["bytes"] for disk in disks if disk["image"].startswith(f"{pool}/"))
             refuse_overfill(self.cluster, pool, need + self.coming(pool), f"Restoring {wanted['name']}")
-        return {"name": wanted["name"], "vm": source, "backup": point["id"], "at": point["at"], "over": wanted["over"]}
+        found = {"backup": point["id"], "at": point["at"], "hardware": manifest.get("hardware", PLAIN)}
+        return {"name": wanted["name"], "vm": source, **found, "over": wanted["over"]}
 
     def coming(self, pool: str) -> int:
         """Return the bytes that other restores have yet to copy into a pool."""

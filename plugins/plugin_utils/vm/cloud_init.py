@@ -22,9 +22,11 @@ systemd-machine-id-setup
 systemctl try-restart systemd-journald systemd-networkd
 """
 NEW_IDENTITY: Object = {"bootcmd": [["cloud-init-per", "instance", "cairn-identity", "sh", "-c", RESET]]}
-# A CPU that is added to a running Linux guest stays offline until it is enabled, and a grown disk is unused at its end.
+# CPUs and memory that a running Linux guest gets stay offline until they are enabled, and a grown disk is unused at its
+# end.
 HOTPLUG_RULES = """\
 SUBSYSTEM=="cpu", ACTION=="add", TEST=="online", ATTR{online}!="1", ATTR{online}="1"
+SUBSYSTEM=="memory", ACTION=="add", TEST=="state", ATTR{state}=="offline", ATTR{state}="online"
 SUBSYSTEM=="block", ACTION=="change", ENV{RESIZE}=="1", RUN+="/usr/bin/systemctl --no-block start cairn-grow.service"
 """
 # growpart refuses if another partition is in the way, and systemd-growfs changes only what has grown.

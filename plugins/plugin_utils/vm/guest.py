@@ -72,6 +72,7 @@ def check(vm: Machine, there: dict[str, Object], nodes: Set[str], inventory: Inv
     yield from _check_platform(vm)
     yield from _check_devices(vm, inventory)
     yield from _check_tpm(vm, there, inventory)
+    yield from _check_pages(vm, there)
     bound = {vm.get("vm_node")} if vm.get("vm_node") else nodes
     for name in sorted(bound & inventory.nodes.keys(), key=natural):
         if inventory.nodes[name].facts:
@@ -98,6 +99,14 @@ def _check_devices(vm: Machine, inventory: Inventory) -> Iterator[str]:
         yield "vm_answer_files are for an installer, but vm_image is installed already; remove one of them."
     if vm.get("vm_usb_devices") and protected(vm, inventory):
         yield "vm_usb_devices binds the VM to one node; set vm_node."
+
+
+def _check_pages(vm: Machine, there: dict[str, Object]) -> Iterator[str]:
+    """Check that a VM's memory consists of whole huge pages. Only Debian 12's QEMU rounds it up, so one may run."""
+    size, memory = vm.get("vm_hugepages"), parse_size(vm.get("vm_memory"))
+    if size and memory % parse_size(size) and not any(domain["memory"] == memory for domain in there.values()):
+        whole = format_size(memory + -memory % parse_size(size))
+        yield f"vm_memory: {vm.get('vm_memory')} is not a whole number of huge pages of {size}; write {whole}."
 
 
 def _check_tpm(vm: Machine, there: dict[str, Object], inventory: Inventory) -> Iterator[str]:
@@ -142,7 +151,8 @@ def _check_node(vm: Machine, node: Machine) -> Iterator[str]:
         pages = facts.get("hugepages", {}).get(format_size(parse_size(size)), 0)
         needed = -(-parse_size(vm.get("vm_memory")) // parse_size(size))
         if pages < needed:
+            options = f"[hugepagesz={format_size(parse_size(size)).removesuffix('iB')}, hugepages={needed}]"
             yield (
                 f"vm_hugepages: it needs {needed} pages of {size}, but {node.name} has reserved {pages}; first set "
-                "base_kernel_options, such as [hugepagesz=1G, hugepages=16], and run site.yml and rolling_reboot.yml."
+                f"base_kernel_options, such as {options}, and run site.yml and rolling_reboot.yml."
             )

@@ -17,8 +17,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 SNAPSHOT = "base"
@@ -65,12 +66,14 @@ class VmPlan:
         self.homes = vm_options.homes(inventory)
         self.pool = first_pool(inventory)
         self.existing = vm_options.known_images(inventory)
+        self.hardware = Hardware(inventory)
 
     def parts(self) -> Object:
         """All parts."""
         present = [vm for vm in self.inventory.ordinary_vms() if vm.name in self.among]
         # The others belong to the second cluster, which alone can write to their disks.
         ours = [vm for vm in present if vm.name not in self.inventory.away]
+        secure = [vm for vm in ours if guest.setting(vm, "vm_secure_boot")]
         storage = [vm for vm in self.inventory.osd_vms() if vm.name in self.among]
         absent = [vm for vm in self.inventory.vms.values() if vm.get("vm_state") == "absent"]
         lost = [vm for vm in absent if vm.name not in self.inventory.storage_vms]
@@ -84,7 +87,9 @@ class VmPlan:
             "disks": [disk for vm in ours for disk in self.disks(vm)],
             "seeds": [self.seed(vm) for vm in present if vm.get("vm_image")]
             + [{"name": f"{vm.name}.{SEED}", "pool": self.pool} for vm in present if vm.get("vm_answer_files")],
+            "secure_boot": secure_boot.plan(self.inventory, self.hardware, {vm.name: self.nvram(vm) for vm in secure}),
             "domains": self.domains(present, absent),
+            "hardware": {vm.name: self.hardware.version(vm) for vm in present},
             **self.protected(present, absent),
             "disks_absent": [disk for vm in erased for disk in self.lost_disks(vm)],
             "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
@@ -131,7 +136,8 @@ class VmPlan:
             found.append(
                 given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), clone_of=clone)
             )
-        return [disk for disk in found if len(disk) > 2] + self.states(vm)
+        note = self.hardware.note(vm)
+        return [disk | note for disk in found if len(disk) > 2] + self.states(vm)
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""
@@ -306,7 +312,7 @@ class VmPlan:
 
     def domain(self, vm: Machine) -> Object:
         """The options of a VM's domain."""
-        plain = ("vcpus", "vcpus_max", "memory", "memory_max", "cpu_model", "machine", "power")
+        plain = ("vcpus", "vcpus_max", "memory", "memory_max", "cpu_model", "machine", "hardware", "power")
         changes = ("restart", "shutdown_timeout")
         devices = ("guest_agent", "watchdog", "rng", "vnc", "console_log")
         return given(

@@ -9,6 +9,7 @@ vm_memory: 1GiB
 vm_machine: q35
 vm_firmware: bios
 vm_secure_boot: false
+vm_secure_boot_update: false
 vm_tpm: false
 vm_hyperv: false
 vm_clock: utc

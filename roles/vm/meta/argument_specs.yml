@@ -56,7 +56,7 @@ argument_specs:
         description: The memory, with a unit. On its node, the VM also takes 96 MiB for QEMU and 32 MiB for each disk.
       vm_memory_max:
         type: str
-        description: The maximum memory, with a unit, up to which a running VM can grow. The default is four times O(vm_memory).
+        description: The maximum memory, with a unit, up to which a running VM can grow. The default is four times O(vm_memory), at most 960 GiB.
       vm_cpu_model:
         type: str
         description:
@@ -68,6 +68,14 @@ argument_specs:
         type: str
         default: q35
         description: The QEMU machine type.
+      vm_hardware:
+        type: int
+        choices: [1, 2]
+        version_added: 1.1.0
+        description:
+          - The version of the virtual hardware. By default, a new VM gets the newest, and any other keeps its own. A change needs a restart.
+          - V(2) has the virtual CPUs as cores of one socket, an I/O thread, a network queue for each virtual CPU, free page reporting, and more of
+            Hyper-V's interfaces. See C(docs/handbook/vms/sizes.md).
       vm_firmware:
         type: str
         choices: [bios, uefi]
@@ -77,6 +85,13 @@ argument_specs:
         type: bool
         default: false
         description: Whether UEFI only starts signed systems. It needs keys in its variables, which only new VMs get.
+      vm_secure_boot_update:
+        type: bool
+        default: false
+        version_added: 1.1.0
+        description:
+          - Whether an existing VM with Secure Boot gets Microsoft's certificates of 2023, in a run that finds it off. New VMs always get them.
+          - Suspend BitLocker first, or it asks for its recovery key.
       vm_tpm:
         type: bool
         default: false
@@ -178,7 +193,7 @@ argument_specs:
             description: The MTU in bytes. The default is that of the network.
           queues:
             type: int
-            description: The number of virtio queues. The default is one.
+            description: The number of virtio queues. A new interface has one for each virtual CPU, at most 8, or only one with O(vm_hardware=1).
           model:
             type: str
             choices: [virtio, e1000e, e1000, rtl8139]

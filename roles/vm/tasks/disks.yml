@@ -9,6 +9,7 @@
     timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
+  register: _vm_restored
   when: cairn_plan.restores | length > 0
 
 - name: Move disks to their pools

@@ -8,3 +8,7 @@ _vm_restarts: >-
   {{ _vm_domains.domains | default([])
      + ((_vm_cluster.vms | default([])) if inventory_hostname == ansible_play_hosts[0] else []) }}
 _vm_placed: "{{ _vm_cluster.vms | default([]) | selectattr('placement', 'defined') | map(attribute='placement') }}"
+# Only the backup knows the hardware of a VM that comes from it.
+_vm_hardware: >-
+  {{ cairn_plan.hardware
+     | combine(_vm_restored.vms | default([]) | selectattr('hardware', 'defined') | items2dict(key_name='name', value_name='hardware')) }}

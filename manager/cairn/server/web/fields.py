@@ -27,6 +27,8 @@ LABELS = {
     "vm_cdroms": "CDs",
     "vm_os": "Operating system",
     "vm_from": "Copy of",
+    "vm_hardware": "Hardware version",
+    "vm_secure_boot_update": "Add the Secure Boot certificates of 2023",
     "vm_tpm": "TPM",
     "vm_hyperv": "Hyper-V interfaces",
     "vm_user_data": "First-start settings (cloud-config)",

@@ -34,6 +34,8 @@ INHERITED: dict[str, tuple[Any, Any]] = {
     "vm_machine": ("pc-q35-8.2", "q35"),
     "vm_firmware": ("uefi", "bios"),
     "vm_secure_boot": (True, False),
+    "vm_hardware": (2, 1),
+    "vm_secure_boot_update": (True, False),
     "vm_tpm": (True, False),
     "vm_hyperv": (True, False),
     "vm_clock": ("localtime", "utc"),

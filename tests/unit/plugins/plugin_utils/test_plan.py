@@ -139,7 +139,7 @@ def test_an_existing_disk_keeps_its_origin_and_needs_no_image(world: Any) -> Non
 def test_a_vm_without_disks_has_one_of_the_image_s_size(world: Any) -> None:
     world.hosts["web1"]["vm_disks"] = []
     made = world.plan()
-    assert made["disks"][0].keys() == {"name", "pool", "clone_of"}
+    assert made["disks"][0].keys() == {"name", "pool", "clone_of", "metadata"}
 
 
 def test_a_seed(world: Any) -> None:

@@ -1,0 +1,61 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which version of the virtual hardware a VM gets when its domain is created. Pure.
+
+That also happens to VMs that aren't new: on another vm_node, as a clone, from a backup, or after a removal that kept
+the disks. Their systems expect the hardware that they had.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, VERSIONS
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+
+NEWEST = VERSIONS[-1]
+
+
+class Hardware:
+    """The versions that the cluster knows: from the definitions of VMs, and from the notes on their disks."""
+
+    def __init__(self, inventory: Inventory) -> None:
+        """Collect what the nodes have reported."""
+        self.inventory = inventory
+        answers = [node.facts for node in inventory.nodes.values() if node.facts]
+        self.defined = {one["name"]: one.get("hardware", PLAIN) for facts in answers for one in facts["domains"]}
+        self.noted: dict[str, int] = {}
+        for facts in answers:
+            self.defined |= facts.get("vm_hardware") or {}
+            for image, version in (facts.get("image_hardware") or {}).items():
+                self.noted[image.partition("/")[2].rpartition(".")[0]] = version
+        # While Ceph doesn't answer, every VM looks new.
+        self.certain = not cluster_exists(inventory) or any(facts.get("images") is not None for facts in answers)
+
+    def known(self, name: str) -> int | None:
+        """The version that a VM has, or had when its disks were made."""
+        return self.defined.get(name) or self.noted.get(name)
+
+    def version(self, vm: Machine) -> int:
+        """The version for the domain of a VM. Disks without a note are from before there was a second version."""
+        if version := vm.get("vm_hardware") or self.known(vm.name):
+            return int(version)
+        with suppress(ResourceError):
+            if source := origin(vm):
+                return self.known(source.vm) or PLAIN
+        disks = vm_options.vm_disks(vm, self.inventory)
+        old = vm.name in self.inventory.away or any(vm_options.disk_exists(vm, one, self.inventory) for one in disks)
+        return PLAIN if old else NEWEST
+
+    def note(self, vm: Machine) -> Object:
+        """The option of rbd_image that notes the version on a disk of a VM that is about to be defined."""
+        version = self.version(vm)
+        new = self.certain and vm.name not in self.defined
+        return {"metadata": {HARDWARE: str(version)}} if new and version != PLAIN else {}
