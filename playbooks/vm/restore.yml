@@ -79,8 +79,9 @@
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:
         restore_from: "{{ restore_found.stdout | from_json }}"
-        # The inventory may have put it into another network or security group since the backup.
-        restore_vars: "{{ restore_saved | dict2items | rejectattr('key', 'in', restore_known | ternary(['vm_nics', 'ansible_host'], [])) | items2dict }}"
+        # The inventory may have put it into another network or security group, or given it another user, since the backup.
+        restore_vars: >-
+          {{ restore_saved | dict2items | rejectattr('key', 'in', restore_known | ternary(['vm_nics', 'ansible_host', 'ansible_user'], [])) | items2dict }}
       vars:
         restore_saved: "{{ (restore_found.stdout | from_json).variables | cairn.hci.restored_variables(restore_vm, restore_name, restore_connected) }}"
       no_log: true

@@ -71,6 +71,8 @@ CLUSTER_WIDE = (
     "backup_replaces",
     "backup_window",
     "backup_rate",
+    "backup_check_days",
+    "backup_memory",
     "preflight_allow_few_nodes",
     "preflight_max_clock_skew",
 )

@@ -31,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds, place
 
 # Nodes with no more memory are for trying things out.
@@ -130,8 +131,10 @@ class Room:
     def advised_reserves(self) -> dict[str, int]:
         """What each node should keep from VMs, besides its huge pages."""
         mons = [] if self.inventory.cluster("ceph_external") else monitors(self.inventory)
+        restic = restic_memory(self.inventory)
         return {
             name: advised_reserve(node.vars, self.osds[name], (node.facts or {})["memory"], monitor=name in mons)
+            + restic
             for name, node in self.nodes.items()
         }
 

@@ -24,7 +24,9 @@ class Settings:
     """The settings. `vms` has those of each VM: `backup` (how often), `keep`, `inventory`, ...
 
     `pool` has the VMs' disks, `rate` is in bytes per second (0: no limit), `environment` are restic's credentials.
-    `replaces` is the ID of a cluster whose backups this one continues.
+    `replaces` is the ID of a cluster whose backups this one continues. `check_days`: in how many nights all data is
+    read once (0: never). `memory` is what the node reserves for restic, in bytes; `cache` is the folder of restic's
+    cache if it isn't the usual one, and restic only uses a cache if `cached`.
     """
 
     pool: str
@@ -37,6 +39,10 @@ class Settings:
     rate: int
     vms: dict[str, Object]
     replaces: str | None = None
+    check_days: int = 30
+    memory: int = 0
+    cache: str | None = None
+    cached: bool = True
 
     def scheduled(self) -> set[str]:
         """Return the VMs that are backed up regularly."""

@@ -11,7 +11,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
@@ -19,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRI
 REPOSITORY = re.compile(r"/.+|sftp:(//)?[^:/]+(:\d+)?[:/].+|rest:https?://.+|s3:[^/]*(//)?[^/]+/.+|nfs:[^/]+:/.*")
 WINDOW = re.compile(r"([01]\d|2[0-3]):[0-5]\d-([01]\d|2[0-3]):[0-5]\d")
 KINDS = "sftp:user@host:/path, rest:https://host:8000/path/, s3:https://host/bucket/path, nfs:host:/path, or a folder"
+# A TiB makes almost a million entries in restic's index, which a backup and a restore on one node each hold in memory.
+TIB, MEMORY_PER_TIB = 1 << 40, 256 * MIB
 
 
 def check(inventory: Inventory, problems: Problems) -> None:
@@ -32,6 +36,9 @@ def check(inventory: Inventory, problems: Problems) -> None:
         problems.add("", "backup_password is set, but backup_repository is not; set it, or remove the password.")
     if inventory.nodes and not WINDOW.fullmatch(str(inventory.cluster("backup_window") or "")):
         problems.add("", "backup_window is not a time span; write it like this: 22:00-06:00.")
+    for node in inventory.nodes.values():
+        if (cache := node.get("backup_cache")) and not cache.startswith("/"):
+            problems.add(node.name, f"backup_cache: {cache!r} is not a folder; write its whole path, from / on.")
     for vm in inventory.ordinary_vms():
         if repository and not any((vm.get("vm_backup_keep") or {}).values()):
             problems.add(vm.name, "vm_backup_keep would keep nothing; set at least one of its options, such as daily.")
@@ -41,7 +48,19 @@ def plan(inventory: Inventory) -> Object | None:
     """Return the settings of each VM; None if the nodes need no program for them."""
     if not inventory.cluster("backup_repository") and not any(rules(vm) for vm in inventory.ordinary_vms()):
         return None
-    return {"vms": {vm.name: vm_settings(vm) for vm in inventory.ordinary_vms()}}
+    return {"vms": {vm.name: vm_settings(vm) for vm in inventory.ordinary_vms()}, "memory": restic_memory(inventory)}
+
+
+def restic_memory(inventory: Inventory) -> int:
+    """Return the bytes that each node keeps for restic. Up to a TiB of disks, the host's own reserve is enough."""
+    if not inventory.cluster("backup_repository"):
+        return 0
+    if given := inventory.cluster("backup_memory"):
+        return parse_size(given)
+    disks = [
+        disk for vm in inventory.ordinary_vms() if vm.get("vm_backup") != NEVER for disk in vm.get("vm_disks") or []
+    ]
+    return sum(parse_size(disk["size"]) for disk in disks if disk.get("size")) // TIB * MEMORY_PER_TIB
 
 
 def rules(vm: Machine) -> Object:
@@ -59,6 +78,8 @@ def vm_settings(vm: Machine) -> Object:
         "keep": bare(vm.get("vm_backup_keep")),
         "inventory": {
             "ansible_host": vm.reached,
+            # A copy is a new machine to cloud-init, which creates this user.
+            **({"ansible_user": vm.user} if vm.user else {}),
             **{name: bare(vm.get(name)) for name in sorted(vm.given - set(PRIVATE)) if name.startswith("vm_")},
         },
     }

@@ -47,4 +47,22 @@ argument_specs:
       backup_rate:
         type: str
         default: 100MiB
-        description: How much a node may read per second for backups, with a unit. V(0) means no limit.
+        description: How much a node may read per second for backups, and from the repository for its check, with a unit. V(0) means no limit.
+      backup_check_days:
+        type: int
+        default: 30
+        version_added: 1.1.0
+        description: >-
+          In how many nights the check reads all data of the repository back, up to 256. With V(0), it only checks that nothing is missing, and
+          doesn't notice data that has gone bad.
+      backup_memory:
+        type: str
+        version_added: 1.1.0
+        description: >-
+          The memory that each node keeps for restic instead of giving it to VMs, with a unit. The default is 256 MiB for each whole TiB of the disks
+          that are backed up.
+      backup_cache:
+        type: str
+        version_added: 1.1.0
+        description: >-
+          The folder for restic's cache on a node, which takes up to 1 GiB for each TiB of backups. The default is C(/var/cache/cairn-backup).

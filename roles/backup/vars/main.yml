@@ -48,6 +48,9 @@ backup_settings:
   replaces: "{{ lookup('cairn.hci.checked', 'backup_replaces') }}"
   window: "{{ lookup('cairn.hci.checked', 'backup_window') }}"
   rate: "{{ lookup('cairn.hci.checked', 'backup_rate') }}"
+  check_days: "{{ lookup('cairn.hci.checked', 'backup_check_days') }}"
+  cache: "{{ lookup('cairn.hci.checked', 'backup_cache') or none }}"
+  memory: "{{ cairn_plan.backup.memory }}"
   vms: "{{ cairn_plan.backup.vms | cairn.hci.with_user_data(hostvars) }}"
 
 # Between apostrophes, Ansible takes it for a backslash and an n.

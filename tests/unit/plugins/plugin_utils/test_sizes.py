@@ -61,6 +61,11 @@ def test_osds_monitor_and_kernel_have_their_reserve(servers):
     assert room(servers.plan()) == 209.6
 
 
+def test_restic_has_its_reserve(servers):
+    servers.nodes |= {"backup_repository": "/srv/backups", "backup_password": "secret", "backup_memory": "5GiB"}
+    assert room(servers.plan()) == 200.5
+
+
 def test_a_new_cluster_is_refused_and_an_existing_one_warned(servers, warnings):
     servers.hosts["web1"]["vm_memory"] = "215GiB"
     assert [SHORT in one for one in servers.errors()] == [True]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.vms import with_user_data
+from ansible_collections.cairn.hci.plugins.filter.vms import restored_variables, with_user_data
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
@@ -32,6 +32,7 @@ def inventory(**changes: Any) -> Inventory:
         ({"backup_password": None}, "needs backup_password"),
         ({"backup_repository": None}, "backup_password is set, but backup_repository is not"),
         ({"backup_window": "at night"}, "backup_window is not a time span"),
+        ({"backup_cache": "cache"}, "backup_cache: 'cache' is not a folder"),
     ],
 )
 def test_mistakes_are_explained(changes: dict[str, Any], sentence: str | None) -> None:
@@ -55,6 +56,29 @@ def test_a_vms_settings_have_its_part_of_the_inventory() -> None:
     web1 = found["vms"]["web1"]
     assert web1["keep"] == {"daily": 7}
     assert web1["inventory"] == {"ansible_host": "10.0.0.9", "vm_memory": "1GiB"}
+
+
+def test_a_restored_vm_has_its_user() -> None:
+    world = inventory()
+    world.vms["web1"].user = "admin"
+    saved = backup.vm_settings(world.vms["web1"])["inventory"]
+    assert restored_variables(saved, "web1", "web1-restored") == {"ansible_user": "admin", "vm_memory": "1GiB"}
+
+
+@pytest.mark.parametrize(
+    ("changes", "web1", "mib"),
+    [
+        ({}, {"vm_disks": [{"size": "900GiB"}, {"size": None}]}, 0),
+        ({}, {"vm_disks": [{"size": "16TiB"}, {"size": "4.5TiB"}]}, 5120),
+        ({}, {"vm_disks": [{"size": "16TiB"}], "vm_backup": "never"}, 0),
+        ({"backup_memory": "1GiB"}, {"vm_disks": [{"size": "16TiB"}]}, 1024),
+        ({"backup_repository": None}, {"vm_disks": [{"size": "16TiB"}]}, 0),
+    ],
+)
+def test_restics_memory_follows_the_disks(changes: dict[str, Any], web1: dict[str, Any], mib: int) -> None:
+    world = inventory(**changes)
+    world.vms["web1"].vars |= web1
+    assert backup.restic_memory(world) == mib << 20
 
 
 def test_passwords_are_added_after_the_plan() -> None:
