@@ -3,6 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What has changed on a disk since its last backup, according to Ceph.
 
+The object maps of two snapshots give the difference in a few requests, however large the disk is. But a rollback also
+rolls back the map, which then misses the chunks that it has reverted. After one of ours, the OSDs are asked about each
+chunk. One that is made with `rbd` leaves no trace. It does harm if it goes to a snapshot from before the last backup,
+and then to the chunks that have changed since that snapshot. So the manifest notes these snapshots as `older`, and the
+OSDs are always asked about these chunks.
+
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
@@ -13,7 +19,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK, open_image
 
 
 def has_map(image: Any, rbd: Any) -> bool:
@@ -32,14 +38,17 @@ def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None
     """Return a disk's entry in the manifest: `disk` with its size, the ID of its snapshot, and its chunks.
 
     `old` is the entry in the last backup. All chunks get the new number, and so are read, unless the difference to
-    that backup is beyond doubt; `full` says which.
+    that backup is beyond doubt; `full` says which. If `disk` is `full` already, restic will read it whatever the
+    numbers are. They then stay, so that its unchanged folders aren't stored again.
     """
     with open_image(pools, disk["image"], snapshot=snapshot, read_only=True) as image:
         size, there = image.size(), {entry["name"]: entry["id"] for entry in image.list_snaps()}
         disk = disk | {"id": image.id(), "size": size, "snapshot": there[snapshot]}
+        disk["rolled_back"] = dict(image.metadata_list()).get(ROLLED_BACK)
+        older = [identity for identity in there.values() if identity < disk["snapshot"]]
+        anew = {"full": True, "older": {str(identity): number for identity in older}}
         if not has_map(image, pools.rbd):
-            whole = [(0, chunks.count(size), number)]
-            return disk | {"full": True, "chunks": whole}
+            return disk | anew | {"chunks": [(0, chunks.count(size), number)]}
         since = None
         if old is not None and same_disk(old, disk):
             since = next((name for name, identity in there.items() if identity == old["snapshot"]), None)
@@ -47,24 +56,60 @@ def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None
             image.set_snap(since)
             since = since if has_map(image, pools.rbd) else None
             image.set_snap(snapshot)
-        numbers = chunks.from_runs(old["chunks"] if old and since else [], size)
-        enter_changes(image, since, numbers, number, cloned=has_parent(image, pools.rbd))
-    return disk | {"full": since is None, "chunks": chunks.to_runs(numbers)}
+        difference = Difference(image, number, cloned=has_parent(image, pools.rbd))
+        if old is None or since is None:
+            return disk | anew | {"chunks": chunks.to_runs(difference.whole())}
+        numbers = difference.since(since, old, first_in_doubt(old, disk, number))
+        if disk["full"]:
+            numbers = chunks.inherit(difference.whole(), numbers)
+    firsts = {str(identity): first_after(identity, old, number) for identity in older}
+    return disk | {"older": firsts, "chunks": chunks.to_runs(numbers)}
 
 
-def enter_changes(image: Any, since: str | None, numbers: chunks.Numbers, number: int, *, cloned: bool) -> None:
-    """Give a number to the chunks of an open snapshot that have changed since another one; None: that have data."""
-    size, old_data = image.size(), chunks.areas(numbers)
+def first_in_doubt(old: Object, disk: Object, number: int) -> int:
+    """Return the lowest number of the chunks that a rollback may have reverted since the last backup."""
+    if "older" not in old or old.get("rolled_back") != disk["rolled_back"]:
+        return 1
+    return int(min(old["older"].values(), default=number))
 
-    def enter(at: int, length: int, exists: bool) -> None:
-        # In a clone, what is missing may come from its parent.
-        chunks.mark_changed(numbers, size, (at, length, exists or cloned), number)
 
-    image.diff_iterate(0, size, since, enter, include_parent=since is None, whole_object=True)
-    # A rollback also rolls back the map, which then misses what had changed before (tried with Ceph 18.2.7). So each
-    # object that had data is asked, too.
-    for at, length in old_data:
-        image.diff_iterate(at, min(length, size - at), since, enter, include_parent=False)
+def first_after(identity: int, old: Object, number: int) -> int:
+    """Return the number of the first backup after a snapshot; 1 if it is unknown, as in the manifests of 1.0.0."""
+    return number if identity >= old["snapshot"] else int(old.get("older", {}).get(str(identity), 1))
+
+
+class Difference:
+    """Gives a backup's number to chunks of an open snapshot."""
+
+    def __init__(self, image: Any, number: int, *, cloned: bool) -> None:
+        """In a disk that is `cloned`, what is missing may come from its parent."""
+        self.image, self.number, self.cloned = image, number, cloned
+        self.size = image.size()
+
+    def enter(self, numbers: chunks.Numbers, part: tuple[int, int], since: str | None, **options: bool) -> None:
+        """Enter what Ceph reports about a part of the disk: from where, and how many bytes."""
+
+        def note(at: int, length: int, exists: bool) -> None:
+            chunks.mark_changed(numbers, self.size, (at, length, exists or self.cloned), self.number)
+
+        self.image.diff_iterate(part[0], min(part[1], self.size - part[0]), since, note, **options)
+
+    def whole(self) -> chunks.Numbers:
+        """Return the numbers if all chunks with data are new."""
+        numbers = chunks.from_runs([], self.size)
+        self.enter(numbers, (0, self.size), None, include_parent=True, whole_object=True)
+        return numbers
+
+    def since(self, snapshot: str, old: Object, first: int) -> chunks.Numbers:
+        """Return the numbers after the changes since the last backup, which has this snapshot and this entry.
+
+        The map isn't trusted for chunks with the number `first` or a higher one.
+        """
+        numbers = chunks.from_runs(old["chunks"], self.size)
+        self.enter(numbers, (0, self.size), snapshot, include_parent=False, whole_object=True)
+        for part in chunks.areas(numbers, range(first, self.number)):
+            self.enter(numbers, part, snapshot, include_parent=False)
+        return numbers
 
 
 def has_parent(image: Any, rbd: Any) -> bool:

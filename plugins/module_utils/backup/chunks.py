@@ -56,15 +56,20 @@ def from_runs(runs: Iterable[Run], size: int) -> Numbers:
     return numbers
 
 
-def areas(numbers: Numbers) -> list[tuple[int, int]]:
-    """Return the parts of a disk that have data: where each begins, and its length in bytes."""
+def areas(numbers: Numbers, wanted: range) -> list[tuple[int, int]]:
+    """Return the parts of a disk whose chunks have wanted numbers: where each begins, and its length in bytes."""
     found, at = [], 0
-    for has_data, group in groupby(numbers, bool):
+    for is_wanted, group in groupby(numbers, lambda number: number in wanted):
         length = len(list(group))
-        if has_data:
+        if is_wanted:
             found.append((at * CHUNK, length * CHUNK))
         at += length
     return found
+
+
+def inherit(present: Numbers, known: Numbers) -> Numbers:
+    """Return the chunks that have data according to `present`, each with its known number if it has one."""
+    return array("q", (new and (old or new) for new, old in zip(present, known, strict=True)))
 
 
 def mark_changed(numbers: Numbers, size: int, part: tuple[int, int, bool], number: int) -> None:

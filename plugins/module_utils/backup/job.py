@@ -17,7 +17,7 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import changes, chunks
+from ansible_collections.cairn.hci.plugins.module_utils.backup import changes, chunks, manifests
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
@@ -43,35 +43,43 @@ class VmBackup:
         # The number of the last backup, which is known even if its manifest is unreadable.
         self.number = 0
 
-    def run(self, name: str, *, requested: bool = False) -> list[Object]:
-        """Back up a VM, and return its backups. Raise ResourceError if there is no good new one."""
+    def run(self, name: str, *, requested: bool = False, points: list[Object] | None = None) -> list[Object]:
+        """Back up a VM, and return its backups. Raise ResourceError if there is no good new one.
+
+        `points` are those that it has, if the caller knows them.
+        """
         vm = self.finder.get(name)
         refuse_unfinished(self.finder.pools, vm.images)
-        last = self.last(name)
+        points = self.restic.points(name) if points is None else points
+        last = self.last(name, points)
         pool = vm.images[0].partition("/")[0] if vm.images else self.settings.pool
         self.tidy(pool, name, keep=last["snapshot"] if last else None)
         snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
         record = take(self.finder, vm, snapshot, kind=BACKUP, by="cairn-backup")
         try:
-            manifest = self.examine(vm, record, last) | {"requested": requested}
-            self.save(vm, manifest, last)
+            parent = None if last is None or full_due(name, last) else last["id"]
+            manifest = self.examine(vm, record, last, full=parent is None) | {"requested": requested}
+            point = self.save(vm, manifest, parent)
         except BaseException:
             # No other: if this node stood still, another one has taken over, and reads its own.
             remove_snapshots(self.finder.pools, pool, name, [snapshot])
             raise
+        scheduled = name in self.settings.scheduled()
+        if scheduled:
+            manifests.write_copy(self.finder.pools[self.settings.pool], manifest, point["id"])
         # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
-        self.tidy(pool, name, keep=snapshot if name in self.settings.scheduled() else None)
-        return self.restic.points(name)
+        self.tidy(pool, name, keep=snapshot if scheduled else None)
+        return [*points, point]
 
-    def last(self, name: str) -> Object | None:
-        """Return the manifest of the last backup, with its `id`."""
-        points = self.restic.points(name)
+    def last(self, name: str, points: list[Object]) -> Object | None:
+        """Return the manifest of the last of a VM's backups, with its `id`."""
         self.restic.refuse_foreign(self.finder.cluster.fsid(), points)
         if not points:
             return None
-        self.number = points[-1]["number"]
+        self.number, point = points[-1]["number"], points[-1]["id"]
         try:
-            return self.restic.manifest(points[-1]["id"]) | {"id": points[-1]["id"]}
+            copy = manifests.read_copy(self.finder.pools[self.settings.pool], name, point)
+            return copy or self.restic.manifest(point) | {"id": point}
         except (ResourceError, ValueError):
             return None
 
@@ -84,10 +92,10 @@ class VmBackup:
                 with suppress(ResourceError):
                     remove_snapshots(self.finder.pools, pool, name, [one["name"]])
 
-    def examine(self, vm: FoundVm, record: Object, last: Object | None) -> Object:
-        """Return the manifest: what each disk has, and what must be read."""
+    def examine(self, vm: FoundVm, record: Object, last: Object | None, *, full: bool) -> Object:
+        """Return the manifest: what each disk has, and what must be read. If it is `full`, everything will be."""
         number = max(int(record["id"]), 1 + max(self.number, last["number"] if last else 0))
-        old = {} if last is None or full_due(vm.name, last) else {disk["folder"]: disk for disk in last["disks"]}
+        old = {disk["folder"]: disk for disk in last["disks"]} if last else {}
         disks = []
         for position, image in enumerate(record["disks"]):
             pool, _slash, short = image.partition("/")
@@ -96,24 +104,24 @@ class VmBackup:
                 "name": short.removeprefix(f"{vm.name}."),
                 "pool": pool,
                 "image": image,
+                "full": full,
             }
             disks.append(
                 changes.changed_chunks(self.finder.pools, disk, record["name"], old.get(disk["folder"]), number)
             )
-        full = all(disk["full"] for disk in disks)
         return {
             **{key: record[key] for key in ("vm", "at", "clean", "why")},
             "snapshot": record["name"],
             "cluster": self.finder.cluster.fsid(),
             "number": number,
-            "full": record["at"] if full or last is None else last["full"],
             "hardware": hardware_of(ET.fromstring(vm.text)),
+            "full": record["at"] if last is None or all(disk["full"] for disk in disks) else last["full"],
             "chunk": chunks.CHUNK,
             "disks": disks,
         }
 
-    def save(self, vm: FoundVm, manifest: Object, last: Object | None) -> None:
-        """Write the backup into the repository."""
+    def save(self, vm: FoundVm, manifest: Object, parent: str | None) -> Object:
+        """Write the backup into the repository, and return it."""
         own = self.settings.vms.get(vm.name, {}).get("inventory", {})
         files = {
             "manifest.json": json.dumps(versioned("backup", manifest)),
@@ -121,7 +129,7 @@ class VmBackup:
             "inventory.yml": json.dumps({"vms": {"hosts": {vm.name: own}}}, indent=2),
             "RESTORE.txt": restore_text(manifest, self.restic.repository),
         }
-        store(self.restic, manifest, files, last["id"] if last else None, self.report)
+        return store(self.restic, manifest, files, parent, self.report)
 
 
 def full_due(name: str, last: Object) -> bool:

@@ -8,7 +8,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
@@ -20,11 +20,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import rem
 
 
 def release_snapshots(pools: Pools, settings: Settings) -> None:
-    """Remove the snapshots that only another backup would need. They hold all that the VMs overwrite."""
+    """Remove what only another backup would need. The snapshots hold all that the VMs overwrite."""
     ioctx = pools[settings.pool]
     # By name, because the pools of an external Ceph may also have the VMs of another cluster.
     known = {name for name in records.read_backups(ioctx) if "/" not in name} | settings.vms.keys()
     names = known - settings.scheduled()
+    for name in names:
+        manifests.remove_copy(ioctx, name)
     try:
         found = list_snapshots(pools, names) if names else {}
     except ResourceError as error:

@@ -19,11 +19,26 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, leftovers, records, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, leftovers, records, room, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, LOCKED, RepositoryFault, Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import DAILY, NEVER, due, is_due, proof_due
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
+    FULL,
+    LOCKED,
+    RepositoryFault,
+    Restic,
+    to_points,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
+    DAILY,
+    NEVER,
+    UPKEEP,
+    due,
+    is_due,
+    proof_due,
+    upkeep_due,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
@@ -38,6 +53,7 @@ ONE = "/run/cairn-backup.lock"
 REPORTS = 5
 # Seconds until the next attempt if the repository is locked.
 LOCK_SECONDS = 15
+IN_USE = "a restore, a backup or another program is using the repository"
 
 
 class Night:
@@ -51,12 +67,15 @@ class Night:
         # What this run has tried, or others are working on.
         self.seen: set[str] = set()
         self.ended = False
-        # How often it waits for the lock of the repository.
+        # How often it waits for a lock of the repository that is not this cluster's.
         self.patience = 120
+        # The repository's snapshots by name, once they are listed.
+        self.listed: dict[str, list[Object]] | None = None
 
     def run(self) -> int:
         """Do all that is due. Return 1 if something failed."""
         self.expect()
+        self.make_room()
         failed = 0
         while not self.ended and (found := self.next()):
             name, wanted = found
@@ -82,6 +101,14 @@ class Night:
         if changed.keys() - self.settings.scheduled():
             leftovers.release_snapshots(self.finder.pools, self.settings)
 
+    def make_room(self) -> None:
+        """Do without a cache that doesn't fit, and write down what this node lacks."""
+        check = records.read_backups(self.ioctx).get(records.REPOSITORY, {})
+        self.restic = room.fitting(self.restic, check.get("cache", 0))
+        own = os.uname().nodename.partition(".")[0]
+        nodes = [node.partition(".")[0] for node in self.settings.nodes]
+        records.note_shortages(self.ioctx, nodes, own, room.shortages(self.restic, check))
+
     def next(self, only: str | None = None) -> tuple[str, str] | None:
         """Return what to do next, and the request for it: first what is wanted now, then what has waited longest."""
         there, wanted = records.read_backups(self.ioctx), records.read_requests(self.ioctx)
@@ -100,30 +127,29 @@ class Night:
         if waiting:
             name = min(waiting, key=lambda name: (name not in wanted, there.get(name, {}).get("at") or "", name))
             return name, wanted.get(name, "")
-        # The check and the removal of old data come last, because they need the repository alone.
+        # The check and the removal of old data come last: they take long, and the removal needs the repository alone.
         last = records.REPOSITORY
-        busy = any(there.get(name, {}).get("running") for name, how_often in often.items() if how_often != NEVER)
+        backups = [there.get(name, {}) for name, how_often in often.items() if how_often != NEVER]
+        busy = any(record.get("running") for record in backups)
         idle = not busy and only in {None, last} and (only == last or last not in self.seen)
-        return (last, "") if idle and is_due(DAILY, there.get(last, {}), self.settings.window, now) else None
+        return (last, "") if idle and upkeep_due(there.get(last, {}), backups, self.settings.window, now) else None
 
     def attempt(self, name: str, wanted: str) -> bool:
         """Do one thing, and write down how it went. Return whether it is well."""
         started = records.current_time()
         record = records.read_backups(self.ioctx).get(name, {}) | {"tried": records.iso_time(started)}
-        how_often = self.settings.vms.get(name, {"backup": DAILY})["backup"]
-        record.setdefault("due", due(how_often, started))
+        latest = due(self.settings.vms.get(name, {"backup": DAILY})["backup"], started)
+        if name == records.REPOSITORY:
+            latest, record["postponed"] = records.iso_time(started + UPKEEP), ""
+        record.setdefault("due", latest)
         try:
             record |= self.action(name)(name, record)
-            record |= {"at": records.iso_time(started), "problem": "", "due": due(how_often, started)}
+            record |= {"at": records.iso_time(started), "problem": "", "due": latest}
         except RepositoryFault as error:
-            if error.reason == LOCKED and self.patience:
-                self.wait_for_lock(name)
+            self.listed = None
+            if error.reason == LOCKED and name != records.REPOSITORY and self.wait_for_lock(name):
                 return True
-            record["problem"] = f"the repository can't be used: {error.reason}"
-            # The others would fail, too. The next start of the service tries one of them.
-            self.ended = error.reason != FULL or name == records.REPOSITORY
-            # Only the removal of old backups helps, and that would wait for them for ever.
-            self.seen |= {records.CLUSTER, *self.settings.vms}
+            record |= self.give_up(name, record, error.reason)
         except ResourceError as error:
             record["problem"] = str(error)
         except Exception as error:
@@ -137,17 +163,32 @@ class Night:
         records.write_backup(self.ioctx, name, record)
         if wanted:
             records.answer_request(self.ioctx, name, wanted)
-        say(f"{name}: {record['problem'] or 'done'}")
+        say(f"{name}: {record['problem'] or ('postponed' if record.get('postponed') else 'done')}")
         return not record["problem"]
 
-    def wait_for_lock(self, name: str) -> None:
-        """Wait a little, and try a VM again later: old data is being removed, or somebody was killed while doing so."""
-        self.patience -= 1
+    def give_up(self, name: str, record: Object, reason: str) -> Object:
+        """Leave what the repository can't do now to a later start of the service, and return the record's news."""
+        if reason == LOCKED and name == records.REPOSITORY:
+            return {"postponed": IN_USE, "problem": record["problem"] if is_damaged(record) else ""}
+        # The others would fail, too. The next start of the service tries one of them.
+        self.ended = reason != FULL or name == records.REPOSITORY
+        # Only the removal of old backups helps, and that would wait for them for ever.
+        self.seen |= {records.CLUSTER, *self.settings.vms}
+        return {"problem": f"the repository can't be used: {reason}"}
+
+    def wait_for_lock(self, name: str) -> bool:
+        """Wait a little, and have a VM tried again. Return False if this node has waited long enough.
+
+        It waits as long as another node removes old data. Any other lock is a stranger's, or that of a dead node.
+        """
+        with suppress(Taken), exclusive(self.ioctx, f"backup/{records.REPOSITORY}"):
+            self.patience -= 1
+        if self.patience < 0:
+            return False
         self.seen.discard(name)
-        # Only removes the locks of dead programs.
-        with suppress(ResourceError):
-            self.restic.run("unlock")
+        self.restic.clear_locks()
         time.sleep(LOCK_SECONDS)
+        return True
 
     def action(self, name: str) -> Callable[[str, Object], Object]:
         """Return what to do for a key of the records."""
@@ -162,8 +203,16 @@ class Night:
     def look_after(self, _name: str, record: Object) -> Object:
         """Check the repository, and remove what is no longer needed."""
         leftovers.release_snapshots(self.finder.pools, self.settings)
+        self.restic.clear_locks()
         self.restic.refuse_foreign(self.finder.cluster.fsid())
-        return upkeep.look_after(self.restic, self.settings, self.ioctx, record)
+        return upkeep.look_after(self.restic, self.ioctx, record)
+
+    def points(self, name: str, record: Object) -> list[Object]:
+        """Return the backups of a VM. A list opens those of all VMs, so it serves until a record differs from it."""
+        noted = [point["id"] for point in record.get("points", [])]
+        if self.listed is None or [point["id"] for point in to_points(self.listed.get(name, []))] != noted:
+            self.listed = self.restic.by_name()
+        return to_points(self.listed.get(name, []))
 
     def back_up(self, name: str, record: Object) -> Object:
         """Back up a VM."""
@@ -178,7 +227,8 @@ class Night:
 
         report(0, 0)
         requested = name in records.read_requests(self.ioctx)
-        points = VmBackup(self.finder, self.restic, self.settings, report).run(name, requested=requested)
+        job = VmBackup(self.finder, self.restic, self.settings, report)
+        points = job.run(name, requested=requested, points=self.points(name, record))
         # From its first backup on, so that a VM that no node can ever test is reported, too.
         first = proof_due(self.settings.vms[name].get("test", ""), records.current_time())
         return {

@@ -10,9 +10,14 @@ The omap of `cairn.backups` has a JSON object for each VM:
 - `points`: the backups, oldest first, each with `id`, `at`, `new` and `size` in bytes
 - `running`: `node`, `since`, `done` and `size` in bytes; null if none is being made
 
-Keys with a slash stand for other things: `/cluster`, its configuration, and `/repository`, its check. That one has
-`share`, the last share of the data that has passed, and `damaged`: the option of a check that has found damage, until
-the same check passes.
+Keys with a slash stand for other things: `/cluster`, its configuration, and `/repository`, its check. That one has:
+
+- `checked`: when the last check that has passed began; `share`: the share of the data that it has read
+- `damaged`: the option of a check that has found damage, until the same check passes
+- `postponed`: why the check or the removal of old backups has yet to be done, although nothing has failed
+- `packs`: how many the repository has; `cache` and `memory`: what restic needs for it, in bytes
+
+`/node/NAME` has the `shortages` of a node, while it has any.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -20,7 +25,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from datetime import UTC, datetime
 from typing import Any
 
@@ -36,7 +41,7 @@ OBJECT = "cairn.backups"
 WANTED = "cairn.backups.wanted"
 # The images that are being fetched from backups: see the package restore.
 FETCHED = "cairn.restore"
-CLUSTER, REPOSITORY = "/cluster", "/repository"
+CLUSTER, REPOSITORY, NODE = "/cluster", "/repository", "/node/"
 
 
 def current_time() -> datetime:
@@ -98,11 +103,6 @@ def answer_request(ioctx: Any, name: str, seen: str) -> None:
         change_omap(ioctx, WANTED, {}, [name])
 
 
-def is_damaged(check: Object) -> bool:
-    """Whether the record of the repository's check says that there is damage. Those of 1.0.0 only quote restic."""
-    return bool(check.get("damaged")) or "repository contains errors" in check.get("problem", "")
-
-
 def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
     """Return the backups that the repository has, for a record.
 
@@ -110,6 +110,22 @@ def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
     """
     known = {point["id"]: point["new"] for point in [*old, *found] if point["new"] is not None}
     return [{**{key: one[key] for key in ("id", "at", "size")}, "new": known.get(one["id"])} for one in found]
+
+
+def drop_points(ioctx: Any, name: str, gone: Container[str]) -> None:
+    """Take backups out of a record, by their IDs."""
+    if text := read_omap(ioctx, OBJECT, name).get(name):
+        record = json.loads(text)
+        write_backup(ioctx, name, record | {"points": [one for one in record["points"] if one["id"] not in gone]})
+
+
+def note_shortages(ioctx: Any, nodes: list[str], own: str, shortages: list[str]) -> None:
+    """Write down what a node lacks, and forget those that have left the cluster."""
+    there = {name: record for name, record in read_backups(ioctx).items() if name.startswith(NODE)}
+    put = {NODE + own: {"shortages": shortages}} if shortages else {}
+    gone = there.keys() - {NODE + node for node in nodes if node != own} - put.keys()
+    if gone or any(there.get(name) != record for name, record in put.items()):
+        change_omap(ioctx, OBJECT, {name: json.dumps(record) for name, record in put.items()}, gone)
 
 
 def note_points(ioctx: Any, name: str, found: list[Object]) -> None:

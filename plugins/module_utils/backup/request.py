@@ -12,6 +12,7 @@ from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, require_repository
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -36,7 +37,7 @@ def backup_progress(cluster: Cluster, pool: str, names: Iterable[str]) -> dict[s
     with cluster.ioctx(pool) as ioctx:
         # In this order, because a record is written before its request is removed.
         waiting, there = records.read_requests(ioctx), records.read_backups(ioctx)
-    damage = {"damaged": records.is_damaged(there.get(records.REPOSITORY, {}))}
+    damage = {"damaged": is_damaged(there.get(records.REPOSITORY, {}))}
     return {name: state_of(there.get(name, {}), waiting=name in waiting) | damage for name in names}
 
 

@@ -11,8 +11,10 @@ from __future__ import annotations
 import json
 import os
 import re
+import signal
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
@@ -39,6 +41,8 @@ WITH_NFS = (
 SECONDS, FIRST_SECONDS = 90, 20
 # For what needs the whole index, which a node may have to fetch first. Without the last manifest, all is read again.
 INDEX_SECONDS = 1800
+# Seconds that an interrupted restic has to remove its lock.
+GRACE = 5
 FULL, MISSING, LOCKED, DAMAGED = "it is full", "there is none yet", "another program has locked it", "it is damaged"
 # What restic and its servers say, in the words of both Debian releases, and what it means. The first match counts.
 REASONS = (
@@ -105,6 +109,16 @@ def with_login(repository: str, environment: dict[str, str]) -> str:
     return repository.replace("://", f"://{quote(user, safe='')}:{quote(password or '', safe='')}@", 1)
 
 
+def interrupt(process: subprocess.Popen[str]) -> bool:
+    """End restic, and return whether it has had the time to remove its lock."""
+    # restic 0.14 cleans up after no other signal.
+    process.send_signal(signal.SIGINT)
+    with suppress(subprocess.TimeoutExpired):
+        process.wait(GRACE)
+    process.kill()
+    return process.wait() >= 0
+
+
 class Restic:
     """restic, for one repository."""
 
@@ -113,17 +127,20 @@ class Restic:
         self.options = ("--no-lock",) if reader else ()
         self.settings, self.repository = settings, require_repository(settings)
         place = MOUNTED if self.repository.startswith("nfs:") else with_login(self.repository, settings.environment)
+        self.cache = Path(settings.cache or CACHE)
         self.environment = {
+            # Otherwise, restic stores all folders again whenever the mount of the disks has another device number.
+            "RESTIC_FEATURES": "device-id-for-hardlinks",
             **settings.environment,
             "RESTIC_REPOSITORY": place,
             "RESTIC_PASSWORD": settings.password or "",
-            "RESTIC_CACHE_DIR": CACHE,
+            "RESTIC_CACHE_DIR": str(self.cache),
             "RESTIC_PROGRESS_FPS": "0.2",
         }
 
     def command(self, *words: str) -> list[str]:
         """Return the command line of restic; the environment has the secrets."""
-        command = ["restic", *words]
+        command = ["restic", *words, *([] if self.settings.cached else ["--no-cache"])]
         if self.repository.startswith("sftp:"):
             command += ["-o", f"sftp.command={ssh_command(self.repository)}"]
         if Path(CERTIFICATE).exists():
@@ -142,12 +159,17 @@ class Restic:
             try:
                 output, errors = process.communicate(timeout=seconds)
             except subprocess.TimeoutExpired:
-                process.kill()
+                interrupt(process)
                 _output, errors = process.communicate()
                 errors += f"\nno answer within {seconds:g} s: timeout"
         if process.returncode:
             raise self.fault(errors or output)
         return output
+
+    def clear_locks(self) -> None:
+        """Remove the locks of this node's dead processes, and those that nobody has renewed for 30 minutes."""
+        with suppress(ResourceError):
+            self.run("unlock", seconds=FIRST_SECONDS)
 
     def fault(self, words: str) -> RepositoryFault:
         """Return the exception for an error output."""
@@ -173,10 +195,8 @@ class Restic:
         """Return the backups of a VM, oldest first: `id`, `at`, `snapshot`, `number`, `new` and `size` in bytes.
 
         `requested`: somebody has asked for it, outside the schedule.
-        Their numbers give the order. One that was made while a clock was ahead isn't the newest until that date.
         """
-        found = [point for one in self.snapshots(name, tag) if (point := to_point(one))]
-        return sorted(found, key=lambda point: (point["number"], point["at"]))
+        return to_points(self.snapshots(name, tag), tag)
 
     def refuse_foreign(self, cluster: str, points: Sequence[Object] = ()) -> None:
         """Raise ResourceError if the last of a VM's backups is from another cluster, unless this one replaces it.
@@ -206,6 +226,15 @@ class Restic:
         """Return the manifest of a backup."""
         found: Object = json.loads(self.run("dump", point, "/manifest.json", seconds=INDEX_SECONDS))
         return understood("backup", found, f"The backup {point[:8]}")
+
+
+def to_points(snapshots: Iterable[Object], tag: str = "vm") -> list[Object]:
+    """Return the complete backups with a tag among the snapshots of one name, oldest first.
+
+    Their numbers give the order. One that was made while a clock was ahead isn't the newest until that date.
+    """
+    found = [point for one in snapshots if tag in one["tags"] and (point := to_point(one))]
+    return sorted(found, key=lambda point: (point["number"], point["at"]))
 
 
 def to_point(snapshot: Object) -> Object | None:

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     REQUESTED,
     Restic,
     explain,
+    to_points,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -65,10 +66,10 @@ class Watchdog:
         self.timer.cancel()
 
 
-def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str | None, report: Report) -> None:
-    """Back up the disks of a manifest, and other files. Raise ResourceError unless all of it is in the new backup.
+def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str | None, report: Report) -> Object:
+    """Back up the disks of a manifest, and other files, and return the backup. Raise ResourceError unless it is whole.
 
-    `parent` is the backup that the numbers of the chunks refer to.
+    `parent` is the backup that the numbers of the chunks refer to. Without one, all chunks are read.
     """
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
@@ -85,6 +86,12 @@ def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str |
         with suppress(ResourceError):
             restic.run("forget", summary["snapshot_id"])
         raise ResourceError(f"only {summary['total_files_processed']} of its {total} files were stored")
+    # By its ID, restic opens no other snapshot. It needs no lock, which a prune that has just begun would refuse.
+    found = to_points(json.loads(restic.run("snapshots", "--json", "--no-lock", summary["snapshot_id"])) or [])
+    if not found:
+        raise ResourceError(f"the repository doesn't show the new backup {summary['snapshot_id'][:8]}")
+    # restic 0.14 keeps no summary.
+    return found[0] | {"new": summary.get("data_added_packed", summary.get("data_added"))}
 
 
 def watch(restic: Restic, task: Object, report: Report) -> Object:
@@ -111,6 +118,9 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
             if message["message_type"] == "status":
                 watchdog.feed([message.get(key) for key in ("bytes_done", "files_done", "total_files")])
                 report(message.get("bytes_done", 0), max(message.get("total_bytes", 0), task["bytes"]))
+    if "summary" not in messages:
+        # restic is killed, not interrupted, because it must not write a snapshot without what it couldn't read.
+        restic.clear_locks()
     if watchdog.fired:
         raise restic.fault(f"no progress within {INDEX_SECONDS:g} s: timeout")
     if unreadable := messages.get("unreadable"):

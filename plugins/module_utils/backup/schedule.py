@@ -8,6 +8,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime, time, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -18,6 +19,8 @@ LATEST = {HOURLY: timedelta(hours=4), DAILY: timedelta(hours=36), WEEKLY: timede
 # How often a VM's backup is booted, and how much later than planned that may be before the VM counts as unproven.
 TESTS = {WEEKLY: timedelta(days=7), "monthly": timedelta(days=30)}
 GRACE = timedelta(days=3)
+# How long the check and the removal of old backups may be postponed before somebody is told.
+UPKEEP = timedelta(days=3)
 # A clock that is this far ahead was wrong.
 AHEAD = timedelta(hours=1)
 # After the first failure in a row, the second, and all others.
@@ -44,6 +47,27 @@ def is_due(how_often: str, record: Object, window: str, now: datetime) -> bool:
     """Whether a VM, or anything else with a record, needs a backup now."""
     if how_often not in LATEST or (how_often != HOURLY and not is_open(window, now)):
         return False
+    return is_pending(how_often, record, window, now)
+
+
+def upkeep_due(check: Object, backups: Iterable[Object], window: str, now: datetime) -> bool:
+    """Whether the repository needs its check now; `backups` are the records of what is backed up.
+
+    The check comes after the night's backups, also if they have outlasted the window. Only a failed one waits for that.
+    """
+    if not is_pending(DAILY, check, window, now):
+        return False
+    opened = opened_at(window, now)
+    if is_open(window, now) or check.get("postponed"):
+        return True
+    if check.get("problem") and datetime.fromisoformat(check["tried"]) >= opened:
+        return False
+    began = (datetime.fromisoformat(record["at"]).astimezone(now.tzinfo) for record in backups if record.get("at"))
+    return any(opened <= at <= now and is_open(window, at) for at in began)
+
+
+def is_pending(how_often: str, record: Object, window: str, now: datetime) -> bool:
+    """Whether something has yet to be done for this hour, night or week, and needs no pause after a failure."""
     pause = PAUSES.get(record.get("failures", 0), PAUSE)
     if record.get("problem") and timedelta() <= now - datetime.fromisoformat(record["tried"]) < pause:
         return False

@@ -3,100 +3,112 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks the repository, and removes old backups if it is sound.
 
+The check takes hours, so it takes no lock: backups and restores go on beside it. Only the removal needs the repository
+alone, and is postponed while others use it.
+
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
 from __future__ import annotations
 
-from contextlib import suppress
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import DAMAGED, RepositoryFault, Restic, to_point
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import HOURLY
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry, records, room
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import DAMAGED, LOCKED, RepositoryFault, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import opened_at
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
-# Nights in which all data is read once. Up to this many packs, of about 16 MiB each, all are read every night.
-SHARES, FEW_PACKS = 30, 256
+# Up to this many packs, all are read every night.
+FEW_PACKS, PACK = 256, 16 * MIB
 DAY = 86400
-# What an hourly VM keeps, unless its vm_backup_keep has a number of hours.
-HOURS = 24
-# A requested backup stays this long, and until there are backups of some later days, because a clock may jump.
-REQUESTED_FOR, LATER_DAYS = timedelta(days=14), 3
+# Bytes per second that even a slow link delivers.
+SLOWEST = MIB
 
 
-def keep_options(vm: Object) -> list[str]:
-    """Return restic's options. They count backups, not days, so that a wrong clock can't make all of them too old."""
-    keep = vm.get("keep") or {}
-    if keep and vm["backup"] == HOURLY:
-        keep = {"hourly": HOURS} | keep
-    return [word for period, number in keep.items() if number for word in (f"--keep-{period}", str(number))]
+def limit(restic: Restic) -> list[str]:
+    """Return the option that keeps restic's downloads within backup_rate."""
+    return [f"--limit-download={max(1, restic.settings.rate >> 10)}"] if restic.settings.rate else []
 
 
-def protected(points: list[Object], now: datetime) -> list[Object]:
-    """Return the backups that stay whatever vm_backup_keep says: recently requested ones, and the newest."""
-
-    def recent(position: int) -> bool:
-        later = {one["at"][:10] for one in points[position:]} - {points[position]["at"][:10]}
-        return now - datetime.fromisoformat(points[position]["at"]) < REQUESTED_FOR or len(later) < LATER_DAYS
-
-    # What restic itself takes for the newest may be from a clock that was ahead.
-    return [one for position, one in enumerate(points[:-1]) if one["requested"] and recent(position)] + points[-1:]
+def patience(restic: Restic, packs: int) -> float:
+    """Return the seconds that restic may take for a job in which it reads so many packs."""
+    return DAY + packs * PACK / min(SLOWEST, restic.settings.rate or SLOWEST)
 
 
-def forget(restic: Restic, settings: Settings, ioctx: Any) -> None:
-    """Remove the old backups of all VMs, except those from which disks are just being restored."""
-    for name, record in records.read_backups(ioctx).items():
-        options = keep_options(settings.vms.get(name, {}))
-        # Asked for each VM, because a restore may have begun since the last one.
-        if not options or len(record.get("points", [])) < 2 or name in records.restore_sources(ioctx):
-            continue
-        with suppress(Taken), exclusive(ioctx, f"backup/{name}"):
-            # They would count.
-            if incomplete := [one["id"] for one in restic.snapshots(name) if to_point(one) is None]:
-                restic.run("forget", *incomplete)
-            staying = protected(restic.points(name), records.current_time())
-            options += [word for one in staying for word in ("--keep-tag", f"snapshot={one['snapshot']}")]
-            # By host alone: another path would be a group of its own, and be kept for ever.
-            restic.run("forget", "--host", name, "--tag", "vm", "--group-by", "host", "--keep-last", "1", *options)
-            records.note_points(ioctx, name, restic.points(name))
+def data_option(days: int, share: int, packs: int) -> tuple[str, int]:
+    """Return the option with which a check reads its share of the data, and about how many packs that is."""
+    if not days:
+        return "--read-data=false", 0
+    return ("--read-data", packs) if packs <= FEW_PACKS else (f"--read-data-subset={share}/{days}", packs // days)
 
 
-def check(restic: Restic, record: Object) -> int:
-    """Check the repository with a share of its data, and return that share. Note in the record if there is damage.
+def listed(restic: Restic, *kinds: str) -> set[str]:
+    """Return the IDs of the repository's files of some kinds."""
+    return {one for kind in kinds for one in restic.run("list", kind, "--no-lock", seconds=DAY).split()}
 
-    A check that fails is repeated, with the same data, until it passes.
+
+def check(restic: Restic, record: Object) -> None:
+    """Check the repository with a share of its data. Note in the record that it has passed, or that there is damage.
+
+    A check that finds damage is repeated, with the same data, until it passes.
     """
-    share: int = record.get("share", 0) % SHARES + 1
-    option = record.get("damaged")
-    if not option:
-        few = len(restic.run("list", "packs", seconds=DAY).split()) <= FEW_PACKS
-        option = "--read-data" if few else f"--read-data-subset={share}/{SHARES}"
+    days, packs = restic.settings.check_days, len(listed(restic, "packs"))
+    started = records.iso_time(records.current_time())
+    share = record.get("share", 0) % max(days, 1) + 1
+    option, reading = (record["damaged"], packs) if record.get("damaged") else data_option(days, share, packs)
     # Otherwise, the next problem would overwrite all that a record of 1.0.0 knows about the damage.
-    record["damaged"] = option if records.is_damaged(record) else None
+    record["damaged"] = option if is_damaged(record) else None
+    record["cache"] = max(record.get("cache", 0), packs * room.CACHE_PER_PACK)
+    restic = room.fitting(restic, record["cache"])
     try:
-        restic.run("check", option, seconds=DAY)
+        read_back(restic, option, patience(restic, reading))
     except RepositoryFault as error:
         say(error.output, problem=True)
         if error.reason == DAMAGED:
             record["damaged"] = option
         raise
-    record["damaged"] = None
-    return share
+    record |= {"damaged": None, "share": share, "packs": packs, "checked": started}
+    if restic.settings.cached:
+        record["cache"] = room.cache_size(restic.cache)
 
 
-def look_after(restic: Restic, settings: Settings, ioctx: Any, record: Object) -> Object:
+def read_back(restic: Restic, option: str, seconds: float) -> None:
+    """Run restic's check. Raise RepositoryFault if it fails."""
+    before = listed(restic, "index", "snapshots")
+    # A check must see the repository, not old copies. By itself, restic would fill a second cache for that.
+    room.empty_cache(restic.cache)
+    cache = ["--with-cache"] if restic.settings.cached else []
+    try:
+        restic.run("check", "--no-lock", option, *cache, *limit(restic), seconds=seconds)
+    except RepositoryFault as error:
+        room.empty_cache(restic.cache)
+        # Neither is damage: a server that has gone, for which this raises, and a forget or prune by somebody else.
+        if error.reason == DAMAGED and before - listed(restic, "index", "snapshots"):
+            raise RepositoryFault(restic.repository, LOCKED, "data was removed meanwhile", error.output) from error
+        raise
+
+
+def is_checked(record: Object, window: str) -> bool:
+    """Whether the check of this night has passed."""
+    now = records.current_time().astimezone()
+    return bool(record.get("checked")) and opened_at(window, now) <= datetime.fromisoformat(record["checked"]) <= now
+
+
+def look_after(restic: Restic, ioctx: Any, record: Object) -> Object:
     """Check the repository. Only if that passes, remove old backups and the data that only they needed.
 
     New backups share damaged data, so the old ones may be the only ones that can be read.
     """
-    share = check(restic, record)
-    if not settings.append_only:
-        forget(restic, settings, ioctx)
-        restic.run("forget", "--tag", "cluster", "--group-by", "host", "--keep-daily", "30", "--keep-monthly", "12")
-        restic.run("prune", seconds=DAY)
-    return {"share": share}
+    if is_damaged(record) or not is_checked(record, restic.settings.window):
+        check(restic, record)
+        record["memory"] = room.peak_memory()
+    if not restic.settings.append_only:
+        restic = room.fitting(restic, record["cache"])
+        expiry.expire(restic, ioctx)
+        # restic repacks little more than the twentieth of the data that it leaves unused.
+        restic.run("prune", *limit(restic), seconds=patience(restic, record["packs"] // 20))
+    return {"memory": max(record["memory"], room.peak_memory())}

@@ -43,7 +43,7 @@ PLACE = "/run/cairn/backup"
 PATIENCE = 120
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": PATIENCE}
 FOLDER, FILE = stat.S_IFDIR | 0o755, stat.S_IFREG | 0o444
-SECOND = 10**9
+SECOND, DAY = 10**9, 86400
 # Bytes of one read. A whole chunk would hold up the guests' writes for 35 ms on a link of 1 Gbit/s.
 PIECE = 256 << 10
 # The same for all hardware threads of a core.
@@ -267,7 +267,9 @@ def main(_arguments: list[str]) -> int:
         thread = Thread(target=run.run, args=(view.ready,), daemon=True)
         thread.start()
         fusepy = importlib.import_module("fusepy")
-        fusepy.FUSE(view, PLACE, foreground=True, ro=True, use_ino=True, fsname="cairn-backup")
+        # restic looks at each file several times, and none ever changes.
+        lasting = {"entry_timeout": DAY, "attr_timeout": DAY}
+        fusepy.FUSE(view, PLACE, foreground=True, ro=True, use_ino=True, fsname="cairn-backup", **lasting)
         thread.join()
     return 1 if run.failed else run.status
 

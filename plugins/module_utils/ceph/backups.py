@@ -7,6 +7,7 @@ The object `cairn.backups` in the VMs' pool has a JSON object for each VM, and o
 `/repository` is the last check of the repository, `/cluster` the backup of the cluster's configuration, `/restore` the
 copying of disks from backups, and `/mirror` the second cluster. All have `at` (the last good one), `due` (when the next
 good one must exist) and `problem`; those of VMs also `tested`, `test_due` and `test_problem`.
+`/node/NAME` only has the `shortages` of a node.
 
 Private to the collection.
 """
@@ -30,7 +31,7 @@ UNREADABLE = {"problem": "what the cluster knows about it can't be read"}
 class Fault(NamedTuple):
     """Something that is wrong with a backup."""
 
-    kind: str  # backup, test, repository, cluster, restore, mirror or pools
+    kind: str  # backup, test, repository (it is damaged), upkeep, backup_room, cluster, restore, mirror or pools
     vm: str
     text: str
 
@@ -79,8 +80,9 @@ def since(record: Object, field: str = "at") -> str:
 
 def backup_faults(records: Mapping[str, Object], now: datetime) -> Iterator[Fault]:
     """Yield a sentence for each thing that is wrong; one for many VMs if they have the same fault."""
+    yield from repository_faults(records.get("/repository", {}), now)
+    yield from room_faults(records)
     for kind, text in (
-        ("repository", "The check of the backups' repository fails"),
         ("cluster", "The backup of the cluster's configuration fails"),
         ("restore", "A disk can't be copied from its backup"),
         ("mirror", "The second cluster's copy is too old"),
@@ -98,6 +100,32 @@ def backup_faults(records: Mapping[str, Object], now: datetime) -> Iterator[Faul
             yield Fault(kind, "", f"{len(names)} VMs, such as {names[0]}: {text}.")
         else:
             yield from (Fault(kind, name, f"{name}: {text}; {since(records[name])}.") for name in names)
+
+
+def is_damaged(check: Object) -> bool:
+    """Whether the record of the repository's check says that there is damage. Those of 1.0.0 only quote restic."""
+    return bool(check.get("damaged")) or "repository contains errors" in reason(check)
+
+
+def repository_faults(check: Object, now: datetime) -> Iterator[Fault]:
+    """Yield that the repository is damaged, or only that its check or the removal of old backups isn't done."""
+    if is_damaged(check):
+        yield Fault("repository", "", "The backups' repository is damaged, so restores may fail.")
+    elif why := reason(check):
+        yield Fault("upkeep", "", f"The backups' repository can't be checked or pruned: {why}.")
+    elif is_late(check, now):
+        why = f", because {postponed}" if (postponed := reason(check, "postponed")) else ""
+        yield Fault("upkeep", "", f"The check or pruning of the backups' repository is late{why}; {since(check)}.")
+
+
+def room_faults(records: Mapping[str, Object]) -> Iterator[Fault]:
+    """Yield what nodes lack for restic; one sentence for all that lack the same."""
+    alike: dict[str, list[str]] = {}
+    for name in sorted(name for name in records if name.startswith("/node/")):
+        for text in records[name].get("shortages") or []:
+            alike.setdefault(str(text), []).append(name.removeprefix("/node/"))
+    for text, nodes in alike.items():
+        yield Fault("backup_room", "", f"On {', '.join(nodes)}, {text}.")
 
 
 def reason(record: Object, field: str = "problem") -> str:

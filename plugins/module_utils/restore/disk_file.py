@@ -20,7 +20,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import BackupDisk
+from ansible_collections.cairn.hci.plugins.module_utils.restore.backup_disk import BackupDisk
 
 NAME = "disk"
 SECTOR = 512

@@ -17,25 +17,27 @@ import subprocess
 import tempfile
 import threading
 import time
-from collections import OrderedDict
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
-from stat import S_ISREG
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import chunk_path
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, RepositoryFault, Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
+    FIRST_SECONDS,
+    RepositoryFault,
+    Restic,
+    interrupt,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat, understood
-from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.restore.backup_disk import CONNECTIONS, BackupDisk, plain_file
 
 # Seconds that restic may take to read the repository's index.
 STARTING = 300
 # Seconds that a mount without a lock stays in spite of errors, so that readers don't keep ending each other's.
 TRUSTED = 60
-# Chunk files that a disk keeps open.
-OPEN = 64
+# restic ignores the options for other kinds of repositories.
+PARALLEL = [f"--option={kind}.connections={CONNECTIONS}" for kind in ("local", "rest", "s3", "sftp")]
 
 
 class NoBackup(ResourceError):
@@ -84,12 +86,11 @@ class Repository:
         locked = self.can_lock()
         folder = Path(tempfile.mkdtemp(prefix="cairn-restore-"))
         null, options = subprocess.DEVNULL, () if locked else ("--no-lock",)
-        process = self.restic.popen("mount", "--quiet", *options, str(folder), stdin=null, stdout=null)
+        process = self.restic.popen("mount", "--quiet", *PARALLEL, *options, str(folder), stdin=null, stdout=null)
         deadline = time.monotonic() + STARTING
         while not os.path.ismount(f"/proc/{process.pid}/root{folder}"):
             if process.poll() is not None or time.monotonic() > deadline:
-                process.kill()
-                process.wait()
+                self.end(process)
                 folder.rmdir()
                 # It says why.
                 self.restic.run("cat", "config")
@@ -112,72 +113,19 @@ class Repository:
             if time.monotonic() > self.trusted_until:
                 self.close()
 
+    def end(self, process: subprocess.Popen[str]) -> None:
+        """End restic. Its lock must go, too: it would keep old backups from being removed for 30 minutes."""
+        if not interrupt(process):
+            self.restic.clear_locks()
+
     def close(self) -> None:
         """Unmount."""
         if self.process is not None:
-            self.process.kill()
-            self.process.wait()
+            self.end(self.process)
             output("umount", "--lazy", str(self.folder))
             with suppress(OSError):
                 self.folder.rmdir()
             self.process = None
-
-
-def plain_file(folder: Path, name: str) -> Path:
-    """Return a file of the backup in a folder. Raise OSError for a link, which would lead to the files of this node."""
-    file = folder / name
-    if any((folder / above).is_symlink() for above in Path(name).parents[:-1]) or not S_ISREG(file.lstat().st_mode):
-        raise OSError(f"{name} of the backup {folder.name} is not a plain file")
-    return file
-
-
-class BackupDisk:
-    """A disk in the folder of a backup, with its chunk files joined."""
-
-    def __init__(self, folder: Path, entry: Object, chunk: int) -> None:
-        """`entry` describes the disk in the manifest."""
-        self.folder, self.name = folder, entry["folder"]
-        self.chunk, self.size = chunk, int(entry["size"])
-        self.chunks = Chunks(self.size, chunk, [(run[0], run[1]) for run in entry["chunks"]])
-        self.files: OrderedDict[int, int] = OrderedDict()
-        self.lock = threading.Lock()
-
-    def read(self, at: int, length: int) -> bytes:
-        """Return a part of the disk. Raise OSError if the repository doesn't answer."""
-        found, end = [], min(at + length, self.size)
-        while at < end:
-            number, skip = divmod(at, self.chunk)
-            count = min(self.chunk - skip, end - at)
-            found.append(self.part(number, skip, count) if number in self.chunks else bytes(count))
-            at += count
-        return b"".join(found)
-
-    def part(self, number: int, skip: int, count: int) -> bytes:
-        """Return a part of one chunk. Raise OSError if it is too short, because zeros would damage the disk."""
-        with self.lock:
-            handle = self.files.pop(number, None)
-            if handle is None:
-                file = plain_file(self.folder, f"{self.name}/{chunk_path(number)}")
-                handle = os.open(file, os.O_RDONLY)
-            try:
-                data = b""
-                while len(data) < count and (piece := os.pread(handle, count - len(data), skip + len(data))):
-                    data += piece
-                if len(data) < count:
-                    raise OSError(f"chunk {number} of {self.name} is too short")
-            except OSError:
-                os.close(handle)
-                raise
-            self.files[number] = handle
-            if len(self.files) > OPEN:
-                os.close(self.files.popitem(last=False)[1])
-            return data
-
-    def close(self) -> None:
-        """Close the files."""
-        with self.lock:
-            while self.files:
-                os.close(self.files.popitem()[1])
 
 
 def read_manifest(folder: Path) -> Object:

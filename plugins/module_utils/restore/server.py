@@ -11,12 +11,17 @@ Private to the collection.
 
 from __future__ import annotations
 
+import copy
 import re
+import resource
 import socket
 import sys
 import threading
 import time
-from contextlib import closing
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing, suppress
+from functools import partial
 from http import HTTPStatus
 from http.server import ThreadingHTTPServer
 from typing import TypeAlias
@@ -28,12 +33,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.image.serve import RangeHandler
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, PORT, secret_word
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import (
-    BackupDisk,
-    NoBackup,
-    Repository,
-    open_disk,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.restore.backup_disk import CONNECTIONS, BackupDisk
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import NoBackup, Repository, open_disk
 
 # What socketserver calls a connection.
 Request: TypeAlias = "socket.socket | tuple[bytes, socket.socket]"
@@ -56,19 +57,24 @@ class Shelf:
         self.lock = threading.Lock()
         self.disks: dict[str, BackupDisk] = {}
 
-    def disk(self, name: str) -> BackupDisk:
-        """Return a disk, opened if necessary."""
-        with self.lock:
-            if name not in self.disks:
-                backup, _slash, folder = name.partition("/")
-                self.disks[name] = open_disk(self.repository.backup(backup), folder)
-            return self.disks[name]
+    def disk(self, name: str, deadline: float) -> BackupDisk:
+        """Return a disk, opened if necessary. One that is open doesn't wait while another one is being opened."""
+        if disk := self.disks.get(name):
+            return disk
+        if not self.lock.acquire(timeout=max(0, deadline - time.monotonic())):
+            raise TimeoutError(f"{name} is not open yet")
+        try:
+            backup, _slash, folder = name.partition("/")
+            disk = self.disks[name] = self.disks.get(name) or open_disk(self.repository.backup(backup), folder)
+        finally:
+            self.lock.release()
+        return disk
 
-    def forget(self, name: str) -> None:
+    def forget(self, name: str, disk: BackupDisk | None) -> None:
         """Open a disk again at the next read, because its files may belong to a mount that is gone."""
-        with self.lock:
-            disk = self.disks.pop(name, None)
-        if disk:
+        # Another reader may have done that already.
+        if disk and self.disks.get(name) is disk:
+            self.disks.pop(name, None)
             disk.close()
 
     def read(self, name: str, first: int, last: int | None) -> tuple[int, bytes]:
@@ -78,14 +84,15 @@ class Shelf:
         """
         deadline = time.monotonic() + PATIENCE
         while True:
+            disk = None
             try:
-                disk = self.disk(name)
+                disk = self.disk(name, deadline)
                 file = Qcow2(disk.chunks, disk.read)
                 return file.size, b"" if last is None else file.read(first, last - first + 1)
             except NoBackup:
                 raise
             except (OSError, ResourceError, ValueError):
-                self.forget(name)
+                self.forget(name, disk)
                 self.repository.doubt()
                 if time.monotonic() > deadline:
                     raise
@@ -93,28 +100,60 @@ class Shelf:
 
 
 class Handler(RangeHandler):
-    """Serves the disks of backups."""
+    """Serves the disks of backups.
+
+    librbd has one connection for a disk, and sends its requests without waiting for the answers. They are read at once
+    and fetched in parallel. One thread sends the answers, in the order of the requests.
+    """
 
     server: Server
+    readers: ThreadPoolExecutor
+    sender: ThreadPoolExecutor
+    # Limits the answers that wait in memory.
+    places: threading.Semaphore
+
+    def handle(self) -> None:
+        """Answer the requests of a connection."""
+        self.places = threading.Semaphore(2 * CONNECTIONS)
+        with ThreadPoolExecutor(2 * CONNECTIONS) as self.readers, ThreadPoolExecutor(1) as self.sender:
+            super().handle()
 
     def reply(self, *, body: bool) -> None:
-        """Answer a request."""
+        """Begin to answer a request."""
+        self.places.acquire()
+        # The next request overwrites the attributes of this one.
+        own = copy.copy(self)
+        self.sender.submit(own.send_answer, self.readers.submit(own.prepare, body=body))
+
+    def prepare(self, *, body: bool) -> Callable[[], None]:
+        """Fetch what a request asks for, and return what sends the answer."""
         match = re.fullmatch(rf"/{re.escape(self.server.word)}/([0-9a-f]{{8,64}}/[\w.-]+)", self.path)
         if not match:
-            self.send_error(HTTPStatus.NOT_FOUND)
-            return
+            return partial(self.send_error, HTTPStatus.NOT_FOUND)
         # librbd asks for the size, then only for ranges.
         span = re.fullmatch(r"bytes=(\d+)-(\d+)", self.headers.get("Range") or "")
         if body and not span:
-            self.send_error(HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE)
-            return
+            return partial(self.send_error, HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE)
         first, last = (int(span[1]), int(span[2])) if span and body else (0, None)
         try:
             size, data = self.server.shelf.read(match[1], first, last)
         except (OSError, ResourceError, ValueError) as error:
-            self.send_error(HTTPStatus.NOT_FOUND if isinstance(error, NoBackup) else HTTPStatus.SERVICE_UNAVAILABLE)
-            return
-        self.send_data(data, size, range(first, first + len(data)) if body else None)
+            status = HTTPStatus.NOT_FOUND if isinstance(error, NoBackup) else HTTPStatus.SERVICE_UNAVAILABLE
+            return partial(self.send_error, status)
+        return partial(self.send_data, data, size, range(first, first + len(data)) if body else None)
+
+    def send_answer(self, answer: Future[Callable[[], None]]) -> None:
+        """Send an answer when it is ready. None may follow a missing one: it would pass for that one."""
+        try:
+            answer.result()()
+            self.wfile.flush()
+        except Exception:
+            self.close_connection = True
+            self.server.handle_error(self.request, self.client_address)
+        if self.close_connection:
+            with suppress(OSError):
+                self.connection.shutdown(socket.SHUT_RDWR)
+        self.places.release()
 
 
 class Server(ThreadingHTTPServer):
@@ -155,7 +194,9 @@ class Server(ThreadingHTTPServer):
 
 def main(_arguments: list[str]) -> int:
     """Serve the backups on the socket that systemd has opened."""
-    settings = read_settings()
+    settings, most = read_settings(), resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    # Each disk keeps files open, and after a fire there are many disks.
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     with Cluster(CONNECTION) as cluster, cluster.ioctx(settings.pool) as ioctx:
         word = secret_word(ioctx)
     with (

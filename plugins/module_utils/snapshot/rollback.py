@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, w
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
+    ROLLED_BACK,
     find_image,
     open_image,
     refuse_unfinished,
@@ -85,6 +86,7 @@ def rename_image(pools: Pools, before: str, after: str) -> None:
 def return_image(pools: Pools, path: str, snapshot: str) -> None:
     """Roll an image back."""
     with open_image(pools, path) as image:
+        image.metadata_set(ROLLED_BACK, utc_time())
         go_back(pools.rbd, image, snapshot)
 
 

@@ -40,6 +40,7 @@ MEANINGS = {
     "cairn_backup_seconds": "When the last good backup of a VM was made, in seconds since 1970; 0 if there is none.",
     "cairn_backup_due_seconds": "When its next good backup must exist. Each node reports all VMs that are backed up.",
     "cairn_backup_failed": "Whether its last backup failed.",
+    "cairn_backup_damaged": "Whether the check of the repository has found damage.",
     "cairn_backup_test_failed": "Whether its last backup doesn't start, or was not tested in time.",
 }
 
@@ -152,6 +153,10 @@ def backups(known: dict[str, Any]) -> Iterator[Sample]:
             yield "cairn_backup_seconds", labels, seconds(record.get("at"))
             yield "cairn_backup_due_seconds", labels, seconds(record["due"])
             yield "cairn_backup_failed", labels, bool(record.get("problem"))
+            if name == "/repository":
+                # A record of 1.0.0 only quotes restic.
+                quoted = "repository contains errors" in str(record.get("problem"))
+                yield "cairn_backup_damaged", labels, bool(record.get("damaged")) or quoted
             late = bool(record.get("test_due")) and seconds(record["test_due"]) < time.time()
             yield "cairn_backup_test_failed", labels, bool(record.get("test_problem")) or late
 

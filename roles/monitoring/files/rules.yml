@@ -212,7 +212,7 @@ groups:
           action: Stop or shrink VMs, or add memory or a node. The console shows which VMs would stay off.
           page: recovery/availability#where-vms-run
       - alert: ClusterProblem
-        expr: cairn_problem{kind!~"off|paused|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|cluster|mirror|selftest"}
+        expr: cairn_problem{kind!~"off|paused|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|upkeep|cluster|mirror|selftest"}
         for: 5m
         labels: {severity: "{{ $labels.level }}", follows: node}
         annotations:
@@ -244,14 +244,23 @@ groups:
           action: Restore it to a new VM and look at its console.
           page: recovery/backup-alerts#a-backup-does-not-start
       - alert: RepositoryFails
-        expr: |
-          min by (vm) (cairn_backup_failed{vm="/repository"}) == 1 or max by (vm) (cairn_backup_due_seconds{vm="/repository"}) < time()
+        expr: min by (vm) (cairn_backup_damaged) == 1
         for: 30m
         labels: {severity: error}
         annotations:
-          summary: The backups' repository fails its check, or was not checked in time.
+          summary: The backups' repository is damaged.
           action: Restores may fail. Find out whether its storage loses data, and repair it with restic.
           page: recovery/backup-alerts#the-repository-fails-its-check
+      - alert: RepositoryUnchecked
+        expr: |
+          (min by (vm) (cairn_backup_failed{vm="/repository"}) == 1 or max by (vm) (cairn_backup_due_seconds{vm="/repository"}) < time())
+          unless min by (vm) (cairn_backup_damaged) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The backups' repository was not checked or pruned in time.
+          action: No damage is known, but old backups don't expire. The console says why.
+          page: recovery/backup-alerts#the-check-is-late
       - alert: MirrorOld
         expr: |
           min by (vm) (cairn_backup_failed{vm="/mirror"}) == 1 or max by (vm) (cairn_backup_due_seconds{vm="/mirror"}) < time()

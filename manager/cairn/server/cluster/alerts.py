@@ -15,7 +15,7 @@ KEY = "alert."
 # The manager itself sees these sooner, and says more.
 SAID = {
     *("NodeDown", "OsdDown", "StorageError", "StorageWarning", "StorageSilent", "FenceDeviceFails"),
-    *("BackupFails", "BackupDoesNotStart", "RepositoryFails", "MirrorOld"),
+    *("BackupFails", "BackupDoesNotStart", "RepositoryFails", "RepositoryUnchecked", "MirrorOld"),
     *("VmDown", "ReserveLost", "ClusterProblem", "ManagerDown"),
 }
 

@@ -77,6 +77,19 @@ def test_backups() -> None:
     assert not found["cairn_backup_test_failed", "web1"]
 
 
+@pytest.mark.parametrize(
+    ("check", "damaged"),
+    [
+        ({"damaged": "--read-data"}, True),
+        ({"problem": "repository contains errors"}, True),
+        ({"problem": "full"}, False),
+    ],
+)
+def test_only_damage_counts_as_damage(check: dict[str, str], damaged: bool) -> None:
+    samples = node_metrics.backups({"/repository": check | {"due": "2026-03-11T06:00:00Z"}})
+    assert [value for name, _labels, value in samples if name == "cairn_backup_damaged"] == [damaged]
+
+
 def test_the_load_of_a_vm() -> None:
     stats = {"vcpu.current": 2, "cpu.time": 3_500_000_000, "balloon.current": 1 << 20, "net.count": 0}
     stats |= {"block.count": 2, "block.0.rd.bytes": 100, "block.1.rd.bytes": 11, "block.0.wr.bytes": 7}

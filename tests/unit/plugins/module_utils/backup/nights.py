@@ -20,6 +20,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import (
     changes,
+    expiry,
     forget,
     job,
     leftovers,
@@ -28,13 +29,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import (
     restic,
     save,
     settings,
-    upkeep,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
 from ..pools import Pools
+from .pool import Pool
 
 ROOT = Path(__file__).resolve().parents[5]
 CHUNKS = 3
@@ -79,7 +80,11 @@ class Site:
         self.folder, self.patch = folder, monkeypatch.setattr
         self.repository = Path(shutil.copytree(empty, folder / "repository"))
         self.pools = Pools(vms={})
-        self.ioctx, self.now = self.pools["vms"], datetime.now(UTC)
+        self.ioctx = self.pools["vms"] = Pool()
+        self.now = datetime.now(UTC)
+        # Further settings, and the arguments of each run of restic.
+        self.more: dict[str, Any] = {}
+        self.runs: list[tuple[str, ...]] = []
         self.snapshots: list[dict[str, Any]] = []
         self.cluster = SimpleNamespace(fsid=lambda: "own", ioctx=lambda _pool: self.ioctx)
         self.disk = folder / "view/disk0"
@@ -90,9 +95,12 @@ class Site:
         self.replace_cluster()
         # restic sleeps 200 ms for each lock.
         command, reading = restic.Restic.command, {"snapshots", "dump", "list", "restore", "stats"}
-        self.patch(
-            restic.Restic, "command", lambda own, *words: command(own, *words) + ["--no-lock"] * (words[0] in reading)
-        )
+
+        def noted(own: restic.Restic, *words: str) -> list[str]:
+            self.runs.append(words)
+            return command(own, *words) + ["--no-lock"] * (words[0] in reading)
+
+        self.patch(restic.Restic, "command", noted)
         self.declare(backup="daily", keep={"daily": 2})
 
     def replace_cluster(self) -> None:
@@ -104,7 +112,7 @@ class Site:
         whole = {"size": CHUNKS, "full": True, "chunks": [(0, CHUNKS, 1)]}
         self.patch(changes, "changed_chunks", lambda _pools, disk, *_rest: disk | whole)
         self.patch(job, "take", self.take)
-        for module in (night, upkeep, forget, leftovers):
+        for module in (night, expiry, forget, leftovers):
             self.patch(module, "exclusive", lambda *_lock: nullcontext())
         for module in (job, leftovers):
             self.patch(module, "list_snapshots", lambda _pools, vms: {"web1": self.snapshots} if "web1" in vms else {})
@@ -120,9 +128,13 @@ class Site:
 
     def declare(self, **web1: Any) -> None:
         """Write the settings; without any for web1, it is removed."""
-        vms = {"web1": web1} if web1 else {}
-        self.settings = settings.Settings("vms", [], str(self.repository), "secret", {}, False, "", 0, vms)
-        settings.FILE.write_text(json.dumps(asdict(self.settings) | {"rate": "0", "window": "22:00-06:00"}))
+        self.configure(vms={"web1": web1} if web1 else {})
+
+    def configure(self, **changed: Any) -> None:
+        self.more |= changed
+        usual = settings.Settings("vms", [], str(self.repository), "secret", {}, False, "22:00-06:00", 0, {})
+        settings.FILE.write_text(json.dumps(asdict(usual) | {"rate": "0"} | self.more))
+        self.settings = settings.read_settings()
         self.restic = restic.Restic(self.settings)
 
     def write(self, chunk: int) -> None:
@@ -137,8 +149,9 @@ class Site:
         self.patch(save, "VIEW", (sys.executable, "-c", VIEW, str(self.disk.parent), f"{self.now:%F %T}"))
         if request:
             records.request_backups(self.ioctx, ["web1"])
-        vm = FoundVm("web1", "<domain/>", ("vms/web1.disk0",))
-        finder: Any = SimpleNamespace(pools=self.pools, cluster=self.cluster, get=lambda _name: vm)
+        vms = {name: FoundVm(name, "<domain/>", (f"vms/{name}.disk0",)) for name in self.settings.vms}
+        finder: Any = SimpleNamespace(pools=self.pools, cluster=self.cluster, get=vms.get)
+        self.runs.clear()
         return night.Night(settings.read_settings(), finder).run()
 
     def command(self, *words: str) -> Any:
@@ -152,9 +165,9 @@ class Site:
     def record(self, name: str = records.REPOSITORY) -> dict[str, Any]:
         return records.read_backups(self.ioctx)[name]
 
-    def times(self) -> list[str]:
+    def times(self, name: str = "web1") -> list[str]:
         """Return day and hour of each backup."""
-        return [point["at"][8:13] for point in self.restic.points("web1")]
+        return [point["at"][8:13] for point in self.restic.points(name)]
 
     def restored(self) -> list[list[bytes] | None]:
         """Return the disk in each backup; None if it can't be read."""

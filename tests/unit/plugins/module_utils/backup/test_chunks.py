@@ -39,7 +39,8 @@ def test_the_manifest_survives_a_new_size(size: int, expected: list[int]) -> Non
 
 def test_areas_join_chunks_of_different_age() -> None:
     numbers = chunks.from_runs([(1, 2, 7), (3, 1, 8), (5, 1, 7)], 6 * CHUNK)
-    assert chunks.areas(numbers) == [(CHUNK, 3 * CHUNK), (5 * CHUNK, CHUNK)]
+    assert chunks.areas(numbers, range(1, 9)) == [(CHUNK, 3 * CHUNK), (5 * CHUNK, CHUNK)]
+    assert chunks.areas(numbers, range(8, 9)) == [(3 * CHUNK, CHUNK)]
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, RepositoryFault
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 
@@ -57,18 +57,3 @@ def test_the_repository_is_checked_after_the_last_backup(
     own = night.Night(settings, finder)
     own.seen = {"web1", records.CLUSTER}
     assert own.next() == found
-
-
-def test_the_check_goes_on_after_the_last_good_share() -> None:
-    asked: list[str] = []
-
-    def run(*words: str, seconds: float) -> str:
-        if words[0] == "check":
-            asked.append(words[-1])
-        return "pack\n" * (upkeep.FEW_PACKS + 1)
-
-    restic: Any = SimpleNamespace(run=run)
-    settings = Settings("vms", [], "/srv", "secret", {}, True, "", 0, {})
-    found = [upkeep.look_after(restic, settings, None, record)["share"] for record in ({}, {"share": 6}, {"share": 30})]
-    assert found == [1, 7, 1]
-    assert asked[1] == "--read-data-subset=7/30"

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import damaged, records, request, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 
 from .nights import ROOT, Site
 
@@ -92,7 +93,7 @@ def test_the_last_good_backup_outlives_three_nights_and_the_repair(site: Site, c
 
     site.write(2)
     assert site.run(6) == 0
-    assert not records.is_damaged(site.record())
+    assert not is_damaged(site.record())
     assert site.times() == ["05T22", "06T10", "06T22"]
     assert site.restored()[-1] == site.content()
 
@@ -124,7 +125,7 @@ def test_the_check_that_failed_under_1_0_0_comes_first(site: Site) -> None:
         "share": int(pack.name[:2], 16) % 30,
     }
     records.write_backup(site.ioctx, records.REPOSITORY, failed)
-    assert records.is_damaged(site.record())
+    assert is_damaged(site.record())
     assert (site.run(3), site.run(4)) == (1, 1)
     assert site.restored() == [good, None, None, None]
     assert site.record()["share"] == failed["share"]
@@ -137,7 +138,7 @@ def test_damage_is_remembered_while_the_repository_is_away_and_grows(site: Site)
     away = site.repository.rename(site.folder / "away")
     with pytest.raises(RepositoryFault):
         upkeep.check(site.restic, record := site.record())
-    assert records.is_damaged(record)
+    assert is_damaged(record)
     away.rename(site.repository)
     site.patch(upkeep, "FEW_PACKS", 0)
     records.write_backup(site.ioctx, records.REPOSITORY, record | {"share": (int(pack.name[:2], 16) + 1) % 30})

@@ -59,7 +59,7 @@ def test_rest_credentials_work_with_restic_0_14() -> None:
 
 def test_a_backup_from_a_clock_that_was_ahead_is_not_the_newest(monkeypatch: pytest.MonkeyPatch) -> None:
     times = {"before": (0, "2026-12-01"), "ahead": (7, "2031-01-01"), "newest": (8, "2026-12-02")}
-    found = [{"short_id": name, "time": time, "tags": [f"number={at}"]} for name, (at, time) in times.items()]
+    found = [{"short_id": key, "time": time, "tags": ["vm", f"number={at}"]} for key, (at, time) in times.items()]
     one = object.__new__(restic.Restic)
     monkeypatch.setattr(one, "run", lambda *_words: json.dumps(found[::-1]))
     assert [point["id"] for point in one.points("web1")] == list(times)

@@ -6,7 +6,7 @@ import json
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry, records
 
 from .nights import Site
 
@@ -23,7 +23,7 @@ def test_requested_backups_stay_for_two_weeks(site: Site) -> None:
 
 def test_a_clock_that_jumps_does_not_expire_a_requested_backup() -> None:
     points = [{"at": "2026-03-01T14:00:00Z", "requested": True}, {"at": "2031-01-01T22:00:00Z", "requested": False}]
-    assert upkeep.protected(points, datetime(2031, 1, 1, 23, tzinfo=UTC)) == points
+    assert expiry.protected(points, datetime(2031, 1, 1, 23, tzinfo=UTC)) == points
 
 
 @pytest.mark.parametrize(("keep", "hours"), [({}, [20, 21, 22]), ({"hourly": 0}, [22])], ids=str)
@@ -42,7 +42,9 @@ def test_a_former_vm_loses_its_snapshot_and_keeps_its_backups_until_they_are_rem
     site.snapshots.append({"name": "mine", "kind": "manual"})
     assert site.command("forget", "web1") == "web1 is still backed up; give the IDs of the backups to remove."
     site.declare(**web1)
+    assert list(site.ioctx.data) == ["cairn.manifest.web1"]
     site.run(2, 12)
+    assert not site.ioctx.data
     assert [one["name"] for one in site.snapshots] == ["mine"]
     site.run(2)
     capfd.readouterr()

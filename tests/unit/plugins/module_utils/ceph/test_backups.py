@@ -55,11 +55,23 @@ LAST = "the last good one is of 2026-03-10 02:04 UTC"
             [("backup", "", "30 VMs, such as web1: the last backup failed, because the repository is full.")],
         ),
         (
-            {"/repository": GOOD | {"problem": "pack a90c is damaged"}, "/mirror": GOOD | {"due": "2026-03-10T02:00Z"}},
+            {"/repository": GOOD | {"problem": "it is unreachable"}, "/mirror": GOOD | {"due": "2026-03-10T02:00Z"}},
             [
-                ("repository", "", "The check of the backups' repository fails: pack a90c is damaged."),
+                ("upkeep", "", "The backups' repository can't be checked or pruned: it is unreachable."),
                 ("mirror", "", f"The second cluster's copy is too old: {LAST}."),
             ],
+        ),
+        ({"/repository": GOOD | {"postponed": "a restore is using it"}}, []),
+        *(
+            (
+                {"/repository": GOOD | damage},
+                [("repository", "", "The backups' repository is damaged, so restores may fail.")],
+            )
+            for damage in ({"damaged": "--read-data"}, {"problem": "Fatal: repository contains errors"})
+        ),
+        (
+            {f"/node/{name}": {"shortages": ["restic lacks room"]} for name in ("b", "a")},
+            [("backup_room", "", "On a, b, restic lacks room.")],
         ),
     ],
 )

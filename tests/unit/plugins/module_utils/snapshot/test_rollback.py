@@ -28,6 +28,7 @@ def test_a_second_cluster_gets_all_that_a_rollback_has_changed(
 ) -> None:
     did: list[str] = []
     image = SimpleNamespace(
+        metadata_set=lambda key, _value: did.append(key),
         rollback_to_snap=did.append,
         mirror_image_get_info=lambda: {"state": state},
         features=lambda: features,
@@ -36,7 +37,7 @@ def test_a_second_cluster_gets_all_that_a_rollback_has_changed(
     monkeypatch.setattr(rollback, "open_image", lambda _pools, _path: nullcontext(image))
     pools: Any = SimpleNamespace(rbd=rbd)
     rollback.return_image(pools, "vms/web1.disk0", "good")
-    assert did == ["good", *(["map"] if rebuilt else [])]
+    assert did == [rollback.ROLLED_BACK, "good", *(["map"] if rebuilt else [])]
 
 
 def test_a_detached_disk_is_saved_before_it_is_rolled_back(monkeypatch: pytest.MonkeyPatch) -> None:

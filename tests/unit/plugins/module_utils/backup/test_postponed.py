@@ -1,0 +1,143 @@
+"""Locks delay the removal of old backups and new backups; none of that is damage."""
+
+from __future__ import annotations
+
+import signal
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, restic, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import upkeep_due
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, is_damaged
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
+
+from .nights import Site
+
+
+def locks(site: Site) -> list[str]:
+    return [file.name for file in site.repository.glob("locks/*") if "tmp" not in file.name]
+
+
+@contextmanager
+def lock_holder(site: Site) -> Iterator[subprocess.Popen[str]]:
+    """Run a restic that holds a shared lock, as the mount of a restore does."""
+    with site.restic.popen("backup", "-v", "--stdin", stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout
+            # It has locked the repository by then.
+            next(line for line in process.stdout if "index" in line)
+            yield process
+        finally:
+            restic.interrupt(process)
+
+
+def test_a_restore_only_postpones_the_removal(site: Site) -> None:
+    site.declare(backup="daily", keep={"daily": 1})
+    site.run(1)
+    with lock_holder(site):
+        assert site.run(2) == 0
+        assert site.times() == ["01T22", "02T22"]
+        assert (site.record()["share"], site.record()["problem"]) == (2, "")
+        there = {records.REPOSITORY: site.record()}
+        assert not list(backup_faults(there, site.now + timedelta(days=1)))
+        [late] = backup_faults(there, site.now + timedelta(days=3))
+        assert (late.kind, "because a restore" in late.text) == ("upkeep", True)
+    assert site.run(3, 11) == 0
+    assert "check" not in {words[0] for words in site.runs}
+    assert (site.times(), site.record()["postponed"]) == (["02T22"], "")
+
+
+def test_the_lock_of_a_killed_restic_postpones_nothing(site: Site) -> None:
+    with lock_holder(site) as process:
+        process.kill()
+    assert locks(site)
+    site.run(1)
+    assert (site.record()["postponed"], locks(site)) == ("", [])
+
+
+@pytest.mark.parametrize("hangs", [False, True])
+def test_a_mount_that_ends_leaves_no_lock(site: Site, hangs: bool) -> None:
+    repository = Repository(site.restic)
+    with lock_holder(site) as repository.process:
+        if hangs:
+            site.patch(restic, "GRACE", 0.1)
+            repository.process.send_signal(signal.SIGSTOP)
+        repository.folder = site.folder / "mount"
+        repository.close()
+        assert locks(site) == []
+
+
+def test_what_somebody_removes_during_the_check_is_no_damage(site: Site) -> None:
+    site.run(1)
+    run = restic.Restic.run
+
+    def disturbed(own: restic.Restic, *words: str, **options: Any) -> str:
+        if words[0] == "check":
+            run(own, "forget", own.points("web1")[0]["id"])
+            raise own.fault("error: snapshot not found\nFatal: repository contains errors")
+        return run(own, *words, **options)
+
+    site.patch(restic.Restic, "run", disturbed)
+    assert site.run(2) == 0
+    assert not is_damaged(site.record())
+    assert site.record()["postponed"]
+    assert "prune" not in {words[0] for words in site.runs}
+
+
+def test_known_damage_outlives_a_postponement(site: Site) -> None:
+    old = {"tried": "2026-02-01T22:05:00+00:00", "problem": "Fatal: repository contains errors"}
+    records.write_backup(site.ioctx, records.REPOSITORY, old)
+
+    def locked(*_arguments: Any) -> None:
+        raise restic.RepositoryFault("/srv", restic.LOCKED)
+
+    site.patch(upkeep, "look_after", locked)
+    site.run(1)
+    assert is_damaged(site.record())
+
+
+@pytest.mark.parametrize(("ours", "problem"), [(True, ""), (False, f"the repository can't be used: {restic.LOCKED}")])
+def test_a_backup_waits_as_long_as_another_node_prunes(site: Site, ours: bool, problem: str) -> None:
+    refusals = iter(range(500))
+
+    def back_up(*_arguments: Any, **_options: Any) -> list[Any]:
+        if next(refusals, None) is not None:
+            raise restic.RepositoryFault("/srv", restic.LOCKED)
+        return []
+
+    def exclusive(_ioctx: Any, name: str) -> Any:
+        if ours and name == "backup//repository":
+            raise Taken(name)
+        return nullcontext()
+
+    site.patch(VmBackup, "run", back_up)
+    site.patch(restic.Restic, "run", lambda *_words, **_options: "")
+    site.patch(night, "exclusive", exclusive)
+    site.patch(night, "LOCK_SECONDS", 0)
+    site.run(1, 12, request=True)
+    assert site.record("web1")["problem"] == problem
+
+
+@pytest.mark.parametrize(
+    ("check", "began", "expected"),
+    [
+        # A backup of the night has taken until nine.
+        ({"at": "2026-03-01T01:00Z"}, "2026-03-01T22:30Z", True),
+        ({}, "2026-03-02T05:59Z", True),
+        ({"at": "2026-03-02T07:00Z"}, "2026-03-01T22:30Z", False),
+        # Only a requested one, or none in this night.
+        ({}, "2026-03-02T08:00Z", False),
+        ({}, "2026-02-28T22:30Z", False),
+        ({"postponed": "in use"}, "2026-03-02T08:00Z", True),
+        ({"problem": "damaged", "tried": "2026-03-02T05:00Z"}, "2026-03-01T22:30Z", False),
+        ({"problem": "damaged", "tried": "2026-03-01T05:00Z"}, "2026-03-01T22:30Z", True),
+    ],
+)
+def test_the_check_follows_backups_that_outlast_the_window(check: dict[str, str], began: str, expected: bool) -> None:
+    assert upkeep_due(check, [{}, {"at": began}], "22:00-06:00", datetime(2026, 3, 2, 9, tzinfo=UTC)) is expected
