@@ -22,7 +22,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := backup balance failover growth manager networks scheduler storage
+APART := backup balance failover growth manager networks repository restore scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -254,6 +254,13 @@ bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
 
 bench-backup: ## measure backups; needs the lab of test-backup
+
+bench-repository: $(TOOLS) ## measure a night of backups with many VMs, and with much data; needs no lab
+
+bench-restore: $(TOOLS) /usr/bin/fusermount3 ## measure the instant restore from a distant store; needs no lab
+
+/usr/bin/fusermount3: | $(TOOLS)
+	$(APT) update && $(APT) install --no-install-recommends fuse3
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 

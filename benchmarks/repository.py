@@ -1,0 +1,47 @@
+"""Measure a night of backups with ten times the VMs, and with ten times the data, against the last release.
+
+Needs no lab: restic is real, and works with a store on loopback; Ceph is simulated. A chunk has 64 bytes instead of
+4 MiB, so what is left is the work that doesn't depend on what has changed. The third night counts, with its check and
+its prune.
+"""
+
+from __future__ import annotations
+
+import tempfile
+from pathlib import Path
+
+from _bench import Bench
+from _store import Store, answer, program, versions
+
+# VMs, and the chunks of each.
+SIZES = {"2 VMs of 4 GiB": (2, 1024), "20 VMs of 4 GiB": (20, 1024), "2 VMs of 40 GiB": (2, 10240)}
+
+
+def third_night(code: Path, vms: int, chunks: int) -> dict[str, float]:
+    """Return the costs of a night."""
+    with (
+        tempfile.TemporaryDirectory(prefix="cairn-bench-") as place,
+        Store(Path(place, "repository")) as store,
+        program("backup_nights.py", code, store.url, place, vms, chunks) as node,
+    ):
+        for night in range(3):
+            store.reset()
+            costs: dict[str, float] = answer(node, night)
+        return costs | {"requests to the store": store.requests, "KiB to and from the store": store.bytes >> 10}
+
+
+def main() -> None:
+    """Run the benchmark."""
+    bench = Bench("repository")
+    with tempfile.TemporaryDirectory(prefix="cairn-bench-") as place:
+        (release, old), (_now, new) = versions(Path(place)).items()
+        for name, size in SIZES.items():
+            before, after = third_night(old, *size), third_night(new, *size)
+            for metric, value in after.items():
+                earlier = {"metric": f"{release}: {before[metric]:.6g}", "value": before[metric]}
+                bench.add(f"{name}: {metric}", [value], "", against=earlier)
+    bench.finish()
+
+
+if __name__ == "__main__":
+    main()
