@@ -1,6 +1,9 @@
-"""Measure how long VMs are down after their node is killed or cut off, and how long VMs on other nodes stall.
+"""Measure how long VMs are down after their node loses power or falls silent, and how long VMs on other nodes stall.
 
     python benchmarks/failover.py [--runs 20] [--only ours|baseline]
+
+The faults: `killed` is a loss of power, `cut` a node that has power but stays silent, `power` one whose BMC can't say,
+and `pause_deaf` one that returns just in time.
 
 Needs a converged lab (INVENTORY). Each run is a fault of test-faults with all its checks. For the baseline, the lab is
 then recreated with the defaults of Pacemaker, VirtualDomain and Ceph (_defaults.py), and left like that. Writes to
@@ -28,10 +31,11 @@ from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.scenarios import SCENARIOS
 from tests.lab.harness.trial import Trial, play, row
 
-FAULTS = {scenario.name: scenario for scenario in SCENARIOS if scenario.name in ("killed", "cut")}
+# The defaults never fail over without a BMC, and fence a node that pauses.
+FAULTS = {"ours": ("killed", "cut", "power", "pause_deaf"), "baseline": ("killed", "cut")}
 WITHIN_SECONDS = 300.0
 TITLES = {"ours": "cairn.hci", "baseline": "defaults"}
-TARGETS = {"killed_p95": "10 s", "cut_p95": "10 s", "stall_p95": "6 s"}
+TARGETS = {"killed_p95": "6.5 s", "cut_p95": "15 s", "power_p95": "15 s", "stall_p95": "5 s"}
 # Log messages on a surviving node (from corosync's totemsrp.c and pacemaker-fenced).
 DETECTED = re.compile(r"TOTEM.*A new membership")
 FENCED = re.compile(r"Operation '(?:reboot|off)'.*targeting (\S+).*: (?:OK|complete)", re.IGNORECASE)
@@ -88,15 +92,16 @@ def save_journals(cluster: Cluster, trial: Trial) -> None:
 
 def trials(cluster: Cluster, kind: str, count: int) -> None:
     """Run the faults in turn, and save all results after each run."""
-    found: dict[str, list[Object]] = {name: [] for name in FAULTS}
+    found: dict[str, list[Object]] = {name: [] for name in FAULTS[kind]}
+    scenarios = {scenario.name: scenario for scenario in SCENARIOS}
     for number in range(count):
-        for name, scenario in FAULTS.items():
-            trial = play(cluster, dataclasses.replace(scenario, within=WITHIN_SECONDS))
+        for name, results in found.items():
+            trial = play(cluster, dataclasses.replace(scenarios[name], within=WITHIN_SECONDS, stall=0))
             print(f"{number + 1:2} {row(trial)}", file=sys.stderr, flush=True)
             if trial.wrong:
                 save_journals(cluster, trial)
             result: Object = {"elsewhere": max(trial.moved, default=None), "stall": trial.stall, "wrong": trial.wrong}
-            found[name].append(result | {"events": events(cluster, trial)})
+            results.append(result | {"events": events(cluster, trial)})
             kept(kind).write_text(json.dumps(found, indent=1) + "\n")
 
 
@@ -110,6 +115,7 @@ def add(bench: Bench, prefix: str, found: dict[str, list[Object]]) -> None:
     """Add the figures of one kind of lab. Call this for the baseline first."""
     # A VM that didn't start elsewhere in time counts as WITHIN_SECONDS.
     values = {f"{name}_p95": [each["elsewhere"] or WITHIN_SECONDS for each in of] for name, of in found.items()}
+    values = {metric: each for metric, each in values.items() if metric in TARGETS}
     values["stall_p95"] = [each["stall"] for of in found.values() for each in of]
     for metric, each in values.items():
         against = next((figure for figure in bench.figures if figure["metric"] == f"baseline_{metric}"), None)

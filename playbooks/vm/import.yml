@@ -35,9 +35,7 @@
         import_from: "{{ source | cairn.hci.import_source(groups['nodes']) }}"
 
     - name: Read the old machine
-      ansible.builtin.include_tasks: "{{ import_readers.get(import_from.kind, 'foreign/read_file.yml') }}"
-      vars:
-        import_readers: {libvirt: foreign/read_host.yml, proxmox: foreign/read_host.yml, xcpng: foreign/read_pool.yml}
+      ansible.builtin.include_tasks: "foreign/read_{{ {'libvirt': 'host', 'proxmox': 'host', 'xcpng': 'pool'}.get(import_from.kind, 'file') }}.yml"
 
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:

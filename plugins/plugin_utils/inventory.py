@@ -43,6 +43,7 @@ CLUSTER_WIDE = (
     "ha_fencing",
     "ha_storage_fencing",
     "ha_watchdog_timeout",
+    "ha_silence_seconds",
     "ha_token_ms",
     "ha_storage_timeout",
     "ha_remote_timeout",

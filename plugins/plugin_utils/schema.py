@@ -57,6 +57,7 @@ LIMITS: dict[str, tuple[float, float]] = {
     "libvirt_cpu_overcommit": (0.1, 1000),
     "network_rollback_timeout": (20, 3600),
     "ha_watchdog_timeout": (2, 300),
+    "ha_silence_seconds": (0, 120),
     "ha_token_ms": (300, 60000),
     "ha_storage_timeout": (1, 60),
     "ha_remote_timeout": (5, 900),

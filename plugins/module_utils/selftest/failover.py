@@ -52,6 +52,8 @@ BAN_LASTS = timedelta(minutes=30)
 DRAIN_SECONDS, FAILOVER_SECONDS, BOOT_SECONDS, OSD_SECONDS = 3600, 600, 1800, 300
 # A BMC may still switch a node off after the fence agent has given up.
 LATE_SECONDS = 120
+# The others must find the node without power, or they take its loss for a pause. Their fence powers it on sooner.
+OFF_SECONDS = 60
 FENCING_REMEDY = "See 'crm_mon -1', 'stonith_admin --history \"*\"' and docs/handbook/setup/fencing.md."
 
 
@@ -162,7 +164,7 @@ def switch_off(node: str) -> None:
     """Switch a node off and on again. If that fails, raise Fault, but only once it is clear what the BMC has done."""
     device = fence_device(cli.query(), node)
     # The agent powers the node on again by itself, unless it fails.
-    if not (why := run_agent(device, "off")):
+    if not (why := run_agent(device | {"off_seconds": str(OFF_SECONDS)}, "off")):
         return
     if wait(lambda: not is_online(node), LATE_SECONDS, pause=1):
         run_agent(device, "on")

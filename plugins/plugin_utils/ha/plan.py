@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import ipaddress
+import itertools
 import math
 from collections.abc import Iterator
 
@@ -31,6 +32,12 @@ BMC_WAIT = {"ipmi": 5, "redfish": 15}
 MARGIN = 2
 # Milliseconds added to Corosync's token timeout for each member beyond the third: the token visits them all.
 TOKEN_STEP = 200
+# Corosync drops a node after so many token timeouts: one for the token, and 1.2 for the consensus (man corosync.conf).
+DETECTION = 2.2
+# Seconds that fencing at the storage may take, without the wait for a silent node.
+STORAGE_TIMEOUT = 30
+# Seconds that a watchdog waits beyond ha_silence_seconds. sbd only feeds it again when Pacemaker has rejoined.
+WATCHDOG_MARGIN = 4
 # Every BMC with IPMI 2.0 supports this cipher suite.
 CIPHER = 3
 # The role ha writes this script, which prints a BMC's password. So the password is neither in the plan nor in the CIB.
@@ -140,10 +147,16 @@ def feeds(node: Machine) -> bool:
     return watchdog(node) is not None and (node.ha.get("watchdog_timeout") is not None or not runs)
 
 
+def watchdog_seconds(inventory: Inventory) -> int:
+    """The timeout that watchdogs get. A shorter one would reset a node that only pauses."""
+    silence = inventory.cluster("ha_silence_seconds")
+    return int(max(inventory.cluster("ha_watchdog_timeout"), silence + WATCHDOG_MARGIN if silence else 0))
+
+
 def watchdog_timeout(inventory: Inventory) -> int:
     """The longest timeout of all watchdogs: one that is already fed keeps its timeout until its daemon restarts."""
     reports = [node.ha.get("watchdog_timeout") or 0 for node in inventory.nodes.values()]
-    return max([int(inventory.cluster("ha_watchdog_timeout")), *reports])
+    return max([watchdog_seconds(inventory), *reports])
 
 
 def bmc_id(name: str) -> str:
@@ -186,6 +199,9 @@ def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
         "patience": str(patience if last else max(patience, wait + MARGIN)),
         **limited(wait),
     }
+    if not last:
+        # The agent fails on purpose if the next level is the better choice. Pacemaker would repeat it after a second.
+        parameters |= {"fallback": "1", "pcmk_off_retries": "1"}
     if bmc["type"] == "ipmi":
         parameters["cipher"] = cipher(node.name, inventory)
         if bmc["privilege"] != "operator":  # the agent's default
@@ -196,16 +212,17 @@ def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
     return {"id": bmc_id(node.name), "agent": "fence_cairn_bmc", "away": [node.name], "parameters": parameters}
 
 
-def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]]) -> list[Object]:
+def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]], waits: float) -> list[Object]:
     """All fence devices: the storage, the BMCs and the watchdogs. `chains` has the levels of each node.
 
     Nodes in the list `away` never run the device. Fencing at the storage runs on nodes with a monitor, because it
-    triggers an election at once.
+    triggers an election at once. It `waits` so many seconds for a silent node.
     """
     if not inventory.cluster("ha_fencing"):
         return []
     nodes, absent = inventory.nodes, inventory.absent
-    everyone = {"pcmk_host_check": "static-list", "pcmk_host_list": " ".join(inventory.everyone()), **limited(30)}
+    everyone = {"pcmk_host_check": "static-list", "pcmk_host_list": " ".join(inventory.everyone())}
+    everyone |= {"patience": f"{waits:g}", "pcmk_reboot_retries": "1", **limited(STORAGE_TIMEOUT + math.ceil(waits))}
     near = monitors(inventory)
     away = [name for name in nodes if name not in near]
     found: list[Object] = [{"id": STORAGE, "agent": "fence_cairn_storage", "away": away, "parameters": everyone}]
@@ -266,6 +283,22 @@ def token(three: int, members: int) -> int:
     return three + TOKEN_STEP * max(members - 3, 0)
 
 
+def patience(silence: int, token_ms: int) -> float:
+    """How long a node may stay away after Corosync has dropped it, so that it survives `silence` seconds in all.
+
+    Its return shows only after a second for ARP, and up to one token timeout for the pings of Corosync's links.
+    """
+    seconds = token_ms / 1000
+    return round(max(silence + 1 + seconds - DETECTION * seconds, 0), 1) if silence else 0
+
+
+def remote_timeout(inventory: Inventory) -> int:
+    """How long a remote node may take to answer. After a pause, TCP retries only 0.2, 0.6, 1.4, 3 s ... later."""
+    silence = inventory.cluster("ha_silence_seconds")
+    retry = next(one for one in (0.21 * (2**tries - 1) for tries in itertools.count()) if one >= silence)
+    return int(max(inventory.cluster("ha_remote_timeout"), math.ceil(retry)))
+
+
 def ipc_limit(vms: int, nodes: int) -> int:
     """Pacemaker's cluster-ipc-limit: resources times nodes (Pacemaker Explained), in steps, so it seldom changes."""
     return max(1, -(-(vms + 2 * nodes) * nodes // IPC_STEP)) * IPC_STEP
@@ -301,16 +334,21 @@ def plan(
     everyone, migrations = len(inventory.everyone()), inventory.cluster("ha_migrations")
     own = list(members(inventory, addresses))
     check_rings(own)
+    silence, token_ms = inventory.cluster("ha_silence_seconds"), token(inventory.cluster("ha_token_ms"), votes)
+    waits = patience(silence, token_ms) if inventory.cluster("ha_fencing") else 0
     return {
         "members": own,
         "remotes": [name for name in nodes if name not in ids],
-        "remote_timeout": inventory.cluster("ha_remote_timeout"),
-        "token": token(inventory.cluster("ha_token_ms"), votes),
+        "remote_timeout": remote_timeout(inventory),
+        "token": token_ms,
+        "silence": silence,
+        "patience": waits,
         "fencing": inventory.cluster("ha_fencing"),
         "levels": chains,
-        "devices": fence_devices(inventory, chains),
+        "devices": fence_devices(inventory, chains, waits),
         "ups": {name: ups.plan(node) for name, node in nodes.items()},
         "watchdog": {name: watchdog(node) for name, node in nodes.items()},
+        "watchdog_seconds": watchdog_seconds(inventory),
         "watchdog_timeout": watchdog_timeout(inventory) if any(map(feeds, nodes.values())) else None,
         "capacity": {
             one.name: {"memory": max(int(one.memory // MIB), 0), "vcpus": max(int(one.vcpus), 0)} for one in room

@@ -4,6 +4,7 @@ ha_fencing: true
 ha_watchdog: auto
 ha_watchdog_timeout: 5
 ha_storage_fencing: alone
+ha_silence_seconds: 8
 ha_token_ms: 1000
 ha_storage_timeout: 1
 ha_remote_timeout: 10

@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import re
 import socket
 import time
 from collections import deque
@@ -23,9 +22,9 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from membership import configured
 from unfence import entry
 
-COROSYNC = Path("/etc/corosync/corosync.conf")
 ADMIN_SOCKETS, MONITOR, ADMIN_SECONDS = Path("/run/ceph"), "ceph-mon.*.asok", 10.0
 # How long a monitor waits for the others. Not mon_lease itself: a leader with a longer one than the others would renew
 # it too late for them.
@@ -47,9 +46,7 @@ def ask_own(admin_socket: Path, command: str, **arguments: object) -> str:
 
 def addresses(members: Collection[int]) -> set[str]:
     """Return all addresses that Corosync has for these nodes, by their IDs."""
-    nodes = re.findall(r"node\s*{([^}]*)}", COROSYNC.read_text(encoding="utf-8"))
-    blocks = [dict(re.findall(r"(\w+):\s*(\S+)", block)) for block in nodes]
-    lost = [block for block in blocks if int(block.get("nodeid", 0)) in members]
+    lost = [block for block in configured() if int(block.get("nodeid", 0)) in members]
     return {value for block in lost for key, value in block.items() if key.startswith("ring")}
 
 

@@ -6,6 +6,9 @@
 If something else can fence the node, too, VMs should not wait for a slow BMC. Pacemaker's timeout for `off` is short
 then, and only ends this process. A child process carries on.
 
+Nor do they wait for a BMC that fence_cairn_storage has just asked in vain. And a server that is still booting is left
+on. In both cases this agent fails, and the next level fences the node.
+
 Whoever has powered a node off also powers it on again, and nobody waits for that. The metadata hides `on` from
 Pacemaker, which asks only one node for it, even one that it has just fenced (its daemons/fenced/fenced_remote.c).
 
@@ -15,6 +18,7 @@ The API: https://github.com/ClusterLabs/fence-agents/blob/main/doc/FenceAgentAPI
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 import syslog
@@ -32,6 +36,8 @@ IPMITOOL = "/usr/bin/ipmitool"
 # Interval and number of ipmitool's retries: more than enough, because we set the time limit ourselves.
 REPEAT = ("-N", "2", "-R", "30")
 OFF, FAILED = 2, 1
+# The attribute in which fence_cairn_storage leaves its advice (silence.py), and the seconds for which that holds.
+ADVICE, ADVICE_SECONDS = "cairn-fence-{node}", 10.0
 METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_bmc" shortdesc="Powers a node off and on through its BMC">
 <longdesc>Controls a BMC with IPMI or Redfish. A node that is powered off is always powered on again, even after
@@ -62,6 +68,10 @@ Pacemaker's timeout.</longdesc>
 <shortdesc lang="en">ID of the node's system, if Redfish lists several</shortdesc></parameter>
 <parameter name="patience" unique="0" required="0"><content type="integer" default="20"/>
 <shortdesc lang="en">Seconds that the BMC may take</shortdesc></parameter>
+<parameter name="off_seconds" unique="0" required="0"><content type="integer" default="0"/>
+<shortdesc lang="en">Seconds for which the node stays off</shortdesc></parameter>
+<parameter name="fallback" unique="0" required="0"><content type="boolean" default="0"/>
+<shortdesc lang="en">Whether the node can also be fenced without its BMC</shortdesc></parameter>
 </parameters>
 <actions>
 <action name="off"/>
@@ -147,6 +157,7 @@ def off(given: dict[str, str], caller: int) -> int:
 
 def on(given: dict[str, str]) -> int:
     """Power the node on. Keep trying while the BMC does not answer."""
+    time.sleep(float(given.get("off_seconds", "0")))
     if switch(given, "on", ON_SECONDS):
         return 0
     syslog.syslog(syslog.LOG_ERR, f"The BMC of {given.get('plug')} does not power it on; do it by hand.")
@@ -164,15 +175,37 @@ def apart(work: Callable[[], int]) -> int:
     os._exit(work())
 
 
+def advice(given: dict[str, str]) -> str:
+    """Return `booting` or `dead` if fence_cairn_storage has just said so, and another level can fence the node."""
+    if given.get("fallback") != "1":
+        return ""
+    command = ("attrd_updater", "--name", ADVICE.format(node=given.get("plug")), "--query", "--all", "--output-as=xml")
+    try:
+        shown = subprocess.run(command, capture_output=True, text=True, check=False, timeout=1).stdout
+    except (OSError, subprocess.TimeoutExpired):
+        return ""
+    found = re.findall(r'value="(\w+):(\d+)"', shown)
+    return next((str(word) for word, when in found if abs(time.time() - int(when)) < ADVICE_SECONDS), "")
+
+
+def fence(given: dict[str, str]) -> int:
+    """Power the node off and on again, or leave it to the next level; return the agent's exit status."""
+    advised, caller = advice(given), os.getpid()
+    child = apart(lambda: on(given) if advised == "booting" else off(given, caller))
+    if advised:
+        why = "the node seems to be booting" if advised == "booting" else "the BMC does not answer"
+        print(f"{why}; the next level fences {given.get('plug')}", file=sys.stderr)
+        return FAILED
+    return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+
+
 def act(given: dict[str, str], action: str) -> int:
     """Carry out an action; return the agent's exit status."""
     if action == "on":
         apart(lambda: on(given))
         return 0
     if action in {"off", "reboot"}:
-        caller = os.getpid()
-        _child, status = os.waitpid(apart(lambda: off(given, caller)), 0)
-        return os.waitstatus_to_exitcode(status)
+        return fence(given)
     state = ask(given, "status", float(given.get("patience", "20")))
     if state not in {"on", "off"}:
         print(f"the BMC at {given['ip']} port {given['ipport']} does not report its node's state", file=sys.stderr)

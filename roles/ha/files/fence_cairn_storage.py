@@ -7,6 +7,9 @@
 the node's OSDs dead, so that I/O continues without waiting for Ceph's grace period of 20 s. The node lifts its fence
 itself, after it has ended all old guests (unfence.py).
 
+The blocklist is final, but OSDs return by themselves. So while a silent node has time to come back (silence.py), only
+its OSDs are marked dead. guard.py does that, because it hears of the loss first.
+
 The monitors can do neither while the lost node's monitor is in their quorum, so guard.py triggers an election as soon
 as Corosync loses a node.
 
@@ -15,30 +18,21 @@ The API: https://github.com/ClusterLabs/fence-agents/blob/main/doc/FenceAgentAPI
 
 from __future__ import annotations
 
-import errno
 import json
-import subprocess
 import sys
-import time
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from contextlib import closing
 from typing import Any
-from xml.etree import ElementTree
 
 import rados
+from silence import Suspect
+from unfence import CLIENT, EXTERNAL, SETTINGS, ask, entry
 
-# In an external Ceph cluster, the clients have other names.
-EXTERNAL = Path("/etc/ceph/ceph.external.json")
-CLIENT = json.loads(EXTERNAL.read_bytes())["nodes"] if EXTERNAL.exists() else "client.fence"
-SETTINGS = Path("/usr/local/lib/cairn/ha.json")
 # Seconds that the monitors may take, because they may have lost their leader together with the node.
 PATIENCE = {"client_mount_timeout": "15", "rados_mon_op_timeout": "15"}
 # By default, a blocklist entry expires after an hour, but a node may be away for longer.
 FOR_EVER = 10 * 365 * 86400.0
-# Touched by guard.py when this node gains quorum, and how many seconds later than that the other nodes may return.
-QUORUM = Path("/run/cairn/quorum")
-RETURN = 20.0
 METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_storage" shortdesc="Cuts a node off from Ceph">
 <longdesc>Blocklists the Ceph clients of a node and marks its OSDs dead. The node lifts
@@ -51,6 +45,8 @@ the fence when it is back.</longdesc>
 <shortdesc lang="en">Name of the node</shortdesc></parameter>
 <parameter name="plug" unique="0" required="1" obsoletes="port"><content type="string"/>
 <shortdesc lang="en">Name of the node</shortdesc></parameter>
+<parameter name="patience" unique="0" required="0"><content type="string" default="0"/>
+<shortdesc lang="en">Seconds that a node with power has to return, after Corosync has lost it</shortdesc></parameter>
 </parameters>
 <actions>
 <action name="off"/>
@@ -70,23 +66,10 @@ def options() -> dict[str, str]:
     return {name: value for name, equals, value in pairs if equals and not name.startswith("#")}
 
 
-def ask(ceph: rados.Rados, **command: Any) -> Any:
-    """Run a monitor command and return its output. Raise OSError if it fails."""
-    number, output, text = ceph.mon_command(json.dumps({"format": "json", **command}), b"")
-    if number:
-        raise OSError(-number, text)
-    return json.loads(output) if output.strip() else None
-
-
 def osds_at(dump: dict[str, Any], addresses: Collection[str]) -> list[str]:
     """The OSDs of a node and its storage VM that are still marked up."""
     hosts = {entry(address).rpartition(":")[0] for address in addresses}
     return [str(osd["osd"]) for osd in dump["osds"] if osd["up"] and osd["public_addr"].rpartition(":")[0] in hosts]
-
-
-def entry(address: str) -> str:
-    """The blocklist entry for all clients of an address. Ceph misreads IPv6 without brackets."""
-    return f"[{address}]:0/0" if ":" in address else f"{address}:0/0"
 
 
 def blocked(dump: dict[str, Any], address: str) -> bool:
@@ -94,64 +77,64 @@ def blocked(dump: dict[str, Any], address: str) -> bool:
     return entry(address) in dump["blocklist"]
 
 
+def mark_down(ceph: rados.Rados, ids: list[str]) -> None:
+    """Mark OSDs dead. Those that still run come back as soon as they reach the monitors."""
+    if ids:
+        ask(ceph, prefix="osd down", ids=ids, definitely_dead=True)
+
+
 def cut(ceph: rados.Rados, address: str, osds: Collection[str]) -> None:
     """Blocklist the node's clients and mark its OSDs dead, in parallel, because each takes the monitors a round.
 
     `osds` are the addresses of its OSDs. A storage VM isn't blocklisted: it has no clients that write to disks, and so
     its OSDs can return by themselves.
-
-    The monitors execute commands in order, so the map with the OSDs down is never older than that with the blocklist.
     """
     block = {"prefix": "osd blocklist", "blocklistop": "add", "addr": entry(address), "expire": FOR_EVER}
     ids = osds_at(ask(ceph, prefix="osd dump"), osds) if osds else []
-    down = {"prefix": "osd down", "ids": ids, "definitely_dead": True}
     with ThreadPoolExecutor() as pool:
         first = pool.submit(ask, ceph, **block)
-        if down["ids"]:
-            pool.submit(ask, ceph, **down).result()
+        mark_down(ceph, ids)
         first.result()
 
 
-def state(node: str) -> dict[str, str]:
-    """The state of a node according to Pacemaker; empty if it does not answer."""
-    command = ("crm_mon", "--one-shot", "--output-as=xml")
-    try:
-        shown = ElementTree.fromstring(subprocess.run(command, capture_output=True, check=False, timeout=5).stdout)
-    except (subprocess.TimeoutExpired, ElementTree.ParseError):
-        return {}
-    return next((dict(one.attrib) for one in shown.iterfind("nodes/node") if one.get("name") == node), {})
+def connect() -> rados.Rados:
+    """A client of the monitors, for a `with` statement."""
+    return rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=PATIENCE)
 
 
-def returns(node: str) -> bool:
-    """Whether a node comes back by itself, after all nodes had lost each other.
-
-    After a switch restart or a power cut, the nodes find each other one by one. The first ones gain quorum and would
-    fence the last one.
-    """
-    while QUORUM.exists() and 0 <= time.time() - QUORUM.stat().st_mtime < RETURN:
-        shown = state(node)
-        if shown.get("online") == "true":
-            return shown.get("unclean") != "true"
-        time.sleep(0.5)
-    return False
+def bypass(nodes: Collection[str]) -> None:
+    """Mark the OSDs of silent nodes dead, even if they are back already: TCP would take seconds to notice that."""
+    if nodes and not EXTERNAL.exists():
+        settings = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"]
+        addresses = [address for node in nodes for address in settings[node]["osds"]]
+        with connect() as ceph:
+            mark_down(ceph, osds_at(ask(ceph, prefix="osd dump"), addresses))
 
 
-def act(action: str, node: str) -> int:
+def fence(node: str, patience: float, *, alone: bool) -> None:
+    """Cut a node off, unless it comes back in time. `alone` says that no other device follows in this level."""
+    own = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][node]
+    osds, suspect = [] if EXTERNAL.exists() else own["osds"], Suspect(node, patience)
+    with closing(suspect.power), connect() as ceph:
+        # Otherwise an earlier attempt has decided, and the node's guests are lost anyway.
+        if not blocked(ask(ceph, prefix="osd dump"), own["storage"]):
+            # The level without the BMC leaves the waiting to the next attempt, which can also switch the node off.
+            suspect.wait(patient=not (alone and suspect.power.known))
+        cut(ceph, own["storage"], osds)
+        suspect.advise()
+
+
+def act(action: str, node: str, patience: float) -> int:
     """Carry out an action. There is no `on`, because only the node itself knows when its old guests have ended."""
-    nodes = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"]
-    if action in {"off", "reboot"} and returns(node):
-        raise OSError(errno.EAGAIN, "the node has come back by itself")
-    with rados.Rados(name=CLIENT, conffile="/etc/ceph/ceph.conf", conf=PATIENCE) as ceph:
-        if action == "monitor":
-            ask(ceph, prefix="osd dump")
-            return 0
-        own = nodes[node]
-        address = own["storage"]
-        if action in {"off", "reboot"}:
-            cut(ceph, address, [] if EXTERNAL.exists() else own["osds"])
-        if action == "status":
-            return 2 if blocked(ask(ceph, prefix="osd dump"), address) else 0
-    return 0
+    if action in {"off", "reboot"}:
+        # Pacemaker turns `reboot` into `off` for a level with several devices (op_phase_off in its fenced_remote.c).
+        fence(node, patience, alone=action == "reboot")
+        return 0
+    with connect() as ceph:
+        dump = ask(ceph, prefix="osd dump")
+    if action != "status":
+        return 0
+    return 2 if blocked(dump, json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][node]["storage"]) else 0
 
 
 def main() -> int:
@@ -170,7 +153,7 @@ def main() -> int:
         print("no node given; set the option plug", file=sys.stderr)
         return 1
     try:
-        return act(action, node)
+        return act(action, node, float(given.get("patience", "0")))
     except (rados.Error, OSError, KeyError) as error:
         print(f"{action} {node}: {error}", file=sys.stderr)
         # If the storage is away, restarting this fence device would not help.

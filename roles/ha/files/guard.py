@@ -7,7 +7,7 @@ A node without quorum can't know whether the others have fenced it and started i
 fencing always begins at the storage. So the guests keep running. While the monitors don't answer either:
 
 * the guests can't be reached over the network, and can't write, because the storage is away;
-* Corosync does not rejoin the other nodes, which may be running the same guests.
+* once ha_silence_seconds are over, Corosync does not rejoin the other nodes, which may be running the same guests.
 
 As soon as the monitors answer, a node that was not fenced carries on as if nothing had happened. A node that was fenced
 ends its guests and restarts Pacemaker.
@@ -15,7 +15,7 @@ ends its guests and restarts Pacemaker.
 A node that has lost only its storage leaves the cluster, which then fences it and starts its VMs elsewhere. It stays if
 the other nodes have no storage either, or have only just got it back.
 
-The guard also runs elections.py.
+When another node is lost, the guard has Ceph go on without it. It also runs elections.py.
 """
 
 from __future__ import annotations
@@ -31,19 +31,21 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Set
 from pathlib import Path
+from typing import NamedTuple
 from xml.etree import ElementTree
 
 import elections
+import membership
 import rados
+from fence_cairn_storage import bypass
+from silence import unexpected
 from unfence import CLIENT, EXTERNAL, SETTINGS, blocklist, end_guests, entry, guests
 
 STATE = Path("/run/cairn")
 CGROUPS = Path("/sys/fs/cgroup/system.slice")
 PROC = Path("/proc")
-# Touched when this node gains quorum; see fence_cairn_storage.py.
-QUORUM = STATE / "quorum"
 # A transient attribute in Pacemaker: whether a node has storage, and how often it is sent again.
 ATTRIBUTE, SAY = "cairn-storage", 30.0
 # The longest pause after Pacemaker has failed to take it.
@@ -54,17 +56,23 @@ LOOK = 0.5
 LOST, TOGETHER = 5.0, 10.0
 # Seconds that this node may need longer than the others to get the storage back, after all had lost it.
 RETURN = 20.0
+# Seconds that are added to ha_silence_seconds: until Corosync has found the others, and the guard the monitors.
+REJOIN, RECONNECT = 3.0, 7.0
 MISTAKES = (errno.EACCES, errno.EPERM, errno.ENOENT)
-# Keeps guests off the network, whatever their taps are called and even if this node routes for them, and keeps Corosync
-# from reaching the other nodes (port 5405, plus one for each further link).
+# Keeps guests off the network, whatever their taps are called and even if this node routes for them.
 CLOSED = """
 table bridge cairn {{
   chain from {{ type filter hook prerouting priority -300; {from_own} meta iifkind "tun" drop; }}
   chain to {{ type filter hook postrouting priority 300; {to_own} meta oifkind "tun" drop; }}
 }}
+"""
+# Keeps Corosync from reaching the other nodes (port 5405, plus one for each further link), as soon as the set is empty.
+# The kernel empties it on time, even while the guard waits for the monitors.
+APART = """
 table inet cairn {{
-  chain in {{ type filter hook input priority -300; udp dport 5405-5412 drop; }}
-  chain out {{ type filter hook output priority -300; udp dport 5405-5412 drop; }}
+  set grace {{ type inet_proto; flags timeout; {elements} }}
+  chain in {{ type filter hook input priority -300; meta l4proto @grace accept; udp dport 5405-5412 drop; }}
+  chain out {{ type filter hook output priority -300; meta l4proto @grace accept; udp dport 5405-5412 drop; }}
 }}
 """
 # Deleting a table that doesn't exist would fail, so create it first.
@@ -84,6 +92,15 @@ def read(path: Path) -> str:
         return ""
 
 
+def go_on_without(lost: Set[int]) -> None:
+    """Have the monitors elect a leader, and mark the OSDs of lost members down, so that no disk waits for them."""
+    elections.elect_without(lost)
+    try:
+        bypass(unexpected(lost))
+    except (rados.Error, OSError, KeyError) as error:
+        say(f"The OSDs of a lost node can't be marked down: {error}")
+
+
 class Quorum:
     """Track the members of the cluster, and whether Corosync has quorum (quorum.h). Remote nodes have no Corosync."""
 
@@ -93,26 +110,34 @@ class Quorum:
     )
 
     def __init__(self) -> None:
-        """Listen in a separate thread, because Corosync may hang."""
-        self.held = True
-        self._members: set[int] = set()
+        """Go on from what a previous process has seen."""
+        self.held, self.seen = True, membership.load()
         self._notify = self.Notify(
-            lambda _handle, quorate, _ring, count, members: self._changed(set(members[:count]), held=bool(quorate))
+            lambda _handle, quorate, ring, count, members: self.changed(ring, set(members[:count]), held=bool(quorate))
         )
-        threading.Thread(target=self._listen, daemon=True).start()
 
-    def _changed(self, members: set[int], *, held: bool) -> None:
-        lost, self._members = self._members - members, members
-        if held and lost:
+    def changed(self, ring: int, members: set[int], *, held: bool) -> None:
+        """Take a notice of Corosync."""
+        before, self.seen = self.seen, self.seen.then(ring, members, time.monotonic(), quorate=held)
+        if held and (lost := before.members - members):
             # In a separate thread, because the monitor may hang.
-            threading.Thread(target=elections.elect_without, args=(lost,), daemon=True).start()
-        if held and not (self.held and QUORUM.exists()):
-            QUORUM.touch()
+            threading.Thread(target=go_on_without, args=(lost,), daemon=True).start()
+        if held and not self.held:
+            threading.Thread(target=self._leave_behind, daemon=True).start()
         if held != self.held:
             say("The cluster has quorum." if held else "This node has lost the quorum.")
         self.held = held
+        if self.seen != before:
+            membership.save(self.seen)
 
-    def _listen(self) -> None:
+    def _leave_behind(self) -> None:
+        """Go on without the members that are still missing a moment after the quorum has returned."""
+        time.sleep(REJOIN)
+        if self.held and (missing := {node for node, _when in self.seen.moves} - self.seen.members):
+            go_on_without(missing)
+
+    def listen(self) -> None:
+        """Listen for ever. This needs a separate thread, because Corosync may hang."""
         try:
             library = ctypes.CDLL(self.LIBRARY)
         except OSError:
@@ -124,7 +149,7 @@ class Quorum:
                 library.quorum_trackstart(handle, self.CURRENT | self.CHANGES)
                 library.quorum_dispatch(handle, self.BLOCKING)
                 library.quorum_finalize(handle)
-            self._changed(set(), held=False)
+            self.changed(0, set(), held=False)
             time.sleep(LOOK)
 
 
@@ -137,6 +162,8 @@ class Storage:
         self.monitors = 0
         # Why they can't be asked, if the fault is on this node.
         self.mistake = ""
+        # When they last said that this node is not fenced.
+        self.cleared = -math.inf
         self._heard = time.monotonic()
         self._ceph: rados.Rados | None = None
         self._next: rados.Rados | None = None
@@ -191,6 +218,8 @@ class Storage:
             self._failed(error)
             return None
         self._heard, self.mistake = time.monotonic(), ""
+        if self.entry not in entries:
+            self.cleared = self._heard
         return self.entry in entries
 
     def silent(self) -> float:
@@ -258,6 +287,12 @@ def closed_rules() -> str:
     )
 
 
+def apart_rules(seconds: float) -> str:
+    """The firewall rules that keep Corosync from the other nodes, after so many seconds."""
+    # The kernel takes a timeout of 0 for none.
+    return APART.format(elements=f"elements = {{ udp timeout {seconds * 1000:.0f}ms }};" if seconds > 0.01 else "")
+
+
 class Network:
     """Open or close the network for guests and Corosync."""
 
@@ -265,11 +300,16 @@ class Network:
         """The state is unknown, because a previous process may have closed the network for a good reason."""
         self.closed: bool | None = None
 
-    def close(self, *, closed: bool) -> None:
-        """Close or open the network. Close it each time, because a firewall that is reloaded opens it."""
+    def close(self, *, closed: bool, corosync_at: float | None) -> None:
+        """Close or open the network. Close it each time, because a firewall that is reloaded opens it.
+
+        Corosync keeps it until `corosync_at`, or for good.
+        """
         if not closed and self.closed is False:
             return
         rules = OPEN + closed_rules() if closed else OPEN
+        if closed and corosync_at is not None:
+            rules += apart_rules(corosync_at - time.monotonic())
         done = subprocess.run(("nft", "-f", "-"), input=rules, text=True, check=False)
         if done.returncode == 0 and closed != self.closed:
             say("The guests have no network until the storage answers." if closed else "The network is open.")
@@ -306,35 +346,67 @@ def leave(service: str, why: str) -> None:
     end_guests()
 
 
-def look(service: str, quorum: Quorum, storage: Storage, peers: Peers, network: Network) -> None:
-    """Check the state once, and act on it. A remote node has no quorum information."""
-    remote = service != "pacemaker.service"
-    fenced = storage.fenced()
-    # Ask again, because a Pacemaker that has just started has already lifted the fence.
-    if fenced and (active(service) or guests()) and storage.fenced():
-        leave(service, "This node was fenced, and its guests run elsewhere.")
-    lost = storage.silent() > LOST
-    # Without Pacemaker, a node is as good as fenced, whatever Corosync reports.
-    alone = not quorum.held or (lost and not active(service) and bool(guests()))
-    # Remote nodes are never cut off here: they are powered off or reset before their guests start elsewhere.
-    network.close(closed=alone and fenced is not False and not remote)
-    if remote or quorum.held:
-        peers.say(lost=lost or bool(storage.mistake))
-        others = lost and peers.have_storage(storage)
-        if others and storage.silent() > LOST + TOGETHER and active(service) and not in_maintenance():
-            leave(service, "This node has lost its storage. The others still have it, and take over.")
+class Silence(NamedTuple):
+    """ha_silence_seconds, and how long the others wait for a node after Corosync has lost it (silence.py)."""
+
+    seconds: float
+    patience: float
+
+    def over(self, quorum: Quorum, storage: Storage) -> float:
+        """From when on the others may have fenced this node, which is alone. Until then, it may simply rejoin them.
+
+        A node that was frozen notices the loss of its quorum late, so the last answer of the monitors counts, too.
+        """
+        lost = -math.inf if quorum.held else quorum.seen.since
+        return min(lost + self.patience, storage.cleared + self.seconds + REJOIN)
+
+    def outlasted(self, quorum: Quorum, storage: Storage) -> bool:
+        """Whether the storage has been away for longer than a pause explains, or several of them in a row."""
+        limit = max(LOST + TOGETHER, (self.seconds + RECONNECT) / storage.timeout)
+        return storage.silent() > limit and time.monotonic() - quorum.seen.changed > TOGETHER * storage.timeout
 
 
-def main(service: str, timeout: int) -> None:
-    """Run forever. `service` is the systemd unit of Pacemaker, which differs on a remote node."""
+class Guard:
+    """The guard of this node. `service` is the systemd unit of Pacemaker, which differs on a remote node."""
+
+    def __init__(self, service: str, storage: Storage, silence: Silence) -> None:
+        """Nothing is asked or changed yet."""
+        self.service, self.storage, self.silence = service, storage, silence
+        self.quorum, self.peers, self.network = Quorum(), Peers(), Network()
+
+    def look(self) -> None:
+        """Check the state once, and act on it. A remote node has no quorum information."""
+        service, quorum, storage = self.service, self.quorum, self.storage
+        remote = service != "pacemaker.service"
+        fenced = storage.fenced()
+        # Ask again, because a Pacemaker that has just started has already lifted the fence.
+        if fenced and (active(service) or guests()) and storage.fenced():
+            leave(service, "This node was fenced, and its guests run elsewhere.")
+        lost = storage.silent() > LOST
+        # Without Pacemaker, a node is as good as fenced, whatever Corosync reports.
+        alone = not quorum.held or (lost and not active(service) and bool(guests()))
+        # Only the monitors give guests their network back, not a quorum. Remote nodes are never cut off here: they are
+        # powered off or reset before their guests start elsewhere.
+        closed = (alone or bool(self.network.closed)) and fenced is not False and not remote
+        self.network.close(closed=closed, corosync_at=self.silence.over(quorum, storage) if alone else None)
+        if remote or quorum.held:
+            self.peers.say(lost=lost or bool(storage.mistake))
+            others = lost and self.peers.have_storage(storage)
+            if others and self.silence.outlasted(quorum, storage) and active(service) and not in_maintenance():
+                leave(service, "This node has lost its storage. The others still have it, and take over.")
+
+
+def main(service: str, timeout: int, silence: Silence) -> None:
+    """Run forever."""
     STATE.mkdir(exist_ok=True)
     own = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][socket.gethostname()]
-    quorum, storage, peers, network = Quorum(), Storage(own["storage"], timeout), Peers(), Network()
-    threading.Thread(target=elections.watch, daemon=True).start()
+    guard = Guard(service, Storage(own["storage"], timeout), silence)
+    for work in (guard.quorum.listen, elections.watch):
+        threading.Thread(target=work, daemon=True).start()
     while True:
-        look(service, quorum, storage, peers, network)
+        guard.look()
         time.sleep(LOOK * timeout)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], int(sys.argv[2]))
+    main(sys.argv[1], int(sys.argv[2]), Silence(*map(float, sys.argv[3:5])))

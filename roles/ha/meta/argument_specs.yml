@@ -119,7 +119,9 @@ argument_specs:
       ha_watchdog_timeout:
         type: int
         default: 5
-        description: Seconds until the watchdog resets a node that hangs. Its VMs start elsewhere after twice that time.
+        description:
+          - Seconds until the watchdog resets a node that hangs. Its VMs start elsewhere after twice that time.
+          - The watchdog gets at least 4 s more than O(ha_silence_seconds), so that it resets no node that only pauses.
       ha_storage_fencing:
         type: str
         choices: [with, alone]
@@ -129,18 +131,28 @@ argument_specs:
           - V(alone) accepts this as the only fence if O(ha_bmc) is unset or doesn't answer. The node may still run. It keeps its VMs off the
             network, and ends them when it is back.
           - With V(with), no VM starts elsewhere before O(ha_bmc) or O(ha_watchdog) has switched the node off.
+      ha_silence_seconds:
+        type: int
+        default: 8
+        version_added: 1.1.0
+        description:
+          - Seconds for which a node may be silent without losing its VMs, for example while a network card resets. Its OSDs are marked down
+            meanwhile, so that the VMs of other nodes don't wait.
+          - A node whose BMC says that it has no power is fenced at once. The VMs of any other lost node wait this long, and 2 s more.
+          - With V(0), a node is fenced as soon as Corosync has lost it.
       ha_token_ms:
         type: int
         default: 1000
         description:
           - Milliseconds of silence after which a node is considered lost, in a cluster of up to three nodes. Each further full member adds 200.
-          - Increase it for slow or overloaded nodes. The VMs of a lost node then start later, by 2.2 times the increase.
+          - Increase it for slow or overloaded nodes. When a node is lost, all disks then wait longer, by 2.2 times the increase.
       ha_remote_timeout:
         type: int
         default: 10
         description:
           - Seconds that a remote node may be silent on the storage network before it is fenced. If that network has no second switch,
             set more than the switch needs to restart. The VMs of a lost remote node wait this long, too.
+          - It is at least what TCP needs to get over O(ha_silence_seconds), which is 14 s for 8 s.
       ha_storage_timeout:
         type: int
         default: 1
@@ -155,7 +167,7 @@ argument_specs:
         description:
           - The maximum number of full members, which vote. Further nodes (the last ones by name, or those added later) run VMs, too, but have
             no vote, as Pacemaker remote nodes. A full member stays one. New ones are spread over the failure domains.
-          - A remote node needs O(ha_bmc) or O(ha_watchdog). Its loss is noticed after 5 to 15 s, whatever O(ha_token_ms) is.
+          - A remote node needs O(ha_bmc) or O(ha_watchdog). Its loss is noticed after up to 5 s and O(ha_remote_timeout), whatever O(ha_token_ms) is.
       ha_spare:
         type: bool
         default: true

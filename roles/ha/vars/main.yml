@@ -34,6 +34,11 @@ ha_shutdown_unit: |
   [Unit]
   JobTimeoutSec={{ cairn_plan.ha.shutdown_minutes + 30 }}min
 
+ha_slice_unit: |
+  # Written by cairn.hci.
+  [Slice]
+  CPUWeight=1000
+
 ha_files:
   - path: /etc/systemd/system/poweroff.target.d/cairn.conf
     content: "{{ ha_shutdown_unit }}"
@@ -50,6 +55,14 @@ ha_files:
     content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
   - path: /etc/systemd/system/ceph-osd@.service.d/cairn.conf
     content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
+  # A weight only counts among the units of one slice, and no unit gets more protected memory than its slice. Guests are in
+  # machine.slice, and systemd gives the monitors and the OSDs a slice each.
+  - path: /etc/systemd/system/system.slice.d/cairn.conf
+    content: "{{ ha_slice_unit }}# The sum of Corosync, Pacemaker and cairn-guard.\nMemoryMin=576M\n"
+  - path: /etc/systemd/system/system-ceph\x2dmon.slice.d/cairn.conf
+    content: "{{ ha_slice_unit }}"
+  - path: /etc/systemd/system/system-ceph\x2dosd.slice.d/cairn.conf
+    content: "{{ ha_slice_unit }}"
   # On a full member, a daemon of this group connects to the remote nodes.
   - path: /etc/pacemaker/authkey
     secret: "{{ ('pacemaker ' ~ ha_key) | ansible.builtin.hash('sha512') }}"
@@ -78,9 +91,6 @@ ha_files:
       # Written by cairn.hci.
       exec /usr/bin/python3 -BES /usr/local/lib/cairn/fence/fence_cairn_bmc.py "$@"
     mode: "0755"
-  - path: /usr/sbin/fence_cairn_storage
-    content: "#!/usr/bin/python3 -I\n{{ lookup('ansible.builtin.file', 'fence_cairn_storage.py', rstrip=false) }}"
-    mode: "0755"
 
 # The guard reads these only when it starts. With an outdated key, it would mistake the next restart of a monitor for a loss of the
 # storage, and kill the guests.
@@ -91,6 +101,15 @@ ha_guard_files:
   - path: /usr/local/lib/cairn/unfence.py
     content: "{{ lookup('ansible.builtin.file', 'unfence.py', rstrip=false) }}"
     unit: cairn-guard.service
+  - path: /usr/local/lib/cairn/membership.py
+    content: "{{ lookup('ansible.builtin.file', 'membership.py', rstrip=false) }}"
+    unit: cairn-guard.service
+  - path: /usr/local/lib/cairn/silence.py
+    content: "{{ lookup('ansible.builtin.file', 'silence.py', rstrip=false) }}"
+    unit: cairn-guard.service
+  - path: /usr/local/lib/cairn/fence_cairn_storage.py
+    content: "{{ lookup('ansible.builtin.file', 'fence_cairn_storage.py', rstrip=false) }}"
+    unit: cairn-guard.service
   - path: /usr/local/lib/cairn/elections.py
     content: "{{ lookup('ansible.builtin.file', 'elections.py', rstrip=false) }}"
     unit: cairn-guard.service
@@ -100,6 +119,13 @@ ha_guard_files:
   - path: /etc/systemd/system/cairn-guard.service
     content: "{{ lookup('ansible.builtin.template', 'cairn-guard.service.j2') }}"
     unit: cairn-guard.service
+  # After the files that it shares with the guard, because Pacemaker may run it at any time.
+  - path: /usr/sbin/fence_cairn_storage
+    content: |
+      #!/bin/sh
+      # Written by cairn.hci.
+      exec /usr/bin/python3 -BEs /usr/local/lib/cairn/fence_cairn_storage.py "$@"
+    mode: "0755"
 
 # A sleeping node that the inventory leaves out must wake up, too.
 ha_scheduled: >-

@@ -7,7 +7,7 @@ Targets are chosen when the fault starts. `busy` is the node with the most guest
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from functools import partial
 from typing import Any
@@ -18,6 +18,7 @@ from plan import MANAGEMENT, STORAGE
 from tests.lab.harness import injection
 from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.injection import FAST_CLOCK, cables, worsen
+from tests.lab.harness.pauses import deaf, frozen, mute, repeat, silent, unplugged
 
 Step = tuple[Any, ...]
 kill, kill_bmc, run, start = Cluster.kill, Cluster.kill_bmc, Cluster.on, Cluster.start
@@ -31,6 +32,7 @@ class Guests(Enum):
 
     MOVE = "restart on other nodes"
     STAY = "keep running"
+    WAIT = "keep running, but wait for their disks"
     MIGRATE = "migrate to other nodes"
     STOP = "cannot write until the fault ends"
     RESTART = "the guest restarts"
@@ -45,6 +47,7 @@ class Scenario:
     `heal` runs, all cables are plugged in and all nodes booted. `within` is the deadline in seconds for MOVE, MIGRATE
     and RESTART. `healthy` is the deadline in seconds, after `heal`, for a healthy cluster without recorded failures.
     With `copies`, old copies of guests may keep running beside the new ones if they can neither write nor be reached.
+    `stall` is the longest time in seconds that the disks of other guests may wait.
     """
 
     name: str
@@ -58,6 +61,7 @@ class Scenario:
     quick: bool = False
     healthy: float = 0.0
     copies: bool = False
+    stall: float = 0.0
     # Whether Ceph's monitors may hold an election.
     elections: bool = True
 
@@ -68,7 +72,30 @@ def outage(name: str, title: str, links: Callable[..., None], hold: float, *, qu
     return Scenario(name, title, ((links, "all"),), Guests.STAY, hold=hold, heal=heal, healthy=30, quick=quick)
 
 
+def pause(name: str, title: str, how: Callable[..., None], seconds: float, node: str = "busy") -> Scenario:
+    """Return a scenario in which a node pauses. It is watched until well after it would have been fenced."""
+    fault = ((partial(how, seconds=seconds), node),)
+    return Scenario(name, f"{title} for {seconds:g} s", fault, Guests.WAIT, hold=seconds + 15, healthy=30, stall=5)
+
+
+PAUSES = (
+    pause("pause_2", "node hears nothing", deaf, 2),
+    # On a busy machine, it only has to keep its guests.
+    replace(pause("pause_4", "node hears nothing", deaf, 4), quick=True, stall=0, healthy=0),
+    pause("pause_deaf", "node hears nothing", deaf, 8),
+    pause("pause_mute", "node is not heard", mute, 8),
+    pause("pause_unplugged", "node has no link", unplugged, 8),
+    pause("pause_frozen", "node is frozen", frozen, 8),
+    pause("pause_dc", "Pacemaker's DC is silent", silent, 8, "dc"),
+    pause("pause_dc_frozen", "Pacemaker's DC is frozen", frozen, 8, "dc"),
+    pause("pause_leader", "leader of the monitors is silent", silent, 8, "leader"),
+    replace(pause("pause_storage", "storage link is silent", partial(silent, only=STORAGE), 8), stall=0),
+    replace(pause("pause_bmc_dead", "node with a dead BMC is silent", silent, 8), before=((kill_bmc, "busy"),)),
+    # More often than Pacemaker and the OSDs put up with by default.
+    replace(pause("pause_repeats", "node is silent 12 times", repeat, 6), hold=220, stall=0),
+)
 SCENARIOS = (
+    *PAUSES,
     Scenario("killed", "node killed", ((kill, "busy"),), Guests.MOVE, quick=True),
     Scenario("cut", "node cut off from all networks, BMC alive", ((cut, "busy"),), Guests.MOVE, quick=True),
     Scenario("split", "split, one node against two: links up, all packets lost", ((split, "busy"),), Guests.MOVE),
@@ -104,7 +131,7 @@ SCENARIOS = (
         ((cut, "busy"),),
         Guests.MOVE,
         heal=((injection.wait_on, "busy"),),
-        within=12,
+        within=20,
         before=((injection.slow_bmc, "busy"),),
     ),
     Scenario(

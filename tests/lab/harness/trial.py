@@ -143,8 +143,10 @@ def check(cluster: Cluster, trial: Trial) -> None:
     for guest in cluster.guests:
         again = cluster.acks.runs(guest) != trial.runs[guest]
         untouched = guest not in trial.hit and kind is not Guests.STOP
-        if again and (untouched or kind in (Guests.STAY, Guests.MIGRATE)):
+        if again and (untouched or kind in (Guests.STAY, Guests.WAIT, Guests.MIGRATE)):
             trial.wrong.append(f"{guest} was restarted")
+        if kind is Guests.WAIT and cluster.sampler.nodes(guest) != trial.places[guest]:
+            trial.wrong.append(f"{guest} was moved")
         if again and (first := cluster.acks.first(guest, trial.start, trial.runs[guest])):
             trial.answered.append(first - trial.start)
         found = cluster.lost(guest) + cluster.acks.together(guest, trial.start)
@@ -158,7 +160,9 @@ def check(cluster: Cluster, trial: Trial) -> None:
 
 
 def check_health(cluster: Cluster, trial: Trial) -> None:
-    """Check that the cluster became healthy in time, with no failure left to clean up."""
+    """Check that the cluster was not held up and became healthy in time, with no failure left to clean up."""
+    if 0 < trial.scenario.stall < trial.stall:
+        trial.wrong.append(f"the disks of other guests waited for {trial.stall:.1f} s")
     if limit := trial.scenario.healthy:
         if trial.healthy > limit:
             trial.wrong.append(f"the cluster took {trial.healthy:.0f} s to become healthy")

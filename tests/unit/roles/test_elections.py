@@ -57,11 +57,11 @@ def elections(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """The program, with its files in a temporary folder."""
     monkeypatch.setitem(sys.modules, "rados", SimpleNamespace())
     monkeypatch.syspath_prepend(str(FILES))
-    for name in ("elections", "unfence"):
+    for name in ("elections", "membership", "unfence"):
         monkeypatch.delitem(sys.modules, name, raising=False)
     found = importlib.import_module("elections")
     (tmp_path / "corosync.conf").write_text(COROSYNC)
-    monkeypatch.setattr(found, "COROSYNC", tmp_path / "corosync.conf")
+    monkeypatch.setattr(sys.modules["membership"], "COROSYNC", tmp_path / "corosync.conf")
     monkeypatch.setattr(found, "ADMIN_SOCKETS", tmp_path)
     monkeypatch.setattr(found, "SINCE", tmp_path / "patient")
     return found

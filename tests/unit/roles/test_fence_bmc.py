@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 import shlex
 import signal
+import time
 from pathlib import Path
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -86,10 +87,30 @@ def test_nobody_waits_for_a_node_to_be_on(agent: ModuleType, tmp_path: Path, mon
     assert wait(lambda: bmc.asked().count("on") == 3, SECONDS, pause=0.01), "unanswered requests are repeated"
 
 
+def test_a_node_may_stay_off_for_a_while(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The selftest cuts the power like that."""
+    steps: list[object] = []
+    monkeypatch.setattr(agent, "time", SimpleNamespace(sleep=steps.append))
+    monkeypatch.setattr(agent, "switch", lambda _given, wanted, _seconds: steps.append(wanted) or True)
+    agent.on({"off_seconds": "60"})
+    assert steps == [60, "on"]
+
+
 def test_a_bmc_that_is_silent_has_not_switched_off(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(agent, "ask", lambda *_question: "")
     assert agent.act({"patience": "0.1"}, "off") == agent.FAILED
     assert agent.act({"ip": "192.0.2.1", "ipport": "623"}, "monitor") == agent.FAILED
+
+
+@pytest.mark.parametrize(
+    ("fallback", "age", "advice"), [("1", 0, "booting"), ("0", 0, ""), ("1", 3600, ""), ("1", -3600, "")]
+)
+def test_advice_only_counts_if_it_is_fresh_and_another_level_follows(
+    agent: ModuleType, monkeypatch: pytest.MonkeyPatch, fallback: str, age: int, advice: str
+) -> None:
+    shown = f'<attribute name="cairn-fence-node1" value="booting:{time.time() - age:.0f}" host="node2"/>'
+    monkeypatch.setattr(agent.subprocess, "run", lambda *_command, **_options: SimpleNamespace(stdout=shown))
+    assert agent.advice({"plug": "node1", "fallback": fallback}) == advice
 
 
 def test_the_password_is_not_an_argument(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

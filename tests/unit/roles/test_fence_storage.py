@@ -1,17 +1,17 @@
-"""The fence agent for the storage."""
+"""The fence agent for the storage. fencing/ runs it together with the other programs."""
 
 from __future__ import annotations
 
 import json
 import os
 import sys
-import time
 from collections.abc import Callable
 from pathlib import Path
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 
 from tests.unit.programs import load_program
 
@@ -38,8 +38,13 @@ class Monitors:
 def agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """Import the agent without Ceph's bindings and without a monitor."""
     monkeypatch.setitem(sys.modules, "rados", ModuleType("rados"))
+    monkeypatch.syspath_prepend(str(AGENT.parent))
+    for name in ("membership", "silence", "unfence"):
+        monkeypatch.delitem(sys.modules, name, raising=False)
     module = load_program(AGENT)
-    monkeypatch.setattr(module, "QUORUM", tmp_path / "quorum")
+    (tmp_path / "corosync.conf").write_text("node {\n name: node3\n nodeid: 3\n}")
+    monkeypatch.setattr(sys.modules["membership"], "COROSYNC", tmp_path / "corosync.conf")
+    monkeypatch.setattr(sys.modules["membership"], "RECORD", tmp_path / "membership")
     return module
 
 
@@ -65,42 +70,66 @@ def test_addresses_of_ipv6_have_brackets(agent: ModuleType) -> None:
     assert agent.blocked({"blocklist": {"[fd00:10::3]:0/0": "for ever"}}, "fd00:10::3")
 
 
-CRM_MON = """#!/bin/sh
-echo '<pacemaker-result><nodes><node name="node3" online="{online}" unclean="{unclean}"/></nodes></pacemaker-result>'
-"""
+NOW = 5000.0
+STATES = {"fine": 'online="true" unclean="false"', "failed": 'online="true" unclean="true"', "lost": 'online="false"'}
 
 
 @pytest.fixture
-def shown(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Callable[[str, str], None]:
-    """Set whether Pacemaker shows node3 as online and as unclean."""
-    tool = tmp_path / "crm_mon"
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable[..., int | None]:
+    """Return after how many seconds a node without a BMC is fenced; None if it is spared."""
+    silence, clock = sys.modules["silence"], [NOW]
+    time = SimpleNamespace(monotonic=lambda: clock[-1], sleep=lambda seconds: clock.append(clock[-1] + seconds))
+    monkeypatch.setattr(silence, "time", time)
 
-    def show(online: str, unclean: str) -> None:
-        tool.write_text(CRM_MON.format(online=online, unclean=unclean))
-        tool.chmod(0o755)
+    def run(node: str, state: str) -> int | None:
+        shown = f'<result><nodes><node name="{node}" {STATES[state]}/></nodes></result>'
+        monkeypatch.setattr(silence, "output", lambda *command: shown if command[0] == "crm_mon" else "")
+        try:
+            agent.Suspect(node, 8).wait()
+        except BlockingIOError:
+            return None
+        return round(clock[-1] - NOW)
 
-    return show
+    return run
 
 
 @pytest.mark.parametrize(
-    ("quorum_for", "node", "spared"),
+    ("notices", "node", "state", "seconds"),
     [
-        # After an outage in which all nodes lost each other, this one returns last.
-        (5.0, ("true", "false"), True),
-        # It is online but must be fenced, because it failed to stop a VM.
-        (5.0, ("true", "true"), False),
-        # There is no grace period at other times, or for nodes that are still lost.
-        (3600.0, ("true", "false"), False),
-        (19.9, ("false", "true"), False),
-        # The clock was set back.
-        (-3600.0, ("true", "false"), False),
+        # Corosync's notices, by their age. The time counts from the loss, however late Pacemaker asks.
+        ({900: "123", 1: "12"}, "node3", "lost", 7),
+        ({900: "123", 100: "12"}, "node3", "lost", 0),
+        ({900: "123", 9: "12", 2: "123"}, "node3", "fine", None),
+        # After an outage in which all nodes lost each other, this one is late.
+        ({900: "123", 300: "1", 5: "12"}, "node3", "lost", 15),
+        # An administrator wants it fenced, or it has failed to stop a VM.
+        ({900: "123"}, "node3", "fine", 0),
+        ({900: "123"}, "node3", "failed", 0),
+        # It is a member again, but its Pacemaker stays away.
+        ({900: "123", 9: "12", 2: "123"}, "node3", "failed", 18),
+        # The node that is asked has lost the quorum itself.
+        ({900: "123", 9: "12", 1: "1"}, "node3", "lost", None),
+        # The guard does not run.
+        ({}, "node3", "lost", 8),
+        ({900: "123"}, "node3", "lost", 8),
+        ({900: "123"}, "remote1", "lost", 0),
     ],
 )
-def test_a_node_that_returns_late_is_not_fenced(
-    agent: ModuleType, shown: Callable[[str, str], None], quorum_for: float, node: tuple[str, str], spared: bool
+def test_when_a_node_is_fenced(fenced_after: Any, notices: dict, node: str, state: str, seconds: int | None) -> None:
+    membership = sys.modules["membership"]
+    for age, members in notices.items():
+        membership.save(membership.load().then(age, set(map(int, members)), NOW - age, quorate=len(members) > 1))
+    assert fenced_after(node, state) == seconds
+
+
+def test_the_bmc_is_asked_with_the_settings_of_its_device(
+    agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    shown(*node)
-    agent.QUORUM.touch()
-    os.utime(agent.QUORUM, (time.time() - quorum_for,) * 2)
-    assert agent.returns("node3") == spared
+    device = '<primitive><instance_attributes><nvpair name="ip" value="192.0.2.3"/></instance_attributes></primitive>'
+    for name, text in {"cibadmin": f"echo '{device}'", "bmc": f"cat > {tmp_path}/asked; exit 2"}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.setattr(sys.modules["silence"], "BMC_AGENT", str(tmp_path / "bmc"))
+    assert wait(agent.Suspect("node3", 8).power.off, 60, pause=0.01)
+    assert (tmp_path / "asked").read_text() == "ip=192.0.2.3\naction=status\n"

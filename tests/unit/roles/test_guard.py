@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -68,10 +69,10 @@ class Node:
 
     def __init__(self, guard: ModuleType, monitors: Monitors, tools: Path) -> None:
         self.guard, self.monitors, self.tools = guard, monitors, tools
-        self.now, self.service = 1000.0, SERVICE
+        self.now = 1000.0
         self.ended: list[str] = []
-        self.quorum = SimpleNamespace(held=True)
-        self.storage, self.peers, self.network = guard.Storage(OWN), guard.Peers(), guard.Network()
+        self.own = guard.Guard(SERVICE, guard.Storage(OWN), guard.Silence(8, 7.8))
+        self.quorum, self.peers, self.network = self.own.quorum, self.own.peers, self.own.network
         self.others("1", "1")
 
     def others(self, *values: str) -> None:
@@ -83,7 +84,7 @@ class Node:
         """Run the guard for some seconds."""
         end = self.now + seconds
         while self.now < end and not self.ended:
-            self.guard.look(self.service, self.quorum, self.storage, self.peers, self.network)
+            self.own.look()
             self.now += 1.5 if self.monitors.away else 0.5
 
     def rules(self) -> str:
@@ -97,9 +98,10 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     monitors = Monitors()
     monkeypatch.setitem(sys.modules, "rados", SimpleNamespace(Rados=monitors.client, Error=OSError))
     monkeypatch.syspath_prepend(str(FILES))
-    for name in ("elections", "unfence"):
+    for name in ("elections", "fence_cairn_storage", "membership", "silence", "unfence"):
         monkeypatch.delitem(sys.modules, name, raising=False)
     guard = load_program(FILES / "guard.py")
+    monkeypatch.setattr(guard.membership, "RECORD", tmp_path / "membership")
     tools = {"attrd_updater": f"cat {tmp_path}/said", "nft": f"cat > {tmp_path}/rules", "crm_mon": "echo '<none/>'"}
     for tool, does in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{does}\n")
@@ -112,7 +114,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
         monkeypatch.setattr(guard, "CGROUPS", tmp_path)
         found = Node(guard, monitors, tmp_path)
         monkeypatch.setattr(guard, "time", SimpleNamespace(monotonic=lambda: found.now, sleep=time.sleep))
-        found.storage = guard.Storage(OWN)
+        found.own.storage = guard.Storage(OWN)
         # Never end guests of the machine that runs this test.
         monkeypatch.setattr(guard, "guests", lambda: [1])
         monkeypatch.setattr(guard, "leave", lambda _service, why: found.ended.append(why))
@@ -131,13 +133,13 @@ def test_a_node_that_alone_has_lost_its_storage_leaves(node: Node) -> None:
 
 @pytest.mark.parametrize(("timeout", "joins"), [(1, False), (10, True)])
 def test_a_slow_node_joins_if_it_has_time_for_the_monitors(node: Node, timeout: int, *, joins: bool) -> None:
-    node.storage, node.monitors.slowness, node.quorum.held = node.guard.Storage(OWN, timeout), 3, False
+    node.own.storage, node.monitors.slowness, node.quorum.held = node.guard.Storage(OWN, timeout), 3, False
     node.watch(3)
     assert ("5405" not in node.rules()) == joins
 
 
 def test_a_slow_node_has_more_time_to_get_its_storage_back(node: Node) -> None:
-    node.storage = node.guard.Storage(OWN, 3)
+    node.own.storage = node.guard.Storage(OWN, 3)
     node.watch(5)
     node.monitors.away = True
     node.watch(44)
@@ -155,8 +157,8 @@ def test_an_external_cluster_may_have_more_monitors_than_we_have_nodes(
     node.watch(5)
     assert not node.ended
     node.monitors.blocklist = {f"{OWN}:0/0": "2036"}
-    assert node.storage.fenced()
-    node.storage.monitors, node.monitors.away = 5, True
+    assert node.own.storage.fenced()
+    node.own.storage.monitors, node.monitors.away = 5, True
     node.watch(20)
     assert node.ended
 
@@ -212,7 +214,7 @@ def test_a_key_that_was_replaced_ends_no_guest(node: Node, file: str) -> None:
     node.monitors.key, node.monitors.file = "new", file
     node.watch(600)
     assert not node.ended
-    assert node.storage.fenced() is (False if file == "new" else None)
+    assert node.own.storage.fenced() is (False if file == "new" else None)
 
 
 def test_a_monitor_that_hangs_ends_no_guest(node: Node) -> None:
@@ -221,7 +223,7 @@ def test_a_monitor_that_hangs_ends_no_guest(node: Node) -> None:
     node.monitors.hung = list(node.monitors.clients)
     node.watch(600)
     assert not node.ended
-    assert node.storage.fenced() is False
+    assert node.own.storage.fenced() is False
 
 
 def test_an_outage_leaves_no_connections_behind(node: Node) -> None:
@@ -246,10 +248,10 @@ def test_a_node_that_was_fenced_stays_closed_until_its_guests_are_gone(
 ) -> None:
     """The links flap, so later questions to the storage get no answer."""
     answers: list[bool | None] = [None, True, None, None]
-    monkeypatch.setattr(node.storage, "fenced", lambda: answers.pop(0))
+    monkeypatch.setattr(node.own.storage, "fenced", lambda: answers.pop(0))
     node.quorum.held = False
     for _look in range(3):
-        node.guard.look(SERVICE, node.quorum, node.storage, node.peers, node.network)
+        node.own.look()
         assert node.network.closed
     assert not node.ended
 
@@ -280,7 +282,7 @@ def test_guests_without_pacemaker_and_storage_are_out_of_reach(node: Node) -> No
 
 def test_guests_of_a_remote_node_are_served_while_the_monitors_have_no_quorum(node: Node) -> None:
     """Their disks still work, and none of them starts elsewhere before the node is off."""
-    node.service, node.monitors.away, node.quorum.held = REMOTE, True, False
+    node.own.service, node.monitors.away, node.quorum.held = REMOTE, True, False
     node.others("0", "0")
     node.watch(60)
     assert not node.network.closed
@@ -302,15 +304,57 @@ def test_a_guest_that_can_run_nowhere_else_stays_on_the_network(node: Node, monk
 
 def test_the_members_decide_whether_a_node_was_lost(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     """Only who has quorum elects: after a restart of the switch, the nodes return one by one."""
-    elections: list[Any] = []
-    monkeypatch.setattr(node.guard, "QUORUM", node.tools / "quorum")
-    monkeypatch.setattr(
-        node.guard,
-        "threading",
-        SimpleNamespace(Thread=lambda target, args, daemon: SimpleNamespace(start=lambda: elections.append(args[0]))),
+    lost: list[Any] = []
+    threads = SimpleNamespace(Thread=lambda args=(), **_more: SimpleNamespace(start=lambda: lost.extend(args)))
+    monkeypatch.setattr(node.guard, "threading", threads)
+    for ring, members in enumerate(({1, 2, 3}, {1}, {1, 2}, {1, 2, 3}, {1, 3})):
+        node.quorum.changed(ring, members, held=len(members) > 1)
+    assert lost == [{2}]
+
+
+def test_a_guard_that_starts_again_knows_when_a_node_was_lost(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node.guard, "go_on_without", lambda _lost: None)
+    node.quorum.changed(4, {1, 2, 3}, held=True)
+    node.now = 1005
+    node.quorum.changed(8, {1, 2}, held=True)
+    node.now = 1009
+    node.guard.Quorum().changed(8, {1, 2}, held=True)
+    seen = node.guard.membership.load()
+    assert (seen.since, seen.changed, seen.moved(2), seen.moved(3)) == (1000, 1005, 1000, 1005)
+
+
+def test_the_osds_of_a_node_that_has_shut_down_are_left_alone(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Its Corosync restarts for an update, for example."""
+    states = {2: ("true", "false"), 3: ("false", "false"), 4: ("true", "true"), 5: ("true", "false")}
+    shown = "".join(
+        f'<node name="n{n}" id="{n}" expected_up="{up}" shutdown="{go}"/>' for n, (up, go) in states.items()
     )
-    quorum = node.guard.Quorum.__new__(node.guard.Quorum)
-    quorum.held, quorum._members = True, set()
-    for members, held in (({1, 2, 3}, True), ({1}, False), ({1, 2}, True), ({1, 2, 3}, True), ({1, 3}, True)):
-        quorum._changed(members, held=held)
-    assert elections == [{2}]
+    (node.tools / "crm_mon").write_text(f"#!/bin/sh\necho '<r><nodes>{shown}</nodes></r>'\n")
+    bypassed: list[str] = []
+    monkeypatch.setattr(node.guard.elections, "elect_without", lambda _lost: None)
+    monkeypatch.setattr(node.guard, "bypass", bypassed.extend)
+    node.guard.go_on_without({2, 3, 4})
+    assert bypassed == ["n2"]
+
+
+@pytest.mark.parametrize(("frozen", "grace"), [(0, ["7800"]), (6, ["4500"]), (60, [])])
+def test_corosync_may_rejoin_only_while_the_others_wait(node: Node, frozen: int, grace: list[str]) -> None:
+    """A node that was frozen notices the loss late. nft takes the rules."""
+    node.watch(0.5)
+    node.now += frozen
+    node.monitors.away = True
+    node.quorum.seen, node.quorum.held = node.quorum.seen._replace(since=node.now), False
+    node.own.look()
+    assert re.findall(r"udp timeout (\d+)ms", node.rules()) == grace
+    nft = ("unshare", "--net", "/usr/sbin/nft", "--check", "-f", node.tools / "rules")
+    assert subprocess.run(nft, check=False).returncode == 0
+
+
+def test_a_longer_silence_also_holds_for_the_storage(node: Node) -> None:
+    node.own.silence = node.guard.Silence(40, 39.8)
+    node.watch(5)
+    node.monitors.away = True
+    node.watch(45)
+    assert not node.ended
+    node.watch(5)
+    assert node.ended

@@ -189,7 +189,7 @@ def test_fencing(cluster: Cluster) -> None:
     assert levels["node1", "2"] == "fence-storage,watchdog"
     properties = find(cluster.cib, "configuration/crm_config/cluster_property_set[@id='cairn-properties']")
     values = {one.get("name"): one.get("value") for one in properties}
-    assert (values["stonith-enabled"], values["stonith-watchdog-timeout"]) == ("true", "10s")
+    assert (values["stonith-enabled"], values["stonith-watchdog-timeout"]) == ("true", "24s")
     away = find(cluster.cib, "configuration/constraints/rsc_location[@rsc='fence-bmc-node1']")
     assert (away.get("node"), away.get("score")) == ("node1", "-INFINITY")
 
@@ -207,7 +207,10 @@ def test_systemd_waits_for_migrations_as_long_as_pacemaker_does(cluster: Cluster
     ("changes", "gone"),
     [
         ({"watchdog_timeout": None}, {"stonith-watchdog-timeout"}),
-        ({"fencing": False}, {"stonith-watchdog-timeout", "stonith-timeout", "concurrent-fencing"}),
+        (
+            {"fencing": False},
+            {"stonith-watchdog-timeout", "stonith-timeout", "stonith-max-attempts", "concurrent-fencing"},
+        ),
     ],
 )
 def test_properties_without(cluster: Cluster, changes: dict[str, Any], gone: set[str]) -> None:

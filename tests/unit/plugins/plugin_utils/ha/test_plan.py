@@ -116,6 +116,27 @@ def test_vms_wait_for_a_slow_bmc_only_where_it_is_the_only_fence(
     assert (found["pcmk_off_timeout"], found["patience"]) == limits
 
 
+@pytest.mark.parametrize(
+    ("variables", "patience", "watchdog", "remote"),
+    [
+        ({}, 7.8, 12, 14),
+        ({"ha_silence_seconds": 0}, 0, 5, 10),
+        ({"ha_silence_seconds": 30}, 29.8, 34, 54),
+        # Corosync itself waits longer.
+        ({"ha_token_ms": 10000, "ha_watchdog_timeout": 60, "ha_remote_timeout": 60}, 0, 60, 60),
+    ],
+)
+def test_nothing_gives_up_on_a_node_during_its_silence(
+    cluster: Any, variables: dict[str, int], patience: float, watchdog: int, remote: int
+) -> None:
+    cluster.nodes |= variables
+    ha = cluster.plan()["ha"]
+    storage = next(one["parameters"] for one in ha["devices"] if one["id"] == "fence-storage")
+    assert float(storage["patience"]) == ha["patience"] == patience
+    assert int(storage["pcmk_off_timeout"].removesuffix("s")) >= patience + 30
+    assert (ha["watchdog_seconds"], ha["watchdog_timeout"], ha["remote_timeout"]) == (watchdog, watchdog, remote)
+
+
 def test_each_ups_has_a_server(cluster: Any) -> None:
     cluster.nodes["ha_ups"] = [{"server": "node1", "options": {"community": "S3cret"}}]
     cluster.hosts["node3"]["ha_ups"] = [{"name": "nas", "server": "2001:db8::9", "user": "me", "password": "S3cret"}]
@@ -222,9 +243,9 @@ def test_a_remote_node_is_not_fenced_by_the_storage_alone(cluster: Any) -> None:
 @pytest.mark.parametrize(
     ("running", "fed", "timeout"),
     [
-        (False, None, 5),  # Installed and started with Corosync in the same run.
+        (False, None, 12),  # Installed and started with Corosync in the same run.
         (True, 15, 15),  # Already fed, still with the old timeout.
-        (True, 3, 5),
+        (True, 3, 12),
         (True, None, None),  # Its daemon would start only with Corosync.
     ],
 )
