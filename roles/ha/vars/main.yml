@@ -58,7 +58,7 @@ ha_files:
   # A weight only counts among the units of one slice, and no unit gets more protected memory than its slice. Guests are in
   # machine.slice, and systemd gives the monitors and the OSDs a slice each.
   - path: /etc/systemd/system/system.slice.d/cairn.conf
-    content: "{{ ha_slice_unit }}# The sum of Corosync, Pacemaker and cairn-guard.\nMemoryMin=576M\n"
+    content: "{{ ha_slice_unit }}# The sum of Corosync, Pacemaker, cairn-guard and cairn-lookout.\nMemoryMin=640M\n"
   - path: /etc/systemd/system/system-ceph\x2dmon.slice.d/cairn.conf
     content: "{{ ha_slice_unit }}"
   - path: /etc/systemd/system/system-ceph\x2dosd.slice.d/cairn.conf

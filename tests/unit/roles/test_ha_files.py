@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -40,6 +41,14 @@ def test_a_member_gets_no_other_key_than_the_rest(tmp_path: Path, running: bool,
     told = run_playbook(tmp_path, {"nodes": {"hosts": {"node1": None, "node2": None}}}, [play]).stdout
     assert f"kept: {kept}" in told
     assert f"kept: {not kept}" not in told
+
+
+def test_the_slice_protects_as_much_memory_as_its_units_ask_for() -> None:
+    """No unit gets more than its slice has."""
+    files = yaml.safe_load((ROLE / "vars/main.yml").read_text())["ha_files"]
+    (whole,) = [file["content"] for file in files if "/system.slice.d/" in file["path"]]
+    units = "".join(path.read_text() for path in ROLE.glob("*/*.service*"))
+    assert f"MemoryMin={sum(map(int, re.findall(r'MemoryMin=([0-9]+)M', units)))}M" in whole
 
 
 def test_the_configuration_of_nut(tmp_path: Path) -> None:
