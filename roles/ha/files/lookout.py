@@ -22,6 +22,7 @@ from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 from typing import Any
 
+import membership
 import osds
 import steering
 from causes import Cause, Causes, network_causes
@@ -160,6 +161,7 @@ class Lookout:
             monitor=self.own.works(None),
             sound=all(self.own.works(osd) for osd in self.own.daemons if osd is not None),
             member=self.nodes[self.name]["member"],
+            dropped=self.nodes[self.name]["member"] and not membership.load().quorate,
             needed=osds.needed(osdmap),
             detour=bool(osdmap["osds"]) and osds.allows_detour(osdmap, [one["osds"][0] for one in self.nodes.values()]),
             aside=self.name in self.verdict.aside,

@@ -14,7 +14,18 @@ from types import SimpleNamespace
 import pytest
 
 FILES = Path(__file__).parents[3] / "roles/ha/files"
-PROGRAMS = ("lookout", "steering", "links", "daemons", "causes", "partition", "osds", "elections", "unfence")
+PROGRAMS = (
+    "lookout",
+    "steering",
+    "links",
+    "daemons",
+    "causes",
+    "partition",
+    "osds",
+    "elections",
+    "unfence",
+    "membership",
+)
 # Tests that run side by side need addresses of their own.
 NET = f"127.{1 + os.getpid() // 100 % 250}.{os.getpid() % 100 * 2}"
 BOTH = ("storage", "management")
@@ -29,6 +40,7 @@ def code(tmp_path, monkeypatch):
         monkeypatch.delitem(sys.modules, name, raising=False)
     found = SimpleNamespace(**{name: importlib.import_module(name) for name in PROGRAMS})
     monkeypatch.setattr(found.causes, "FILE", tmp_path / "causes.json")
+    monkeypatch.setattr(found.membership, "RECORD", tmp_path / "membership")
     monkeypatch.setattr(found.steering, "MEMORY", tmp_path / "memory.json")
     monkeypatch.setattr(found.steering, "filter_packets", lambda _rules: True)
     monkeypatch.setattr(found.lookout, "interface", lambda _address: "eth")
@@ -251,6 +263,16 @@ def test_without_a_detour_the_node_with_less_to_lose_steps_aside(cluster, option
     nodes.cut("ab", "ba")
     nodes.run()
     assert nodes.verdict() == verdict
+
+
+@pytest.mark.parametrize("dropped", "ab")
+def test_the_node_steps_aside_that_corosync_has_dropped(code, dropped):
+    missing = {"a": ["b"], "b": ["a"], "c": []}
+    reports = {
+        name: code.partition.Report(name, missing={"storage": peers}, osds=1, monitor=True, dropped=name == dropped)
+        for name, peers in missing.items()
+    }
+    assert code.partition.decide(reports, 3).outside == {dropped}
 
 
 def test_of_two_rooms_that_only_reach_the_witness_one_steps_aside(cluster):
