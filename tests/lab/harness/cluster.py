@@ -242,8 +242,8 @@ class Cluster:
         # Ceph 18 raises this too early, while some OSDs still run Ceph 16.
         if "OSD_UPGRADE_FINISHED" in checks and "pacific" in self.ask("timeout 30 ceph osd versions"):
             checks.remove("OSD_UPGRADE_FINISHED")
-        # Ceph keeps warning about slow heartbeats for 15 minutes.
-        return [f"Ceph: {check}" for check in sorted(checks) if "SLOW_PING" not in check]
+        # Ceph keeps warning about slow heartbeats for 15 minutes, and about a slow disk for a day.
+        return [f"Ceph: {check}" for check in sorted(checks) if "SLOW_PING" not in check and "_ALERT" not in check]
 
     def _ill_pacemaker(self) -> list[str]:
         if not self.pacemaker:
