@@ -24,5 +24,6 @@ ansible-builder create --context "$work/context"
     cd /runner/project
     ansible-runner --version
     ssh -V
+    python3 -c "import netaddr"
     ansible-playbook --syntax-check playbooks/site.yml
     ansible-doc cairn.hci.vm | grep plugins/modules/vm.py'

@@ -31,7 +31,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import (
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.ceph import check_external
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, leases, pool_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
@@ -76,6 +76,8 @@ class ActionModule(ActionBase):
                 "failed": True,
                 "msg": as_called("\n".join([*problems.sentences(), "Nothing was changed."])),
             }
+        if plan["leases"]:
+            pool_addresses.remember(plan["leases"]["vms"])
         text = plan_text.plan_lines(plan)
         # The VMs of nodes that leave would look new, and site.yml shows the plan after a move.
         if not inventory.leaving | inventory.moving:
@@ -161,6 +163,8 @@ class ActionModule(ActionBase):
         if bad & inventory.nodes.keys():
             return None
         mirror.complete_mirror(inventory, problems)
+        leases.complete_addresses(inventory, problems)
+        bad = problems.hosts()
         storage_vms.check(inventory, problems, bad)
         bad = problems.hosts()
         among = vm_options.check(inventory, VmNetworks(inventory), problems, bad)

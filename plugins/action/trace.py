@@ -10,6 +10,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.leases import complete_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.trace import Trace, follow
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
@@ -39,6 +40,7 @@ class ActionModule(ActionBase):
             live = self._execute_module("cairn.hci.ovn_info", module_args={}, task_vars=variables)
             leases = {one["mac"]: one["addresses"] for one in live.get("ovn", {}).get("interfaces", [])}
         try:
+            complete_addresses(inventory, Problems())
             names = (str(arguments["from"]), str(arguments["to"]))
             found = follow(Trace(inventory, leases), names, str(arguments["port"]))
         except ResourceError as error:

@@ -14,13 +14,11 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import through
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import NODES, through
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 
-# The nodes through which a VM is reached. If one is down, the next one is tried.
-NODES = 3
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
 OLD = {"vm_from", "vm_images"}
 # Two VMs can't share them.
@@ -93,7 +91,8 @@ def restored_variables(variables: dict[str, Any], vm: str, name: str, connected:
             found.pop(variable, None)
         if "vm_nics" in found:
             found["vm_nics"] = [
-                {key: value for key, value in nic.items() if key not in UNIQUE} for nic in found["vm_nics"]
+                {key: value for key, value in nic.items() if key not in UNIQUE or (key, value) == ("address", "dhcp")}
+                for nic in found["vm_nics"]
             ]
     if not connected:
         found["vm_nics"] = []

@@ -50,6 +50,12 @@ options:
       - Other files to write in place of these documents, each with its text. Installers without cloud-init find their
         answers in them, such as Windows in C(autounattend.xml). Attach the seed as a CD then.
     type: dict
+  addresses: &addresses
+    description:
+      - The addresses that the VM has from pools, by the names of its interfaces. They are recorded in the metadata of
+        the RBD image (C(cairn.addresses)), where M(cairn.hci.node_info) finds them. The VM only sees O(network_config).
+    type: dict
+    version_added: 1.1.0
   state: &state
     description: Whether the seed should exist. With V(absent), an RBD image is moved to the trash.
     type: str
@@ -69,6 +75,7 @@ options:
       meta_data: *meta_data
       network_config: *network_config
       files: *files
+      addresses: *addresses
       state: *state
 requirements:
   - python3-pycdlib (on the node)
@@ -123,6 +130,7 @@ OPTIONS: Object = {
     "meta_data": {"type": "dict"},
     "network_config": {"type": "dict"},
     "files": {"type": "dict"},
+    "addresses": {"type": "dict"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 

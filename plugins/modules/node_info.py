@@ -167,6 +167,8 @@ node:
     - C(uploads) is true if an interrupted run has left images behind. C(ovn_databases) is true if the server has the
       databases of the guest networks, and C(ovn_left) if it still has their files although it has left their clusters.
     - C(protected) contains the interfaces of VMs that have security groups on bridges.
+    - C(seed_addresses) contains the addresses from pools that each cloud-init seed records; it is null if C(images) is.
+      C(pool_addresses) is the node's copy of them, by VM.
     - C(unreachable_sources) is empty unless packages are missing.
     - C(unreachable_urls) contains the reason for each of O(urls) that can't be downloaded.
     - C(clock_offset) is the server's clock minus the controller's, in seconds. C(clock_error) is the uncertainty of
@@ -262,6 +264,8 @@ node:
     vm_macs: null
     vm_hardware: null
     image_hardware: null
+    seed_addresses: null
+    pool_addresses: {web1: {lan: 192.0.2.137}}
     mirror: null
     libvirt_version: 11.3.0
     libvirt_error: null

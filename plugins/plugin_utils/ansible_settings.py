@@ -75,7 +75,7 @@ SETTINGS = (
         "vars_plugins_enabled",
         f"host_group_vars, {ISOLATED}",
         "ANSIBLE_VARS_ENABLED",
-        "Reach VMs in isolated networks.",
+        "Reach VMs in isolated networks and address pools.",
         _chosen("VARIABLE_PLUGINS_ENABLED"),
     ),
     Setting(

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable, spread_votes
+from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 
 # Variables that must have the same value on all nodes.
@@ -91,7 +92,6 @@ _TARGETS = {
 }
 NAME_IT = "give it a name, and put the address in ansible_host."
 _RENAME = " If the VM exists, also run playbooks/vm/rename.yml."
-_MAC = re.compile(r"[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 
 
 @dataclass
@@ -139,6 +139,7 @@ class Inventory:
     names of this and the second cluster, `away` the VMs that belong to that one now. `limited`: this run leaves out
     some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
     dot in the disk's name that may stay. `spare_macs` are those of `vm.macs`, once they are needed.
+    `leases` is the plan for addresses from pools.
     """
 
     nodes: dict[str, Machine]
@@ -159,6 +160,7 @@ class Inventory:
     moving: frozenset[str] = frozenset()
     dotted_disks: set[str] = field(default_factory=set)
     spare_macs: dict[tuple[str, str], str] | None = None
+    leases: Object | None = None
 
     def cluster(self, variable: str) -> Any:
         """The value of a variable that is the same on all nodes."""
@@ -346,11 +348,6 @@ def first_pool(inventory: Inventory) -> str:
     return next(iter(pools(inventory)), "vms")
 
 
-def mac_address(text: str) -> str:
-    """A MAC address as the kernel writes it."""
-    return text.lower().replace("-", ":")
-
-
 def attempt(problems: Problems, host: str, check: Callable[..., T], *arguments: Any) -> T | None:
     """Run a check; a ResourceError becomes a problem of the host."""
     try:
@@ -464,11 +461,11 @@ def check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     if vm.address is not None and not ip.is_host(vm.address):
         yield f"ansible_host: {vm.address} can't be the address of a host; correct it."
     for number, nic in enumerate(vm.get("vm_nics")):
-        if nic.get("mac") and not _MAC.fullmatch(mac_address(nic["mac"])):
-            yield (
-                f"vm_nics[{number}].mac: {nic['mac']!r} is not a unicast MAC address; use one such as "
-                "52:54:00:12:34:56, or remove it."
-            )
+        try:
+            if nic.get("mac"):
+                mac_address(nic["mac"], f"vm_nics[{number}].mac")
+        except ResourceError as error:
+            yield str(error)
     yield from check_disk_options(vm, inventory)
 
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.cairn.hci.plugins.module_utils.network import bridge
 from ansible_collections.cairn.hci.plugins.module_utils.network import checks as network_checks
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import (
@@ -37,6 +37,8 @@ LONGEST_NAME = 15  # Linux's limit for the name of a link (IFNAMSIZ)
 OVERHEAD = 50  # VXLAN (RFC 7348)
 ISOLATED_OVERHEAD = 58  # Geneve with OVN's option (RFC 8926)
 DEFAULT_MTU = 1500
+# The options of a bridge that don't concern its node.
+FOR_VMS = ("cidr", "pool")
 WORDS = {"keep", "dhcp", "auto"}
 # What the variables with names of links declare.
 KINDS = {"network_bridges": "bridge", "network_overlays": "bridge", "network_bonds": "bond", "network_vlans": "VLAN"}
@@ -220,7 +222,7 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> Object:
     network, own = node.get("network_storage") or {}, storage_interface(node)
     bridges = []
     for name, options in node.get("network_bridges").items():
-        item = {"name": name} | {key: value for key, value in options.items() if value is not None and key != "cidr"}
+        item = given(name=name, **{key: value for key, value in options.items() if key not in FOR_VMS})
         item |= {"ports": item.get("ports", []), "vlan_aware": item.get("vlan_aware", False)}
         if "gateway" in item:
             item["gateway"] = listed(item["gateway"])
@@ -258,8 +260,8 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> Object:
 
 def _bond(name: str, options: Object) -> Object:
     """The options of a bond."""
-    given = {key: options[key] for key in bridge.BOND if options.get(key) is not None}
-    return {"name": name, "type": "bond", "ports": options["ports"], "bond": given}
+    settings = given(**{key: options.get(key) for key in bridge.BOND})
+    return {"name": name, "type": "bond", "ports": options["ports"], "bond": settings}
 
 
 def _vlan(name: str, options: Object) -> Object:

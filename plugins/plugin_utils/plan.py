@@ -259,6 +259,7 @@ def build(
         "services": services.plan(inventory),
         "mirror": mirror.plan(inventory),
         "ovn": guest_networks.plan(inventory),
+        "leases": inventory.leases,
         "unused_groups": unused_groups(inventory),
         "protection": protection.plan(inventory),
         "dns": dns.plan(inventory, nodes),

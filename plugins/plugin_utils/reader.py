@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, ip, vars_files
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import FROM_POOL
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, leaves, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.literals import Literals
@@ -59,6 +60,8 @@ class Reader:
         """Template a host's variables for this collection, and those that say how to reach it."""
         values = {}
         for name in own.written:
+            if name == "ansible_host" and own.written[name] == FROM_POOL:
+                continue  # It follows from the plan.
             if (ours := new_name(name) in self.known.options) or name in _LOGIN_NAMES:
                 try:
                     value = own.value(name)

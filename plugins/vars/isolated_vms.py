@@ -1,20 +1,22 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How to reach virtual machines in isolated networks."""
+"""How to reach virtual machines in isolated networks, and those with an address from a pool."""
 
 from __future__ import annotations
 
 DOCUMENTATION = """
 name: isolated_vms
-short_description: Reach virtual machines in isolated networks
+short_description: Reach virtual machines in isolated networks and address pools
 version_added: 1.0.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - Sets the variables with which Ansible reaches VMs in the networks of C(network_isolated), unless the inventory does.
   - A VM with a floating address gets that as C(ansible_host). Ansible reaches the others through a node, which knows
     their names.
-  - Other VMs, and clusters without such networks, are left alone.
+  - A VM whose first interface has an address from the C(pool) of a bridge gets that as C(ansible_host). Ansible asks a
+    node for it when it is first needed.
+  - Other VMs, and clusters without such networks or pools, are left alone.
   - Enable it with C(vars_plugins_enabled = host_group_vars, cairn.hci.isolated_vms) in the section C([defaults]) of
     C(ansible.cfg).
 options:
@@ -25,8 +27,9 @@ options:
     default: inventory
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Set
 from contextlib import suppress
+from dataclasses import dataclass, field
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -36,9 +39,33 @@ from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import way
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import (
+    FROM_POOL,
+    NODES,
+    login,
+    pooled_interface,
+    way,
+)
 
-TEMPLATES = {"vm_nics", "network_isolated"}
+TEMPLATES = frozenset(("vm_nics", "network_isolated", "network_bridges"))
+LOGIN = {
+    *("ansible_host", "ansible_port", "ansible_user"),
+    *("ansible_ssh_private_key_file", "ansible_private_key_file", "ansible_ssh_common_args"),
+}
+
+
+@dataclass
+class Cluster:
+    """The isolated networks, the bridges with a pool, and the ssh commands for the nodes that know its addresses."""
+
+    isolated: Mapping[str, Any] = field(default_factory=dict)
+    pools: set[str] = field(default_factory=set)
+    logins: list[list[str]] = field(default_factory=list)
+
+
+def mapping(value: Any) -> Mapping[str, Any]:
+    """Return a dictionary as it is. Mistakes are left to the role preflight."""
+    return value if isinstance(value, Mapping) else {}
 
 
 class VarsModule(BaseVarsPlugin):
@@ -47,32 +74,42 @@ class VarsModule(BaseVarsPlugin):
     def __init__(self) -> None:
         """Know no networks yet."""
         super().__init__()
-        self.isolated: dict[str, Mapping[str, Any]] = {}
+        self.clusters: dict[str, Cluster] = {}
 
     def get_vars(self, loader: Any, path: str, entities: Any, cache: bool = True) -> dict[str, Any]:
         """Return the variables of a host."""
         (host,) = entities
         if not isinstance(host, Host):
             return {}
-        if path not in self.isolated:
-            self.isolated[path] = self.networks(loader, path, host)
-        isolated = self.isolated[path]
-        if not isolated or all(group.name != "vms" for group in host.get_groups()):
+        if path not in self.clusters:
+            self.clusters[path] = self.cluster(loader, path, host)
+        cluster = self.clusters[path]
+        if not (cluster.isolated or cluster.pools) or all(group.name != "vms" for group in host.get_groups()):
             return {}
-        return way(self.written(loader, path, host), isolated)
+        written = self.written(loader, path, host)
+        if interface := pooled_interface(written, cluster.pools):
+            pool = {"vm": host.name, "interface": interface, "logins": cluster.logins}
+            return {"ansible_host": FROM_POOL, "cairn_pool": pool}
+        return way(written, cluster.isolated)
 
-    def networks(self, loader: Any, path: str, host: Host) -> Mapping[str, Any]:
-        """Return the isolated networks."""
+    def cluster(self, loader: Any, path: str, host: Host) -> Cluster:
+        """Return what the nodes' variables say."""
         # If Ansible gave up on the inventory, its hosts are not in the group all. The playbooks refuse such a one.
         groups = (group for whole in host.get_groups() if whole.name == "all" for group in whole.get_descendants())
-        nodes = (node for group in groups if group.name == "nodes" for node in group.get_hosts())
-        found = None
-        # A file that can't be read is reported when its variables are needed.
-        with suppress(AnsibleError):
-            found = next((self.written(loader, path, node) for node in nodes), {}).get("network_isolated")
-        return found if isinstance(found, Mapping) else {}
+        nodes = [node for group in groups if group.name == "nodes" for node in group.get_hosts()]
+        found = Cluster()
+        # A file that can't be read is reported when its variables are needed, and so are unbalanced quotes for ssh.
+        with suppress(AnsibleError, ValueError):
+            for node in nodes:
+                written = self.written(loader, path, node)
+                found.isolated = found.isolated or mapping(written.get("network_isolated"))
+                bridges = mapping(written.get("network_bridges"))
+                found.pools |= {str(name) for name, options in bridges.items() if mapping(options).get("pool")}
+            for node in nodes[:NODES] if found.pools else []:
+                found.logins.append(login(node.name, self.written(loader, path, node, LOGIN)))
+        return found
 
-    def written(self, loader: Any, path: str, host: Host) -> dict[str, Any]:
+    def written(self, loader: Any, path: str, host: Host, templates: Set[str] = TEMPLATES) -> dict[str, Any]:
         """Return a host's variables as they are written, also those in group_vars and host_vars."""
         files = vars_loader.get("ansible.builtin.host_group_vars")
         groups: list[Group] = sort_groups(host.get_groups())
@@ -81,9 +118,9 @@ class VarsModule(BaseVarsPlugin):
             found |= files.get_vars(loader, path, [group])
         found = {**found, **host.vars, **files.get_vars(loader, path, [host])}
         # They may refer to variables of their host.
-        for name in TEMPLATES & found.keys():
+        for name in templates & found.keys():
             if "{{" not in str(found[name]):
                 continue
             with suppress(AnsibleError):
-                found[name] = Templar(loader, found).template(found[name])
+                found[name] = Templar(loader, found | host.get_magic_vars()).template(found[name])
         return found

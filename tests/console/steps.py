@@ -44,6 +44,7 @@ class Wanted:
     more: int = 6
     unit: str = "GiB"
     disk: int = 20
+    address: str = "192.0.2.203"
 
 
 class Console:
@@ -136,7 +137,8 @@ class Console:
         self.fill("#vm-memory", str(vm.memory))
         self.choose('[name="vm_memory.unit"]', vm.unit)
         self.fill("#disk", str(vm.disk))
-        self.see("#outcome .diff", f"{vm.name}:")
+        self.fill("#address", vm.address)
+        self.see("#outcome .diff", f"(?s){vm.name}:.*{vm.address}")
         self.apply("Create")
         self.close()
         self.see("main h1", vm.name)

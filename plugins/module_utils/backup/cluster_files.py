@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, INDEX_SECONDS, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
+from ansible_collections.cairn.hci.plugins.module_utils.node.managed import POOL_ADDRESSES
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -34,7 +35,8 @@ Backup of the cluster's configuration
 
 inventory/   the inventory of the last run of site.yml; it is all that a new cluster needs
 ceph/        configuration, keys and certificates, to compare, or to repair the old cluster
-vms/         the definitions of the VMs for libvirt
+vms/         the definitions of the VMs for libvirt; if there is addresses.json, copy it to /etc/cairn on a new server,
+             so that the VMs get the same addresses from their pools
 pacemaker/   the configuration of Pacemaker
 
 To build the cluster again on new servers: correct their addresses in the inventory, and run
@@ -54,6 +56,8 @@ def collect(folder: Path, cluster: Cluster, pool: str) -> None:
     with cluster.ioctx(pool) as ioctx:
         texts |= {f"vms/{name}.xml": text for name, text in registry.read(ioctx)[0].items()}
     texts |= {"pacemaker/cib.xml": output("cibadmin", "--query"), "RESTORE.txt": TEXT.format(cluster.fsid())}
+    if POOL_ADDRESSES.exists():
+        texts[f"vms/{POOL_ADDRESSES.name}"] = POOL_ADDRESSES.read_text(encoding="utf-8")
     for name, text in texts.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")

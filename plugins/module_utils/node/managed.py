@@ -25,6 +25,7 @@ OVN_DATABASE = Path("/var/lib/ovn/ovnsb_db.db")
 # The end of the file of a server that has left its cluster for good.
 OVN_LEFT = b'"note":"left"}\n'
 PROTECTED = Path("/etc/cairn/protection.json")
+POOL_ADDRESSES = Path("/etc/cairn/addresses.json")
 PATTERNS = (
     "/etc/apt/apt.conf.d/*cairn*",
     "/etc/cairn/*",
@@ -126,7 +127,16 @@ def leavings() -> Object:
         "ovn_databases": there and not left,
         "ovn_left": left,
         "protected": _protected(),
+        "pool_addresses": _pool_addresses(),
     }
+
+
+def _pool_addresses() -> Object:
+    """The node's copy of the addresses that VMs have from pools. The next run replaces a damaged one."""
+    try:
+        return {vm: dict(record) for vm, record in dict(json.loads(POOL_ADDRESSES.read_bytes())).items()}
+    except (OSError, TypeError, ValueError):
+        return {}
 
 
 def _protected() -> list[Object]:

@@ -25,10 +25,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLo
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr, bcrypt_fails
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool, erasure_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, number_in, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE, HELD
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import recorded_addresses
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
-NOTHING: Object = dict.fromkeys(("images", "image_hardware", "objects", "isolated_vms", "vm_macs", "vm_hardware"))
+NOTHING: Object = dict.fromkeys(
+    ("images", "image_hardware", "seed_addresses", "objects", "isolated_vms", "vm_macs", "vm_hardware")
+)
 ADMIN = Path("/etc/ceph/ceph.client.admin.keyring")
 # Seconds to wait for the cluster, which this run may be about to repair.
 PATIENCE = 5
@@ -50,7 +53,7 @@ def client_here() -> str:
 def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> Object:
     """The size of every RBD image by `pool/name` and, with `objects`, what the roles compare with the inventory.
 
-    Also what `of_vms` finds in their pools. All are None if no cluster answers.
+    Also the addresses in seeds, and what `of_vms` finds in their pools. All are None if no cluster answers.
     """
     if not is_admin():
         return NOTHING
@@ -65,6 +68,7 @@ def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> O
             return {
                 "images": {name: number_in(header["size"]) for name, header in images.items()},
                 "image_hardware": {name: int(note) for name, note in notes.items() if note.isdigit()},
+                "seed_addresses": seed_addresses(images),
                 "objects": managed_objects(cluster) if objects and not cluster.external else None,
                 **of_vms(cluster, {image.partition("/")[0] for image in images}),
             }
@@ -91,6 +95,12 @@ def managed_objects(cluster: Cluster) -> dict[str, Object]:
         "ceph_location": objects(CephLocation),
         "stored": {pool["name"]: pool["stats"]["stored"] for pool in cluster.command({"prefix": "df"})["pools"]},
     }
+
+
+def seed_addresses(images: dict[str, Header]) -> dict[str, dict[str, str]]:
+    """Return the addresses in each seed that has any, also in one that is being renamed."""
+    seeds = {path.removesuffix(HELD): header for path, header in images.items()}
+    return {path: found for path in seeds if path.endswith(".seed") and (found := recorded_addresses(seeds[path]))}
 
 
 def image_headers(cluster: Cluster) -> dict[str, Header]:

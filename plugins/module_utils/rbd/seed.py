@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
@@ -17,17 +18,24 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image import iso
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, read_header
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 DIGEST = "cairn.sha256"
 # The instance-id of a VM that was renamed. With another one, cloud-init would repeat the first boot.
 INSTANCE = "cairn.instance"
+# The addresses that the VM has from pools, by interface.
+ADDRESSES = "cairn.addresses"
 DOCUMENTS = ("user_data", "meta_data", "network_config", "files")
 MODE = "0600"
 THREADS = 16
+
+
+def recorded_addresses(header: Header) -> dict[str, str]:
+    """Return the addresses that are recorded in the header of a seed."""
+    return dict(json.loads(header.get(METADATA + ADDRESSES, b"{}")))
 
 
 class Seeds(Resource):
@@ -92,7 +100,8 @@ class Seeds(Resource):
         value = header.get(METADATA + DIGEST, b"").decode()
         if METADATA + INSTANCE in header:
             self.instances[self.identity(item)] = header[METADATA + INSTANCE].decode()
-        return {"name": item["name"], "pool": item["pool"], "sha256": value}
+        addresses = None if item.get("addresses") is None else recorded_addresses(header)
+        return given(name=item["name"], pool=item["pool"], sha256=value, addresses=addresses)
 
     def read_file(self, item: Object) -> Object | None:
         """Read the seed in a file."""
@@ -116,6 +125,9 @@ class Seeds(Resource):
         where = {name: wanted[name] for name in ("name", "pool", "file", "state") if wanted.get(name)}
         if wanted["state"] == "absent":
             return where
+        if wanted.get("file") and wanted.get("addresses"):
+            raise ResourceError(f"Seed {wanted['name']}: only a seed in a pool can have addresses; remove them.")
+        where |= given(addresses=wanted.get("addresses") if wanted.get("pool") else None)
         if instance := self.instances.get(self.identity(wanted)):
             wanted = wanted | {"meta_data": (wanted["meta_data"] or {}) | {"instance-id": instance}}
         content = self.content[self.identity(wanted)] = iso.seed_files(wanted["name"], wanted)
@@ -173,6 +185,8 @@ class Seeds(Resource):
             with pools.rbd.Image(pool, name) as image:
                 with suppress(KeyError):
                     image.metadata_remove(DIGEST)
+                if "addresses" in wanted:
+                    image.metadata_set(ADDRESSES, json.dumps(wanted["addresses"]))
                 if image.size() < size:
                     image.resize(size)
                 image.write(data, 0)

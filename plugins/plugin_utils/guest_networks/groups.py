@@ -12,7 +12,7 @@ import re
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils import ip, notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest
@@ -49,8 +49,8 @@ def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks)
         if not cidrs:
             raise ResourceError(f"{what}.from: the address range of {source} is unknown; write the range instead.")
         return found | {"cidrs": cidrs}
-    if "/" in str(source) or ip.address(source):
-        return found | {"cidrs": [str(ip.network(str(source), f"{what}.from"))]}
+    if "/" in source or ip.address(source) or notations.is_range(source):
+        return found | {"cidrs": [str(one) for one in notations.networks(source, f"{what}.from")]}
     known = [*inventory.security_groups, *inventory.networks()]
     raise ResourceError(f"{what}.from: {source} is not a group or network; {nearest(str(source), known)}")
 

@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate impo
 from ansible_collections.cairn.hci.plugins.module_utils.network.guard import FLOATING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, ip
+from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, ip, notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     NODE_NAME,
     Inventory,
@@ -159,7 +159,7 @@ def check(inventory: Inventory, problems: Problems, *, upgrading: bool) -> None:
         for option in ("nfs", "nfs_read_only"):
             for network in share[option]:
                 where = f"services_shares.{name}.{option}"
-                if attempt(problems, "", ip.network, network, where) and ":" in network:
+                if attempt(problems, "", notations.networks, network, where) and ":" in network:
                     problems.add("", f"{where}: NFS only has an IPv4 address; remove {network}.")
     check_once(((f"the share {name}", one["id"]) for name, one in exports.items()), "checksum of their names", problems)
     keys = ((name, one["access_key"] or name) for name, one in clients.items() if one["type"] == "s3")

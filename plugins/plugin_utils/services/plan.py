@@ -8,11 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
-import ipaddress
 import zlib
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
+from ansible_collections.cairn.hci.plugins.plugin_utils import notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, first_pool, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (
     DATA_POOL,
@@ -136,11 +136,11 @@ def _daemon_keys(node: str, daemons: list[str], exports: list[str]) -> list[Obje
 
 
 def _access(share: Object) -> list[list[str]]:
-    """Who may use a share over NFS, and how. The first match counts, so small networks come first."""
+    """Who may use a share over NFS, and how. The first match counts, so the smallest entries come first."""
     options = {"RO": share["nfs_read_only"], "RW": share["nfs"]}
-    rules = [(ipaddress.ip_network(one), access) for access, networks in options.items() for one in networks]
-    rules.sort(key=lambda rule: rule[0].num_addresses)
-    return [[str(network) if network.prefixlen else "*", access] for network, access in rules]
+    rules = [(notations.networks(one, "nfs"), access) for access, entries in options.items() for one in entries]
+    rules.sort(key=lambda rule: sum(part.num_addresses for part in rule[0]))
+    return [[str(part) if part.prefixlen else "*", access] for parts, access in rules for part in parts]
 
 
 def _s3_user(name: str, client: Object) -> Object:

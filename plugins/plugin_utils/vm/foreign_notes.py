@@ -12,6 +12,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import SYSTEMS
 
 Values = Mapping[str, Any]
@@ -77,7 +79,7 @@ def of_devices(machine: Values, variables: Values) -> Iterator[str]:
     if len(after) < len(before):
         yield f"The inventory gives it {len(after)} of its {len(before)} interfaces; see vm_nics."
     for old, new in zip(before, after, strict=False):
-        if not old.get("mac") or old["mac"] != str(new.get("mac", "")).lower():
+        if not old.get("mac") or old["mac"] != or_none(mac_address, str(new.get("mac", ""))):
             yield "Interfaces get new MAC addresses, so DHCP reservations and rules for the old ones don't apply."
         if old.get("link") is False and new.get("link") is False:
             yield f"Its interface in {new.get('network')} stays disconnected; set link: true to connect it."

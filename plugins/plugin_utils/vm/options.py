@@ -23,11 +23,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     attempt,
     check_once,
     first_pool,
-    mac_address,
     or_none,
     pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin

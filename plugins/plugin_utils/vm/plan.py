@@ -195,7 +195,7 @@ class VmPlan:
         if vm.get("vm_monitoring"):
             clients = [str(manager.address) for manager in self.inventory.managers.values() if manager.address]
             user_data = cloud_init.merge_documents(user_data, cloud_init.exporter(clients))
-        return {
+        return given(addresses=(self.inventory.leases or {"seeds": {}})["seeds"].get(vm.name)) | {
             "name": f"{vm.name}.{SEED}",
             "pool": self.pool,
             "user_data": user_data,

@@ -15,6 +15,7 @@ manager_packages:
   - python3-httpx
   - python3-itsdangerous
   - python3-jinja2
+  - python3-netaddr
   - python3-passlib
   - python3-pydantic
   - python3-python-multipart

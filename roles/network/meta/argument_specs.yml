@@ -165,6 +165,12 @@ argument_specs:
       cidr:
         type: str
         description: The address range for VMs. The default is the node's own network on the bridge.
+      pool:
+        type: raw
+        version_added: 1.1.0
+        description:
+          - The addresses that new VMs get, such as C(192.0.2.100-192.0.2.199). A range, a network, an address, or a list of those, inside C(cidr).
+          - Each interface without an address gets a free one and keeps it. No DHCP server may assign them. It needs netaddr on the controller.
 
   network_bonds:
     short_description: One bond of network_bonds
@@ -285,7 +291,8 @@ argument_specs:
         description:
           - What can reach the VMs. Each entry is a port such as C(tcp/80), C(udp/5000-5010), C(tcp), C(icmp) or C(all).
           - >-
-            To name a source, write C({port: tcp/5432, from: web}). The source is a security group, a network, or an address range.
+            To name a source, write C({port: tcp/5432, from: web}). The source is a security group, a network, an address, or
+            a range such as C(192.0.2.0/24) or C(192.0.2.50-192.0.2.59).
           - Answers to the VMs are always allowed, and so is everything that the VMs send.
       antispoofing:
         type: bool

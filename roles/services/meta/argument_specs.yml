@@ -77,12 +77,12 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: The addresses and networks that may read and write it over NFS.
+        description: The addresses, networks and ranges such as C(192.0.2.50-192.0.2.59) that may read and write it over NFS.
       nfs_read_only:
         type: list
         elements: str
         default: []
-        description: Those that may only read it. If both lists have an address, the smaller network counts.
+        description: Those that may only read it. If both lists have an address, the entry with fewer addresses counts.
       root_squash:
         type: bool
         default: true

@@ -46,6 +46,10 @@ _verify_nics: "{{ lookup('cairn.hci.checked', 'vm_nics', default=[{}]) }}"
 _verify_ran: "{{ hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].runs | default(false) }}"
 # Neither cloud-init nor the inventory says how to reach it, as with an empty disk or an imported VM.
 _verify_foreign: "{{ not lookup('cairn.hci.checked', 'vm_image') and 'ansible_host' not in hostvars[inventory_hostname] }}"
+# Without the plugin isolated_vms, only the plan has its address.
+_verify_pooled: >-
+  {{ 'ansible_host' not in hostvars[inventory_hostname] and 'ansible_ssh_host' not in hostvars[inventory_hostname]
+     and hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].address | default(none) is not none }}
 _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}

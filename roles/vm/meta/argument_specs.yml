@@ -167,8 +167,9 @@ argument_specs:
           address:
             type: str
             description:
-              - The address in the VM, such as C(192.0.2.21/24), C(192.0.2.21) (with the prefix length of the network), or V(dhcp).
-              - The default is V(dhcp), but for the first interface the host's C(ansible_host), if that is an address.
+              - The address in the VM, such as C(192.0.2.21/24), C(192.0.2.21) (with the prefix length of the network), V(pool) or V(dhcp).
+              - The default for the first interface is the host's C(ansible_host), if that is an address. Otherwise, a new interface gets an
+                address from the C(pool) of its bridge and keeps it, and one without a pool uses DHCP.
               - In a network from C(network_isolated), DHCP always assigns this address, or else a free one that the VM keeps.
           floating:
             type: str
@@ -187,7 +188,9 @@ argument_specs:
             description: The addresses of the name servers. The default is those of the network.
           mac:
             type: str
-            description: The MAC address. The default is derived from the names of the VM and the interface, is unique, and never changes.
+            description:
+              - The MAC address, such as C(52:54:00:12:34:56), C(5254.0012.3456), C(525400-123456) or C(525400123456).
+              - The default is derived from the names of the VM and the interface, is unique, and never changes.
           mtu:
             type: int
             description: The MTU in bytes. The default is that of the network.

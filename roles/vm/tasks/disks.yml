@@ -1,4 +1,13 @@
 ---
+# A VM that has an address would get another one, or none.
+- name: Fail if the addresses from pools are unknown
+  ansible.builtin.fail:
+    msg: >-
+      No VM was changed: Ceph did not answer when this run began, so the addresses of {{ cairn_plan.leases.waiting | join(', ') }} are unknown.
+      Run this again.
+  run_once: true
+  when: cairn_plan.leases.waiting | default([]) | length > 0
+
 - name: Copy the images from the controller to a monitor
   ansible.builtin.include_tasks: upload.yml
   when: cairn_plan.uploads | length > 0

@@ -2,6 +2,10 @@
 - name: Prepare the disks and seeds
   ansible.builtin.import_tasks: disks.yml
 
+- name: Tell the nodes which addresses the VMs have from pools
+  ansible.builtin.include_tasks: addresses.yml
+  when: cairn_plan.leases | default(none) is not none or '/etc/cairn/addresses.json' in cairn_node.files | default({}, true)
+
 - name: Configure the isolated networks
   ansible.builtin.include_tasks: networks.yml
   when: cairn_plan.ovn is not none

@@ -70,7 +70,8 @@ def console(request, manager):
 
 @pytest.mark.number(31)
 def test_a_vm_lives_its_life_in_the_console(lab, console):
-    journey(console, Wanted("web3", memory=384, more=512, unit="MiB", disk=4), lambda node: lab("kill", node))
+    wanted = Wanted("web3", memory=384, more=512, unit="MiB", disk=4, address="10.132.0.103")
+    journey(console, wanted, lambda node: lab("kill", node))
 
 
 @pytest.mark.number(32)

@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import written_disks
@@ -91,6 +92,11 @@ class Declared:
                     more = {"nodes": [], "isolated": kind == "network_isolated"}
                     found.setdefault(name, {**(options or {}), **more})["nodes"].append(node)
         return found
+
+    def pool_of(self, nic: Mapping[str, Any]) -> list[str]:
+        """Return the ranges from which an interface can get its address; none if its network has no pool."""
+        bridges = (node.get("network_bridges") or {} for node in self.nodes.values() if not nic.get("vlan"))
+        return next(filter(None, (listed((one.get(nic.get("network")) or {}).get("pool")) for one in bridges)), [])
 
     @cached_property
     def images(self) -> dict[str, dict[str, Any]]:

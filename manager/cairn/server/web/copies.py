@@ -15,7 +15,6 @@ from cairn.server.inventory import Declared
 from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.secrets import HIDDEN
 from cairn.server.web.fields import label
-from cairn.server.web.suggestions import next_address
 from cairn.words import Clock, names
 
 # These say where the original's disks came from, and what was done with it. Its address follows from its network.
@@ -67,10 +66,6 @@ def copy_of(source: str, declared: Declared, saved: Callable[[str], Saved], cloc
             left_out.append(label(each.name))
         else:
             settings[each.name] = declared.lean(each.name, _value(each))
-    address = declared.vms[vm].get("ansible_host")
-    nics = declared.vms[vm].get("vm_nics") or [{}]
-    if whole and address and (new := next_address(declared, nics[0].get("network", ""))):
-        settings["ansible_host"] = new
     return Copy(source, vm, f"{text}.", group, settings, left_out)
 
 
@@ -78,7 +73,7 @@ def _value(setting: Setting) -> Any:
     """Return the value for another VM."""
     if setting.name != "vm_nics" or not isinstance(setting.value, list):
         return setting.value
-    return [{key: value for key, value in nic.items() if key not in UNIQUE} for nic in setting.value]
+    return [{key: value for key, value in nic.items() if key not in UNIQUE or value == "dhcp"} for nic in setting.value]
 
 
 def _moment(point: str, there: Collection[Snapshot | Backup], vm: str, clock: Clock) -> str:

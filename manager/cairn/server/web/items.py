@@ -76,7 +76,7 @@ def with_nic(declared: Declared, vm: str, place: int, nic: Item | None) -> dict[
         if implied and first.get("address") == implied and not explicit:
             del first["address"]
         elif not first.get("address") and (implied or (place == 0 and old.get("address"))):
-            first["address"] = "dhcp"
+            first["address"] = "pool" if declared.pool_of(first) and values["vm_image"] else "dhcp"
         after[0] = first
     return ({"ansible_host": host} if host != old_host else {}) | ({"vm_nics": after} if after != written else {})
 
@@ -86,7 +86,7 @@ def _check_nic(nic: Item) -> None:
     if not nic.get("network"):
         raise Refused(Problem(text="Choose a network.", field="network"))
     try:
-        if nic.get("address", "dhcp") != "dhcp":
+        if nic.get("address", "dhcp") not in ("dhcp", "pool"):
             ip.interface(nic["address"], "Address")
     except ResourceError as error:
         raise Refused(Problem(text=str(error), field="address")) from None
@@ -105,7 +105,7 @@ def _host(declared: Declared, host: str | None, old: Item, new: Item, *, first: 
 
 
 def _bare(address: str | None) -> ip.Address | None:
-    """Return an address without its prefix; None for DHCP."""
+    """Return an address without its prefix; None for DHCP or a pool."""
     return ip.address((address or "").partition("/")[0])
 
 

@@ -296,6 +296,14 @@ def test_addresses_in_isolated_networks_come_from_the_nodes(healthy: Recording) 
     assert [nic.address for nic in found["web2"].nics] == ["10.1.0.3"]
 
 
+def test_an_address_from_a_pool(healthy: Recording) -> None:
+    healthy.know(vms={"web1": VM | {"vm_nics": [{"network": "lan"}], "ansible_host": None}})
+    healthy.watch.hear("node2", {"at": 9, "pooled": {"web1": {"lan": "192.0.2.137"}, "web2": {"lan": "192.0.2.104"}}})
+    found = {vm.name: vm for vm in healthy.state.vms}
+    assert (found["web1"].address, found["web1"].nics[0].address) == ("192.0.2.137", "192.0.2.137")
+    assert (found["web2"].address, found["web2"].declared) == ("192.0.2.104", False)
+
+
 def test_networks_with_the_nodes_of_their_routers(healthy: Recording) -> None:
     own = {
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}},

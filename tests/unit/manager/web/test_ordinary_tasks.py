@@ -139,8 +139,7 @@ def test_what_the_operating_system_chooses_can_be_overridden(desk: Desk) -> None
 def test_a_new_vm_keeps_what_its_form_does_not_show(desk: Desk) -> None:
     assert "Its group adds 1 more disk." in desk.text("/new")
     assert "Its group adds 1 more interface." in desk.text("/new")
-    # The manager has the address after the highest one.
-    assert desk.change("/new", {"name": "web7"}).edits[0].settings == {"ansible_host": "192.0.2.104", "vm_vnc": True}
+    assert desk.change("/new", {"name": "web7"}).edits[0].settings == {"vm_vnc": True}
     change = desk.change("/new", {"name": "web7", "disk": "8", "network": "dmz", "vm_apart": ""})
     desk.plan(change)
     assert change.edits[0].settings == {

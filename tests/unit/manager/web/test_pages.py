@@ -30,7 +30,7 @@ PAGES = {
     "/storage": "osd.8",
     "/networks": "192.0.2.0/24",
     "/history": "node2: drained for maintenance",
-    "/new": "the next free address",
+    "/new": "Gets an address by DHCP.",
     "/do": "Drain a node for maintenance",
     "/do/drain?node=node1": "Leave VMs that belong to one node",
     "/do/upgrade": 'href="/handbook/maintenance/upgrade"',

@@ -85,7 +85,6 @@ def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
     copy = copy_of("web1@before-upgrade", declared, there, CLOCK, whole=True)
     assert copy.group == "shop"
     assert copy.settings == {
-        "ansible_host": "192.0.2.103",
         "vm_memory": "4GiB",
         "vm_priority": 5,
         "vm_disks": [{"size": "20GiB"}, {"size": "40GiB", "iops": 500}],

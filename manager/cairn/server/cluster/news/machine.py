@@ -42,6 +42,7 @@ class Machine:
     current: bool = False  # whether the domains are those of now
     addresses: Mapping[str, list[str]] = field(default_factory=dict)  # of all VMs in isolated networks
     causes: Sequence[dict[str, Any]] = ()  # the links and disks that it finds at fault
+    pooled: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # from pools, by VM and interface
 
     def __post_init__(self) -> None:
         """Begin to count."""
@@ -50,7 +51,7 @@ class Machine:
 
     def hear(self, news: Mapping[str, Any] | None) -> bool:
         """Take what the node says, None if the connection has ended. Return whether something has happened."""
-        before = self.answers, self.libvirt, self.current, self.addresses, self.causes, events(self.domains)
+        before = self._noticeable()
         self.answers = news is not None
         if news is None:
             self.current, self.causes = False, ()
@@ -61,7 +62,12 @@ class Machine:
             if "domains" in news:
                 self._take_domains(news)
             self.addresses = news.get("addresses", self.addresses)
-        return before != (self.answers, self.libvirt, self.current, self.addresses, self.causes, events(self.domains))
+            self.pooled = news.get("pooled", self.pooled)
+        return before != self._noticeable()
+
+    def _noticeable(self) -> tuple[object, ...]:
+        """Return all whose change means that something has happened."""
+        return self.answers, self.libvirt, self.current, self.addresses, self.pooled, self.causes, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
         """Take the domains, or that libvirt doesn't answer; then, the last ones stay."""

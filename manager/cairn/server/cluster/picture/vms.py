@@ -40,7 +40,9 @@ class Vms:
         self.isolated: Mapping[str, Any] = next(iter(known.nodes.values()), {}).get("network_isolated") or {}
         self.domains: dict[str, list[tuple[str, Domain]]] = {}
         # Nodes that don't answer come last: what they have said is old.
-        for machine in sorted(known.machines.values(), key=lambda one: not one.current):
+        machines = sorted(known.machines.values(), key=lambda one: not one.current)
+        self.pooled: Mapping[str, Mapping[str, str]] = next((one.pooled for one in machines if one.pooled), {})
+        for machine in machines:
             for name, domain in machine.domains.items():
                 self.domains.setdefault(name, []).append((machine.name, domain))
 
@@ -60,7 +62,8 @@ class Vms:
         later = list(waits(live, definition)) if live and definition and resource else vm.waits
         nics, reached = self.nics(name, vm.nics), way(settings or {}, self.isolated)
         inner = next((nic.address for nic in nics if nic.network in self.isolated), "")
-        address = reached_at(settings or {}, nics, self.isolated) or reached.get("ansible_host") or inner
+        leased = next(iter(self.pooled.get(name, {}).values()), "")
+        address = reached_at(settings or {}, nics, self.isolated) or reached.get("ansible_host") or inner or leased
         return vm.model_copy(
             update={
                 "state": self.state(name, node, domain, resource),
@@ -120,13 +123,13 @@ class Vms:
         return VmState.STOPPED if all(one.current for one in self.known.machines.values()) else VmState.UNKNOWN
 
     def nics(self, name: str, nics: list[Nic]) -> list[Nic]:
-        """Add what the inventory declares about the interfaces, and the addresses that OVN has chosen."""
+        """Add what the inventory declares about the interfaces, and the addresses from OVN and from pools."""
         settings = self.known.vms.get(name) or {}
         wanted: list[Any] = list(settings.get("vm_nics") or ())
         # libvirt knows the bridge, which all isolated networks share.
+        names = nic_names(wanted)
         keys = [
-            own if nic["network"] in self.isolated else nic["network"]
-            for nic, own in zip(wanted, nic_names(wanted), strict=True)
+            own if nic["network"] in self.isolated else nic["network"] for nic, own in zip(wanted, names, strict=True)
         ]
         chosen = next((one.addresses[name] for one in self.known.machines.values() if name in one.addresses), [])
         found = []
@@ -139,6 +142,8 @@ class Vms:
             network, address = declared["network"], declared.get("address") or ""
             if network in self.isolated:
                 address = ", ".join(one for one in chosen if is_inside(one, self.isolated[network])) or address
+            elif address in ("", "pool") and (leased := self.pooled.get(name, {}).get(names[place])):
+                address = leased
             elif not address and place == 0:
                 address = settings.get("ansible_host", "")
             known = {"network": network, "address": address, "groups": declared.get("groups") or []}

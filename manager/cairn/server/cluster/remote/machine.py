@@ -20,16 +20,21 @@ SOCKETS = Path("/proc/net/unix")
 HOSTS = Path("/etc/hosts")
 # The links and disks that are at fault, see roles/ha/files/causes.py.
 CAUSES = Path("/run/cairn/causes.json")
+# Has the addresses from pools, see roles/vm/tasks/addresses.yml.
+POOLED = Path("/etc/cairn/addresses.json")
 
 
 def machine(watcher: Watcher, bell: threading.Event) -> None:
     """Report how busy the node is, which also shows that it's alive."""
-    told = None
+    told, known = None, None
     while True:
         watcher.say(machine=figures())
         if told != (changed := HOSTS.stat().st_mtime):
             watcher.say(addresses=addresses(HOSTS.read_text(encoding="utf-8")))
             told = changed
+        if known != (now := pooled()):
+            watcher.say(pooled=now)
+            known = now
         pause(bell, watcher.every)
 
 
@@ -40,6 +45,14 @@ def addresses(text: str) -> dict[str, list[str]]:
         for address, name in re.findall(r"^(\S+) (\S+)$", block, re.MULTILINE):
             found.setdefault(name, []).append(address)
     return found
+
+
+def pooled() -> dict[str, dict[str, str]]:
+    """Return the addresses that each VM has from pools, by interface."""
+    try:
+        return dict(json.loads(POOLED.read_bytes()))
+    except (OSError, TypeError, ValueError):
+        return {}
 
 
 def figures() -> dict[str, Any]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
 from fastapi import APIRouter
 from fastapi.responses import Response
@@ -20,7 +22,7 @@ from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
-from cairn.server.web.suggestions import group_of, next_address
+from cairn.server.web.suggestions import group_of
 from cairn.server.web.view import Look, View
 
 # CPUs and GiB of memory.
@@ -94,7 +96,10 @@ def ask(view: Look, again: str = "", source: str = "") -> Response:
         "further": {name: len((values.get(name) or [])[1:]) for name in ("vm_disks", "vm_nics")},
         "networks": networks if view.whole else [],
         "network": network,
-        "note": _address(base, values | {"vm_nics": [nic | {"network": network}] if network else []})[1],
+        "address": (nic.get("address") or before.settings["ansible_host"])
+        if before.settings.get("ansible_host")
+        else "",
+        "note": _address_note(base, values | {"vm_nics": [nic | {"network": network}] if network else []}),
         "free": max((pool.available for pool in view.state.storage.pools), default=0),
         "more": [fields[name] for name in (MORE if view.whole else ("vm_user", "vm_firmware"))],
         "values": ({"vm_vnc": True} if view.whole else {}) | values,
@@ -114,8 +119,8 @@ def create(view: Look, given: Answers) -> Response:
     def make() -> list[Edit]:
         wanted = _wanted(_fields(view, base), base, given, copy)
         if view.whole:
-            address, notes["note-network"] = _address(base, {**base.values, **wanted})
-            wanted["ansible_host"] = address or None
+            wanted |= _address(base, {**base.values, **wanted}, given.get("address", "").strip())
+            notes["note-network"] = _address_note(base, {**base.values, **wanted})
         name = given.get("name", "").strip()
         if not name:
             raise Refused(Problem(text="The VM needs a name.", field="name"))
@@ -123,7 +128,7 @@ def create(view: Look, given: Answers) -> Response:
         _check_secrets(settings, base)
         return [Edit(host=name, new=True, group=group, settings=settings)]
 
-    return propose(view, make, ["name", "disk"], word="Create", notes=notes)
+    return propose(view, make, ["name", "disk", "address"], word="Create", notes=notes)
 
 
 def _wanted(fields: dict[str, Field], base: Inherited, given: dict[str, str], copy: Copy | None) -> dict[str, Any]:
@@ -163,17 +168,35 @@ def _nics(values: dict[str, Any], network: str) -> list[dict[str, Any]]:
     return [first, *others] if network else []
 
 
-def _address(base: Inherited, values: dict[str, Any]) -> tuple[str, str]:
-    """Return the ansible_host of a new VM, and a sentence about its address."""
+def _address(base: Inherited, values: dict[str, Any], text: str) -> dict[str, Any]:
+    """Return the settings with which a new VM has the address that somebody has typed, if any."""
+    if not text:
+        return {"ansible_host": None}
+    nics = base.declared.lean("vm_nics", values.get("vm_nics") or [])
+    if not nics:
+        raise Refused(Problem(text="A VM without a network can't have an address.", field="address"))
+    try:
+        found: dict[str, Any] = {"ansible_host": str(ip.interface(text, "Address").ip)}
+    except ResourceError as error:
+        raise Refused(Problem(text=str(error), field="address")) from None
+    if "/" in text or nics[0].get("address"):
+        found["vm_nics"] = [nics[0] | {"address": text}, *nics[1:]]
+    return found
+
+
+def _address_note(base: Inherited, values: dict[str, Any]) -> str:
+    """Return a sentence about the address of a new VM."""
     nic = (values.get("vm_nics") or [{}])[0]
     if not nic:
-        return "", "Has no network."
+        return "Has no network."
     if not values.get("vm_image"):
-        return "", "Its own system sets the address."
-    if nic.get("address") not in (None, "dhcp"):
-        return "", f"Gets {nic['address']}."
-    address = "" if nic.get("address") or nic.get("vlan") else next_address(base.declared, nic["network"])
-    return address, f"Gets {address}, the next free address." if address else "Gets an address by DHCP."
+        return "Its own system sets the address."
+    address, pool = nic.get("address") or values.get("ansible_host"), base.declared.pool_of(nic)
+    if address not in (None, "dhcp", "pool"):
+        return f"Gets {address}."
+    if pool and address != "dhcp":
+        return f"Gets a free address from {', '.join(pool)}, and keeps it."
+    return "Gets an address by DHCP."
 
 
 def _check_secrets(settings: dict[str, Any], base: Inherited) -> None:

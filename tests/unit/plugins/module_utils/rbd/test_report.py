@@ -8,7 +8,8 @@ from typing import Any, ClassVar
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import new_secret
 from ansible_collections.cairn.hci.plugins.module_utils.network.links import PRIVATE
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION, managed_objects
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION, managed_objects, seed_addresses
 
 SECRET = new_secret()
 
@@ -43,3 +44,9 @@ def test_the_report_of_a_cluster_has_no_secrets() -> None:
 def test_the_report_of_the_network_has_no_passwords() -> None:
     text = "iface wlan0 inet dhcp\n    wpa-ssid office\n    wpa-psk hunter2\n    dns-nameservers 192.0.2.1\n"
     assert PRIVATE.sub("", text) == "iface wlan0 inet dhcp\n    wpa-ssid office\n\n    dns-nameservers 192.0.2.1\n"
+
+
+def test_addresses_are_found_in_seeds_also_during_a_rename() -> None:
+    record = {"metadata_cairn.addresses": b'{"lan": "192.0.2.137"}'}
+    images = {"vms/a.seed": record, f"vms/b.seed{HELD}": record, "vms/c.seed": {}, "vms/a.disk0": record}
+    assert seed_addresses(images) == {path: {"lan": "192.0.2.137"} for path in ("vms/a.seed", "vms/b.seed")}
