@@ -4,6 +4,7 @@ major_changes:
     and Ansible reaches it there.
 minor_changes:
   - network, services - Security groups and NFS exports take ranges, such as ``192.0.2.50-192.0.2.59``.
+  - network - ``send`` in a security group limits what its VMs can send, on bridges and in isolated networks.
   - vm - ``mac`` can be written as switches print it, such as ``5254.0012.3456``.
   - Pools, ranges and these MAC addresses need netaddr on the controller, which ``requirements.txt`` installs.
     Other inventories work without it.

@@ -29,7 +29,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 # Another node takes over the routers of a dead one after 0.6 s.
 HEARTBEAT = {"bfd-min-rx": "200", "bfd-min-tx": "100", "bfd-mult": "3"}
-DROP, ALLOW = 1000, 1002  # priorities
+# Priorities. A group that limits what a VM sends overrules its other groups.
+DROP, ALLOW, DROP_SENT, ALLOW_SENT = 1000, 1002, 1004, 1006
+DHCP = "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))"
 LEASE = "3600"
 # A VM that misses two checks in a row, one every two seconds, gets no more connections.
 CHECK = {"interval": "2", "timeout": "1", "failure_count": "2", "success_count": "1"}
@@ -69,19 +71,19 @@ def lease_options(cidr: Network, network: Object, mac: str, domain: str) -> dict
     return found | ({"router": gateway} if network["router"] else {})
 
 
-def match_rule(rule: Object) -> str:
-    """A rule of a security group in OVN's syntax."""
+def match_rule(rule: Object, end: str = "src") -> str:
+    """A rule of a security group in OVN's syntax. Its other `end` is `src` or `dst`."""
     protocol, ports = rule["protocol"], rule["ports"]
     found = ["icmp" if protocol == "icmp" else protocol or "ip"]
     if ports:
         found.append(
             f"{ports[0]} <= {protocol}.dst <= {ports[1]}" if ports[0] < ports[1] else f"{protocol}.dst == {ports[0]}"
         )
-    sources = [f"ip{version}.src == ${group_name(rule['group'])}_ip{version}" for version in (4, 6) if rule["group"]]
+    peers = [f"ip{version}.{end} == ${group_name(rule['group'])}_ip{version}" for version in (4, 6) if rule["group"]]
     for version in (4, 6):
         cidrs = [cidr for cidr in rule["cidrs"] if version_of(cidr) == version]
-        sources += [f"ip{version}.src == {one_of(cidrs)}"] if cidrs else []
-    return " && ".join([*found, *([f"({' || '.join(sources)})"] if sources else [])])
+        peers += [f"ip{version}.{end} == {one_of(cidrs)}"] if cidrs else []
+    return " && ".join([*found, *([f"({' || '.join(peers)})"] if peers else [])])
 
 
 class Rows:
@@ -242,6 +244,10 @@ class Rows:
         to, sent = f"outport == @{group}", f"inport == @{group} && ip"
         rows = [("to-lport", DROP, f"{to} && ip", "drop"), ("from-lport", ALLOW, sent, "allow-related")]
         rows += [("to-lport", ALLOW, f"{to} && {match_rule(rule)}", "allow-related") for rule in rules]
+        if (sends := self.plan.get("sends", {}).get(name)) is not None:
+            rows.append(("from-lport", DROP_SENT, sent, "drop"))
+            allowed = [DHCP, *(match_rule(rule, "dst") for rule in sends)]
+            rows += [("from-lport", ALLOW_SENT, f"{sent} && {match}", "allow-related") for match in allowed]
         marks = []
         for direction, priority, match, action in rows:
             marks.append(f"{action} {match}")

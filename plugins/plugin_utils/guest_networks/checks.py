@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import ENDS, parse_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import (
     plan_balancer,
     plan_ports,
@@ -49,7 +49,8 @@ def check(inventory: Inventory, problems: Problems) -> None:
     """Check everything, except VMs that have problems."""
     networks, bad = VmNetworks(inventory), problems.hosts()
     problems.extend("", (*_check_names(inventory), *_check_release(inventory), *_check_users(inventory)))
-    attempt(problems, "", parse_groups, inventory, networks)
+    for option in ENDS:
+        attempt(problems, "", parse_groups, inventory, networks, option)
     outside = {name: _check_router(name, inventory, networks, problems) for name in inventory.routers}
     ranges = {name: _check_network(name, inventory, networks, problems) for name in inventory.isolated}
     problems.extend("", _check_overlaps(inventory, ranges, outside))

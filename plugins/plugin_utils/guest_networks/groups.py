@@ -17,6 +17,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Invento
 from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest
 
+# What the rules of each option call their other end.
+ENDS = {"allow": "from", "send": "to"}
 _PORT = re.compile(r"(tcp|udp|sctp)(?:/(\d+)(?:-(\d+))?)?|icmp|all")
 
 
@@ -31,41 +33,43 @@ def parse_port(text: str, what: str) -> Object:
     return {"protocol": None if text == "all" else match[1] or text, "ports": [first, last] if first else None}
 
 
-def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks) -> Object:
-    """An entry of `allow`: its port, and its source: `group` or `cidrs`; neither means everybody."""
+def parse_rule(rule: Any, what: str, inventory: Inventory, networks: VmNetworks, end: str = "from") -> Object:
+    """A rule: its port, and its other `end`, as `group` or `cidrs`; neither means everybody."""
     written = {"port": rule} if isinstance(rule, str) else rule
-    if not isinstance(written, dict) or not written or written.keys() - {"port", "from"}:
-        raise ResourceError(f"{what}: {rule!r} is not a rule; write tcp/80, or {{port: tcp/80, from: web}}.")
+    if not isinstance(written, dict) or not written or written.keys() - {"port", end}:
+        raise ResourceError(f"{what}: {rule!r} is not a rule; write tcp/80, or {{port: tcp/80, {end}: web}}.")
     found = parse_port(str(written.get("port", "all")), f"{what}.port") | {"group": None, "cidrs": []}
-    source = written.get("from")
-    if source is None:
+    peer, where = written.get(end), f"{what}.{end}"
+    if peer is None:
         return found
-    if not isinstance(source, str):
-        raise ResourceError(f"{what}.from: {source!r} is not one source; write a rule for each.")
-    if source in inventory.security_groups:
-        return found | {"group": source}
-    if source in inventory.networks():
-        cidrs = [str(one) for one in networks[source].cidrs]
+    if not isinstance(peer, str):
+        kind = "source" if end == "from" else "destination"
+        raise ResourceError(f"{where}: {peer!r} is not one {kind}; write a rule for each.")
+    if peer in inventory.security_groups:
+        return found | {"group": peer}
+    if peer in inventory.networks():
+        cidrs = [str(one) for one in networks[peer].cidrs]
         if not cidrs:
-            raise ResourceError(f"{what}.from: the address range of {source} is unknown; write the range instead.")
+            raise ResourceError(f"{where}: the address range of {peer} is unknown; write the range instead.")
         return found | {"cidrs": cidrs}
-    if "/" in source or ip.address(source) or notations.is_range(source):
-        return found | {"cidrs": [str(one) for one in notations.networks(source, f"{what}.from")]}
+    if "/" in peer or ip.address(peer) or notations.is_range(peer):
+        return found | {"cidrs": [str(one) for one in notations.networks(peer, where)]}
     known = [*inventory.security_groups, *inventory.networks()]
-    raise ResourceError(f"{what}.from: {source} is not a group or network; {nearest(str(source), known)}")
+    raise ResourceError(f"{where}: {peer} is not a group or network; {nearest(peer, known)}")
 
 
-def parse_groups(inventory: Inventory, networks: VmNetworks) -> dict[str, list[Object]]:
-    """The rules of each security group. Raise ResourceError with a line for each mistake."""
+def parse_groups(inventory: Inventory, networks: VmNetworks, option: str = "allow") -> dict[str, list[Object]]:
+    """The rules in `allow` or `send` of each group that has it. Raise ResourceError with a line for each mistake."""
     found: dict[str, list[Object]] = {}
     errors = []
     for name, group in inventory.security_groups.items():
+        if group.get(option) is None:
+            continue
         found[name] = []
-        for number, rule in enumerate(group["allow"]):
+        for number, rule in enumerate(group[option]):
+            where = f"network_security_groups.{name}.{option}[{number}]"
             try:
-                found[name].append(
-                    parse_rule(rule, f"network_security_groups.{name}.allow[{number}]", inventory, networks)
-                )
+                found[name].append(parse_rule(rule, where, inventory, networks, ENDS[option]))
             except ResourceError as error:
                 errors.append(str(error))
     if errors:

@@ -15,6 +15,7 @@ The plan has these keys:
 - `hosts`: the addresses of the nodes on the uplinks. Only they reach VMs without a floating address.
 - `groups`, by name: rules with `protocol` (None for all), `ports` (None, or the first and the last one), and their
   source: `group`, or `cidrs`, or neither.
+- `sends`: the same for the groups that limit what their VMs send, with destinations instead of sources.
 - `balancers`, by name: `address`, `router`, `protocol`, `port`, and `macs` of the VMs' interfaces.
 - `ports`: each VM's interfaces with `vm`, `mac`, `network`, `address` (None leaves the choice to OVN), `floating` and
   `groups`.
@@ -59,14 +60,15 @@ def plan(inventory: Inventory) -> Object | None:
     if not inventory.isolated:
         return None
     networks = VmNetworks(inventory)
-    ports = plan_ports(inventory, networks)
+    ports, protected = plan_ports(inventory, networks), protected_interfaces(inventory, networks)
     return {
         "central": monitors(inventory),
         "mtu": min(networks[name].most or 0 for name in inventory.isolated),
         "domain": dns_domain(inventory),
         "networks": {name: _network(name, inventory, networks) for name in inventory.isolated},
         "routers": {name: _router(name, inventory, networks) for name in inventory.routers},
-        "groups": with_members_outside(parse_groups(inventory, networks), protected_interfaces(inventory, networks)),
+        "groups": with_members_outside(parse_groups(inventory, networks), protected),
+        "sends": with_members_outside(parse_groups(inventory, networks, "send"), protected),
         "balancers": {name: plan_balancer(name, inventory, ports) for name in inventory.balancers},
         "ports": ports,
         "hosts": _host_addresses(inventory),

@@ -80,33 +80,55 @@ def matches(field: str, addresses: Iterable[ip.Address | ip.Network]) -> list[st
     return [f"{family} {field} {nft_set(those)}" for family, those in chosen.items() if those]
 
 
-def sources(rule: Object, nics: list[Object]) -> list[str]:
-    """The nftables matches for the source of a rule, of which one must apply."""
+def peers_of(rule: Object, nics: list[Object], field: str) -> list[str]:
+    """The nftables matches for the other end of a rule, in `saddr` or `daddr`, of which one must apply."""
     if rule["group"] is None:
-        return matches("saddr", [ip.network(one, "from") for one in rule["cidrs"]]) or [""]
+        return matches(field, [ip.network(one, "from") for one in rule["cidrs"]]) or [""]
     members = [nic for nic in nics if rule["group"] in nic["groups"]]
     # Those on the same bridge are known even if DHCP gives them their addresses.
     near = [nic["mac"] for nic in members if not nic["isolated"]]
     return [
-        *([f"ether saddr {nft_set(near)}"] if near else []),
-        *matches("saddr", {address for nic in members for address in nic["addresses"]}),
+        *([f"ether {field} {nft_set(near)}"] if near else []),
+        *matches(field, {address for nic in members for address in nic["addresses"]}),
     ]
 
 
-def port_match(rule: Object) -> str:
+def port_match(rule: Object, field: str = "dport") -> str:
     """The nftables match for the protocol and ports of a rule."""
     if rule["ports"]:
         first, last = rule["ports"]
-        return f"{rule['protocol']} dport {first}" + (f"-{last}" if last > first else "")
+        return f"{rule['protocol']} {field} {first}" + (f"-{last}" if last > first else "")
     protocols = {None: "", "icmp": "meta l4proto { icmp, ipv6-icmp }"}
     return protocols.get(rule["protocol"], f"meta l4proto {rule['protocol']}")
 
 
-def accept_rules(group: list[Object], nics: list[Object]) -> Iterator[str]:
-    """The nftables rules for what can reach the members of a group."""
+def accept_rules(group: list[Object], nics: list[Object], field: str = "saddr") -> Iterator[str]:
+    """The nftables rules for what can reach the members of a group; with `daddr`, for what they can send."""
     for rule in group:
-        for source in sources(rule, nics):
-            yield " ".join(filter(None, (source, port_match(rule), "accept")))
+        for peer in peers_of(rule, nics, field):
+            yield " ".join(filter(None, (peer, port_match(rule), "accept")))
+
+
+def sending_rules(allow: list[Object], send: list[Object], nics: list[Object]) -> list[str]:
+    """The nftables rules for what a group lets its members send if they are limited. Answers are known by ports."""
+    answers = [(peer, port_match(rule, "sport")) for rule in allow for peer in peers_of(rule, nics, "daddr")]
+    peers = dict.fromkeys(peer for rule in (*allow, *send) for peer in peers_of(rule, nics, "daddr"))
+    return [
+        *accept_rules(send, nics, "daddr"),
+        *(" ".join(filter(None, (*match, "jump answers"))) for match in answers),
+        *(f"{peer} jump fragments".lstrip() for peer in peers),
+    ]
+
+
+def limits_of(nics: list[Object], groups: dict[str, list[Object]], sends: dict[str, list[Object]]) -> Object | None:
+    """The interfaces on bridges that can't send everything, and the rules of all their groups. None without any."""
+    limited = [nic for nic in nics if not nic["isolated"] and sends.keys() & nic["groups"]]
+    chains = {
+        name: {"members": macs, "rules": sending_rules(group, sends.get(name, []), nics)}
+        for name, group in groups.items()
+        if (macs := [nic["mac"] for nic in limited if name in nic["groups"]])
+    }
+    return {"members": [nic["mac"] for nic in limited], "groups": chains} if limited else None
 
 
 def plan(inventory: Inventory) -> Object | None:
@@ -115,7 +137,9 @@ def plan(inventory: Inventory) -> Object | None:
     if not inventory.security_groups:
         return protection_of([], {}, overlays)
     networks = VmNetworks(inventory)
-    return protection_of(protected_interfaces(inventory, networks), parse_groups(inventory, networks), overlays)
+    nics, groups = protected_interfaces(inventory, networks), parse_groups(inventory, networks)
+    found = protection_of(nics, groups, overlays)
+    return found and found | {"limited": limits_of(nics, groups, parse_groups(inventory, networks, "send"))}
 
 
 def protected_overlays(inventory: Inventory) -> Object | None:

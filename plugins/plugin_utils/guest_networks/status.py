@@ -29,7 +29,17 @@ def rule_text(rule: Any) -> str:
     """A rule of a security group in words."""
     if not isinstance(rule, Mapping):
         return str(rule)
-    return " from ".join(str(rule[key]) for key in ("port", "from") if rule.get(key))
+    end = "to" if "to" in rule else "from"
+    return f" {end} ".join(str(rule[key]) for key in ("port", end) if rule.get(key))
+
+
+def group_texts(group: Mapping[str, Any]) -> list[str]:
+    """What a security group allows, and what it lets its VMs send if that is limited."""
+    found = list(map(rule_text, group.get("allow") or []))
+    if group.get("send") is None:
+        return found
+    sent = " and ".join(map(rule_text, group["send"])) or "answers"
+    return [*(found or ["nothing"]), f"sends only {sent}"]
 
 
 def network_rows(node: Mapping[str, Any], gateways: Mapping[str, str | None] | None) -> Iterator[Object]:
@@ -79,7 +89,7 @@ def guest_networks(
     return {
         "networks": list(network_rows(node, live["routers"])),
         "interfaces": list(interface_rows(vms, isolated, live["interfaces"])),
-        "groups": [{"name": name, "allows": list(map(rule_text, one["allow"]))} for name, one in groups.items()],
+        "groups": [{"name": name, "allows": group_texts(one or {})} for name, one in groups.items()],
         "balancers": [
             {"name": name, "address": f"{one['address']} {one['port']}", "vms": list(one["vms"])}
             for name, one in balancers.items()

@@ -158,6 +158,22 @@ class Trace:
             )
         return [options["uplink"], f"router {end.router}", str(end.network)], outside or end.address
 
+    def check_sent(self, source: End, target: End, way: Way, wanted: Object) -> None:
+        """Raise Stopped if the sender's security groups don't let the packet out."""
+        sends, to = parse_groups(self.inventory, self.networks, "send"), ip.address(way.to)
+        limiting = [name for name in source.groups if name in sends]
+        for rule in (rule for name in limiting for rule in sends[name] if covers(rule, wanted)):
+            if rule["group"]:
+                if rule["group"] in target.groups and not target.balanced:
+                    return
+            elif not rule["cidrs"] or any(to in ipaddress.ip_network(one) for one in rule["cidrs"] if to):
+                return
+        if limiting:
+            raise Stopped(
+                f"The security groups of {source.name} ({some(limiting)}) don't let it send that to {way.to}. Add a "
+                f"rule to network_security_groups.{limiting[0]}.send."
+            )
+
     def allowed(self, source: End, target: End, way: Way, wanted: Object) -> str:
         """Why the target's security groups let the packet through. Raise Stopped if they don't."""
         if not target.groups:
@@ -260,6 +276,7 @@ def follow_nearest(trace: Trace, sources: list[End], targets: list[End], wanted:
             hops = [f"{source.name} ({source.address})", *way.hops, f"{target.name} ({way.to})"]
             lines.append(" -> ".join(hops))
             flow = trace.flow(source, target, way, wanted)
+            trace.check_sent(source, target, way, wanted)
             lines.append(f"{text} arrives. {trace.allowed(source, target, way, wanted)}")
             return {"arrives": True, "lines": lines, "flow": flow}
         except Stopped as stopped:

@@ -47,7 +47,9 @@ def nic_names(nics: Iterable[Object]) -> list[str]:
 
 def is_bound(nic: Object, inventory: Inventory) -> bool:
     """Whether a security group keeps a VM from using other addresses on an interface."""
-    return any(inventory.security_groups.get(name, {}).get("antispoofing") for name in nic.get("groups") or [])
+    groups = (inventory.security_groups.get(name, {}) for name in nic.get("groups") or [])
+    # With another MAC address, it would escape the rules for what it sends.
+    return any(group.get("antispoofing") or group.get("send") is not None for group in groups)
 
 
 def vm_nics(vm: Machine, networks: VmNetworks) -> list[Object]:

@@ -293,7 +293,16 @@ argument_specs:
           - >-
             To name a source, write C({port: tcp/5432, from: web}). The source is a security group, a network, an address, or
             a range such as C(192.0.2.0/24) or C(192.0.2.50-192.0.2.59).
-          - Answers to the VMs are always allowed, and so is everything that the VMs send.
+          - Answers to the VMs are always allowed.
+      send:
+        type: list
+        elements: raw
+        version_added: 1.1.0
+        description:
+          - >-
+            What the VMs can send besides answers, such as C([udp/53, {port: tcp/5432, to: db}]). The entries are like those of C(allow), with a
+            destination in C(to).
+          - A VM can send everything unless one of its groups has this option. It implies C(antispoofing).
       antispoofing:
         type: bool
         default: false

@@ -25,12 +25,20 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 FAMILIES = {4: socket.AF_INET, 6: socket.AF_INET6, 2: socket.AF_PACKET}
 # Seconds: what should arrive may take long on a busy machine. What should not is given up soon.
 PATIENCE, SOON = 30.0, 0.5
-NAMES = ("web1", "db1", "other", "bound")
+NAMES = ("web1", "db1", "other", "bound", "quiet")
 ANY: Object = {"group": None, "cidrs": []}
 GROUPS: dict[str, list[Object]] = {
     "web": [{"protocol": "tcp", "ports": [80, 80], **ANY}, {"protocol": "icmp", "ports": None, **ANY}],
     "db": [{"protocol": "tcp", "ports": [5432, 5440], "group": "web", "cidrs": []}],
     "tenant": [{"protocol": None, "ports": None, **ANY}],
+    "ssh": [{"protocol": "tcp", "ports": [22, 22], **ANY}, {"protocol": "udp", "ports": [161, 161], **ANY}],
+    "few": [],
+}
+SENDS: dict[str, list[Object]] = {
+    "few": [
+        {"protocol": "udp", "ports": [53, 53], "group": None, "cidrs": ["10.0.0.3/32", "fd00::3/128"]},
+        {"protocol": "tcp", "ports": [80, 80], "group": "web", "cidrs": []},
+    ]
 }
 
 
@@ -47,21 +55,23 @@ def run(*command: str, stdin: str | None = None) -> None:
 
 
 def ruleset() -> str:
-    """The rules of a cluster with three protected VMs."""
-    groups = {"web1": ["web"], "db1": ["db"], "bound": ["tenant"]}
+    """The rules of a cluster with four protected VMs."""
+    groups = {"web1": ["web"], "db1": ["db"], "bound": ["tenant"], "quiet": ["ssh", "few"]}
     nics = [
         {
             "vm": vm,
             "mac": mac(vm),
             "groups": names,
             "isolated": False,
-            "tap": own_tap(mac(vm)) if vm == "bound" else None,
+            "tap": own_tap(mac(vm)) if vm in ("bound", "quiet") else None,
             # Only DHCP knows those of web1.
             "addresses": [address(own(vm, version)) for version in (4, 6) if vm != "web1"],
         }
         for vm, names in groups.items()
     ]
-    return rendered(protection.protection_of(nics, GROUPS, None))
+    return rendered(
+        protection.protection_of(nics, GROUPS, None) | {"limited": protection.limits_of(nics, GROUPS, SENDS)}
+    )
 
 
 def rendered(plan: Object | None) -> str:
@@ -160,6 +170,38 @@ def test_udp_answers(node: str, version: int) -> None:
         assert answering.recv(99) == b"question"
         answering.sendto(b"answer" * 1000, (own("web1", version), 40000))
         assert asking.recv(9999) == b"answer" * 1000
+
+
+@pytest.mark.parametrize("version", [4, 6])
+def test_a_limited_vm_connects_only_where_it_may(node: str, version: int) -> None:
+    assert connects(node, "quiet -> web1", 80, version)
+    assert connects(node, "other -> quiet", 22, version)
+    assert not connects(node, "quiet -> other", 80, version, soon=True)
+    with (
+        opened("quiet", node, socket.SOCK_STREAM, version) as client,
+        opened("other", node, socket.SOCK_STREAM, version) as server,
+    ):
+        server.bind((own("other", version), 443))
+        server.listen()
+        client.bind((own("quiet", version), 22))
+        client.settimeout(SOON)
+        with pytest.raises(TimeoutError):
+            client.connect((own("other", version), 443))
+
+
+@pytest.mark.parametrize("version", [4, 6])
+@pytest.mark.parametrize(("ports", "arrives"), [((40001, 53), True), ((161, 40002), True), ((40003, 54), False)])
+def test_a_limited_vm_asks_and_answers(node: str, version: int, ports: tuple[int, int], arrives: bool) -> None:
+    with (
+        opened("quiet", node, socket.SOCK_DGRAM, version) as client,
+        opened("other", node, socket.SOCK_DGRAM, version) as server,
+    ):
+        client.bind((own("quiet", version), ports[0]))
+        server.bind((own("other", version), ports[1]))
+        client.sendto(b"large" * 1000, (own("other", version), ports[1]))
+        assert server.recv(9999) == b"large" * 1000 if arrives else not receives(server)
+        server.sendto(b"back", (own("quiet", version), ports[0]))
+        assert client.recv(9) == b"back" if arrives else not receives(client)
 
 
 def test_own_addresses_only(node: str) -> None:

@@ -99,6 +99,7 @@ def test_the_plan_is_complete(isolated: Any) -> None:
                 tcp | {"ports": [5432, 5432], "cidrs": ["10.2.0.0/24", "fd00:2::/64"]},
             ]
         },
+        "sends": {},
         "balancers": {
             "www": {"address": "192.0.2.70", "router": "main", "protocol": "tcp", "port": 80, "macs": macs[:1]}
         },

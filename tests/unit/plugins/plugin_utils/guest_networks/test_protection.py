@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
 
 
 def test_without_groups_there_is_nothing_to_do(world: Any) -> None:
@@ -71,3 +72,14 @@ def test_a_vm_outside_the_inventory_stays_protected_while_it_exists(world: Any, 
     assert world.plan()["protection"] is None
     world.groups["vms"].remove("web1")
     assert world.plan()["protection"] == (before if kept else None)
+
+
+def test_a_group_that_limits_sending_binds_its_vms(world: Any) -> None:
+    world.nodes["network_security_groups"] = {"few": {"send": [{"port": "udp/53", "to": "lan"}]}, "open": {}}
+    world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["few", "open"]}]
+    world.hosts["db1"]["vm_nics"] = [{"network": "lan", "groups": ["open"]}]
+    plan = world.plan()["protection"]
+    assert plan["limited"]["members"] == plan["bound"]["known"] == [derive_mac("web1", "lan")]
+    assert plan["limited"]["groups"]["few"]["rules"][0] == "ip daddr { 192.0.2.0/24 } udp dport 53 accept"
+    world.nodes["network_security_groups"]["few"]["send"] = [{"from": "lan"}]
+    assert "few.send[0]: {'from': 'lan'} is not a rule; write tcp/80, or {port: tcp/80, to: web}." in world.errors()[0]

@@ -10,6 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.network import Isola
 from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.trace import Trace, follow
 
+SERVERS = "203.0.113.3-203.0.113.8"
 PACKETS = [
     ("web1", "db1", "5432", True),
     ("web1", "db1", "22", False),
@@ -21,6 +22,11 @@ PACKETS = [
     ("192.0.2.99", "192.0.2.70", "80", True),
     ("web1", "192.0.2.70", "80", True),
     ("db1", "192.0.2.70", "80", True),
+    ("db1", "203.0.113.5", "udp/53", True),
+    ("db1", "203.0.113.9", "udp/53", False),
+    ("db1", "203.0.113.5", "443", False),
+    ("db1", "web1", "80", False),
+    ("db1", "web2", "icmp", False),
 ]
 
 
@@ -34,6 +40,7 @@ def test_ovn_agrees(world: Any, northbound: dict[str, str]) -> None:
         "network_security_groups": {
             "web": {"allow": ["tcp/80", "icmp"]},
             "db": {"allow": [{"port": "tcp/5432", "from": "web"}]},
+            "quiet": {"send": [{"port": "icmp", "to": "web"}, {"to": "192.0.2.70"}, {"port": "udp/53", "to": SERVERS}]},
         },
     }
     world.nodes["network_balancers"] = {"www": {"address": "192.0.2.70", "port": "tcp/80", "vms": ["web1", "web2"]}}
@@ -41,7 +48,7 @@ def test_ovn_agrees(world: Any, northbound: dict[str, str]) -> None:
     world.hosts["web2"] = {"vm_disks": [{"size": "20GiB"}], "vm_nics": [{"network": "blue"}]}
     world.hosts["web1"]["vm_nics"] = [{"network": "blue", "floating": "192.0.2.60", "groups": ["web"]}]
     del world.hosts["web1"]["ansible_host"], world.hosts["db1"]["ansible_host"]
-    world.hosts["db1"]["vm_nics"] = [{"network": "green", "groups": ["db"]}]
+    world.hosts["db1"]["vm_nics"] = [{"network": "green", "groups": ["db", "quiet"]}]
     networks = IsolatedNetworks({"plan": world.plan()["ovn"]})
     converge(networks, [], check_mode=False)
     networks.close()
