@@ -31,8 +31,6 @@
 
     - name: Migrate the VMs
       ansible.builtin.include_tasks: steps/migrate.yml
-      vars:
-        migrate_live: true
       loop: "{{ balance_found.balance.batches }}"
       loop_control: {loop_var: migrate_wanted, label: "{{ migrate_wanted | map(attribute='name') | join(', ') }}"}
       when: apply | default(false) | bool

@@ -28,16 +28,18 @@
         nodes: "{{ drain_names | cairn.hci.named({'availability': 'drained'}) }}"
         leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-
-    # The node comes back, however long it is off, so Ceph must not replace its OSDs.
-    - name: Set noout for the node
-      cairn.hci.ceph_flag:
-        flags: "{{ drain_names | cairn.hci.named({'name': 'noout'}, 'node') }}"
+        cancel_on_exit: true
 
     - name: Wait until the node is empty
       cairn.hci.settle:
         before: "{{ drain_look.settled }}"
         timeout: "{{ drain_timeout | default(3600) | int(3600) }}"
+        empty: "{{ drain_names }}"
+
+    # The node comes back, however long it is off, so Ceph must not replace its OSDs.
+    - name: Set noout for the node
+      cairn.hci.ceph_flag:
+        flags: "{{ drain_names | cairn.hci.named({'name': 'noout'}, 'node') }}"
 
 - name: Stop the storage VM
   hosts: "{{ [node | default('no_node_is_given', true)] | flatten | join(',') }}"

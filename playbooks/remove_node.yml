@@ -32,10 +32,12 @@
           cairn.hci.cluster_node:
             nodes: "{{ node_online | cairn.hci.named({'availability': 'drained'}) }}"
             storage_vms: "{{ groups['storage_vms'] | default([]) }}"
+            cancel_on_exit: true
 
         - name: Wait until the node is empty
           cairn.hci.settle:
             before: "{{ node_look.settled }}"
+            empty: "{{ node_online }}"
             timeout: "{{ drain_timeout | default(3600) | int(3600) }}"
 
 - name: Move the data away and remove the OSDs

@@ -35,6 +35,7 @@
     - name: Move the VMs back
       cairn.hci.cluster_node:
         nodes: "{{ undrain_names | cairn.hci.named({'availability': 'returning'}) }}"
+        cancel_on_exit: true
       register: undrain_begun
 
     - name: Wait until the VMs are back

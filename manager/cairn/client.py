@@ -216,9 +216,10 @@ class Cairn:
         """Return what Ansible has printed."""
         return self._call("GET", f"runs/{run}/output").text
 
-    def cancel(self, run: str) -> Run:
-        """Stop a run after its current step."""
-        return TypeAdapter(Run).validate_json(self._call("DELETE", f"runs/{run}").content)
+    def cancel(self, run: str, *, now: bool = False) -> Run:
+        """Stop a run after its current step, or `now`."""
+        answer = self._call("DELETE", f"runs/{run}", params={"now": True} if now else {})
+        return TypeAdapter(Run).validate_json(answer.content)
 
     def follow(self, run: Run, every: float = 0.5) -> Iterator[Run]:
         """Return a run again and again, until it has ended."""

@@ -33,12 +33,14 @@
     availability: drained
     leave_domains: "{{ rolling_stays_up | default(false) or lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
+    cancel_on_exit: true
   delegate_to: "{{ speaker }}"
 
 - name: Wait until the node is empty
   cairn.hci.settle:
     before: "{{ rolling_look.settled }}"
     live: true
+    empty: ["{{ inventory_hostname }}"]
     timeout: "{{ rolling_timeout | default(3600) | int(3600) }}"
   delegate_to: "{{ speaker }}"
 

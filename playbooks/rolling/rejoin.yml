@@ -30,6 +30,7 @@
   cairn.hci.cluster_node:
     name: "{{ inventory_hostname }}"
     availability: returning
+    cancel_on_exit: true
   delegate_to: "{{ speaker }}"
 
 - name: Wait until the VMs are back

@@ -10,15 +10,16 @@
     - name: Start the live migrations
       cairn.hci.migration:
         migrations: "{{ migrate_wanted }}"
+        cancel_on_exit: true
 
     - name: Wait for the live migrations
       cairn.hci.settle:
         before: "{{ migrate_look.settled }}"
         timeout: "{{ migrate_timeout | default(3600) | int(3600) or 1 }}"
-        live: "{{ migrate_live | default(false) }}"
+        live: true
       register: migrate_waited
   always:
-    # Without its constraint, a VM that is still on its way would be stopped and started again.
+    # Only nodes with an older release leave them. There, a VM that is still on its way would be stopped and started again.
     - name: Clear the migration constraints
       cairn.hci.migration:
         migrations: "{{ migrate_wanted | map(attribute='name') | cairn.hci.named({'state': 'absent'}) }}"

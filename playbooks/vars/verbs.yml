@@ -33,6 +33,17 @@ verbs:
         help: Only turn this off if the machine that holds the lock is gone.
         advanced: true
 
+  - name: cancel_migration
+    title: Cancel the migration of VMs
+    playbook: vm/cancel_migration.yml
+    help: They keep running where they are. A drain or a balance that they belong to stops.
+    page: vms/migrate
+    about: vm
+    done: "{vms}: migration cancelled"
+    changes: false
+    questions:
+      - {name: vms, title: VMs, type: vms, required: true}
+
   - name: snapshot
     title: Take a snapshot
     playbook: vm/snapshot.yml

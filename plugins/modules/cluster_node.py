@@ -26,7 +26,7 @@ options:
   availability: &availability
     description:
       - V(drained) moves the VMs to other nodes by live migration, accepts no new ones, and records which VMs the node
-        had.
+        had. If a migration fails, its VM stays, and the node is V(returning).
       - V(returning) accepts VMs again and moves the recorded ones back. It changes nothing on a node that is V(active).
       - V(active) accepts VMs again and deletes the record.
       - By default, the availability is not changed.
@@ -70,6 +70,13 @@ options:
     type: list
     elements: str
     default: []
+  cancel_on_exit:
+    description:
+      - Whether to cancel the migrations if the playbook ends before they do, for example by Ctrl-C.
+      - This needs the cluster's lock, which the playbooks of this collection take.
+    type: bool
+    default: false
+    version_added: 1.1.0
   timeout:
     description: Seconds to wait for Pacemaker to have a quorum, and for answers from Ceph.
     type: int
@@ -118,6 +125,7 @@ OPTIONS = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 COMMON = CONNECTION | {
+    "cancel_on_exit": {"type": "bool", "default": False},
     "leave_domains": {"type": "bool", "default": False},
     "storage_vms": {"type": "list", "elements": "str", "default": []},
 }

@@ -50,6 +50,8 @@ ha:
     - C(sleepers) are the nodes with C(ha_sleep), each with its C(hours), its C(stage), C(since) when, and C(why).
     - C(halted) says why C(ha_sleep) and C(ha_balance) migrate no more VMs, if that is so.
     - C(maintenance) is true if the whole cluster is in maintenance mode.
+    - C(migrations) are the live migrations that wait or copy, with their progress. C(stuck) has a sentence for each VM
+      that Pacemaker wants to move, but whose migration has failed.
     - C(notes) has a sentence for each VM that was moved or banned with C(crm_resource).
     - C(last_fenced) has the time at which each node was last fenced, if it ever was since the cluster started.
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.
@@ -69,7 +71,7 @@ ha:
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -85,9 +87,10 @@ OPTIONS = {
 def state() -> Object:
     """Return what Pacemaker reports now."""
     cib, shown = cli.query(), cli.monitor()
-    return {
+    moving = underway.at_present(cib, shown)
+    return moving | {
         "quorum": cli.is_ready(cib),
-        "busy": not cli.is_idle(shown),
+        "busy": bool(moving["migrations"]) or not cli.is_idle(shown),
         "nodes": cli.nodes(shown),
         "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
         "halted": sleep.halted(cib),

@@ -12,11 +12,10 @@ short_description: Manage live migrations of virtual machines
 version_added: 0.1.0
 author: The cairn.hci authors (@cairn-hci)
 description:
-  - Moves any number of VMs to other nodes by live migration, with a location constraint in Pacemaker.
+  - Moves any number of VMs to other nodes by live migration. A VM whose migration fails keeps running where it is.
   - Before the first VM moves, the module asks Pacemaker where each one would go, and reports all migrations that are
     not possible.
-  - The module does not wait for the migrations to finish. Use M(cairn.hci.settle) for that, then set O(state=absent) to
-    remove the constraints.
+  - The module does not wait for the migrations to finish. Use M(cairn.hci.settle) for that.
 extends_documentation_fragment: cairn.hci._attributes
 options:
   name: &name
@@ -26,7 +25,7 @@ options:
     description: Name of the node to move it to. By default, Pacemaker chooses another node.
     type: str
   state: &state
-    description: V(present) starts the migration. V(absent) removes its constraint, and the VM stays where it is.
+    description: V(present) starts the migration. V(absent) cancels it, and the VM stays where it is.
     type: str
     choices: [present, absent]
     default: present
@@ -40,6 +39,13 @@ options:
         required: true
       to: *to
       state: *state
+  cancel_on_exit:
+    description:
+      - Whether to cancel the migrations if the playbook ends before they do, for example by Ctrl-C.
+      - This needs the cluster's lock, which the playbooks of this collection take.
+    type: bool
+    default: false
+    version_added: 1.1.0
   timeout:
     description: Seconds to wait for Pacemaker to have a quorum.
     type: int
@@ -58,11 +64,10 @@ EXAMPLES = r"""
 - name: Wait until the VMs have moved
   cairn.hci.settle:
 
-- name: Remove the constraints of the migrations
+- name: Cancel a migration
   cairn.hci.migration:
-    migrations:
-      - {name: web1, state: absent}
-      - {name: db1, state: absent}
+    name: db1
+    state: absent
 """
 
 RETURN = r"""
@@ -83,11 +88,12 @@ OPTIONS = {
     "to": {"type": "str"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
+COMMON = {"timeout": {"type": "int", "default": 30}, "cancel_on_exit": {"type": "bool", "default": False}}
 
 
 def main() -> None:
     """Entry point."""
-    run_module(Migrations, OPTIONS, {"timeout": {"type": "int", "default": 30}})
+    run_module(Migrations, OPTIONS, COMMON)
 
 
 if __name__ == "__main__":

@@ -12,16 +12,18 @@ short_description: Wait until Pacemaker has finished all pending actions
 version_added: 0.1.0
 author: The cairn.hci authors (@cairn-hci)
 description:
-  - Waits until Pacemaker is idle, for example after M(cairn.hci.cluster_node), M(cairn.hci.migration) or
-    M(cairn.hci.cib).
-  - Displays each VM that has moved in the meantime, and each failure with its reason.
-  - Fails if a VM that should be running is not when Pacemaker is idle, or if Pacemaker takes longer than
-    O(timeout).
+  - Waits until Pacemaker is idle and no VM migrates, for example after M(cairn.hci.cluster_node),
+    M(cairn.hci.migration) or M(cairn.hci.cib).
+  - Displays the progress of live migrations, each VM that has moved, and each failure with its reason.
+  - Fails if a live migration has failed or was cancelled, if a VM that should be running is not when Pacemaker is idle,
+    or if Pacemaker takes longer than O(timeout).
   - The action plugin of the same name calls the module every two seconds.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
   timeout:
-    description: Maximum time to wait, in seconds. With V(0), the module only returns the current state.
+    description:
+      - Maximum time to wait, in seconds. It starts anew while a VM is being copied.
+      - With V(0), the module only returns the current state.
     type: int
     default: 3600
   before:
@@ -35,8 +37,16 @@ options:
     description: Whether all VMs should be stopped at the end.
     type: bool
     default: false
+  empty:
+    description: Nodes on which no VM should run at the end.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.1.0
   live:
-    description: Whether to fail after a live migration that failed, although Pacemaker has restarted the VM.
+    description:
+      - Whether to fail if Pacemaker has restarted a VM that it was moving.
+      - It does so if a node is lost at that moment, or if the nodes have an older release of the collection.
     type: bool
     default: false
 seealso:
@@ -64,7 +74,9 @@ RETURN = r"""
 settled:
   description:
     - C(vms) contains the state and location of each VM. C(idle) is true if Pacemaker has no pending
-      actions.
+      actions, and no VM migrates.
+    - C(migrations) contains the VMs that wait for their migration or are being copied. C(offline) lists the nodes that
+      are not online.
     - C(missing) contains a sentence for each VM that should be running and is not. C(failures) contains
       one for each failure since O(before).
   returned: success
@@ -74,6 +86,8 @@ settled:
     time: 1763683200.25
     vms:
       web1: {role: Started, nodes: [node3], target_role: Started, pending: null, blocked: false, agent: "ocf:cairn:vm"}
+    migrations: {}
+    offline: []
     missing: {}
     failures: {}
 moved:
@@ -84,37 +98,21 @@ moved:
   sample: ["web1: node2 -> node3 (after 4 s)"]
 """
 
-import time
-
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import underway
 
 OPTIONS = {
     "timeout": {"type": "int", "default": 3600},
     "before": {"type": "dict", "default": {}},
     "stopped": {"type": "bool", "default": False},
+    "empty": {"type": "list", "elements": "str", "default": []},
     "live": {"type": "bool", "default": False},
 }
 
 
-def look_at_pacemaker(since: float | None) -> Object:
-    """Return the current state of Pacemaker and its VMs."""
-    cib, shown = cli.query(), cli.monitor()
-    resources = cli.resources(shown)
-    vms = moves.vms(resources)
-    return {
-        "idle": cli.is_ready(cib) and cli.is_idle(shown),
-        "time": time.time(),
-        "vms": vms,
-        "missing": progress.missing_vms(vms, cli.latest_failures(shown)),
-        "failures": {} if since is None else progress.failures_since(cib, since),
-    }
-
-
 def main() -> None:
     """Return the state once; the action plugin repeats the call."""
-    run_query("settled", lambda params: look_at_pacemaker(params["before"].get("time")), OPTIONS)
+    run_query("settled", lambda params: underway.look(params["before"].get("time")), OPTIONS)
 
 
 if __name__ == "__main__":

@@ -63,6 +63,8 @@ LIMITS: dict[str, tuple[float, float]] = {
     "ha_remote_timeout": (5, 900),
     "ha_members_max": (3, 32),
     "ha_migrations": (1, 100),
+    "ha_migration_pause_ms": (10, 60_000),
+    "ha_migration_streams": (0, 64),
     "ha_node_id": (1, 2**31 - 1),
     "backup_check_days": (0, 256),
     "mirror_interval": (60, 86400),

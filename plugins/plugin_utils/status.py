@@ -14,6 +14,7 @@ from datetime import datetime, timedelta
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import HARMLESS
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import SERVICE
@@ -131,7 +132,8 @@ def ha_headline(ha: Object | None) -> list[str]:
         for name, failure in sorted(ha["failures"].items())
     ]
     failed += [ha["halted"]] if ha.get("halted") else []
-    failed += [*maintenance_problems(ha), *ha.get("notes", [])]
+    failed += [*maintenance_problems(ha), *ha.get("notes", []), *ha.get("stuck", [])]
+    failed += [progress_line(vm, one) for vm, one in sorted(ha.get("migrations", {}).items())]
     failed += [f"{node} was last fenced at {when}." for node, when in ha.get("last_fenced", {}).items()]
     served = [f"{name}: {seen(one)}" for name, one in ha["resources"].items() if name.startswith(SERVICE)]
     return [f"Pacemaker {f'has a quorum and is {work}' if ha['quorum'] else 'has NO QUORUM'}", *served, *failed, ""]

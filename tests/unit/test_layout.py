@@ -20,7 +20,7 @@ LAYERS = (
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/libvirt"},
     {"module_utils/pacemaker"},
-    {"module_utils/services", "module_utils/snapshot"},
+    {"module_utils/migrate", "module_utils/services", "module_utils/snapshot"},
     {"module_utils/mirror"},
     {"module_utils/backup"},
     {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},

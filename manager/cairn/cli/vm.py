@@ -105,9 +105,21 @@ def restart(vms: VmNames, *, wait: Wait = True) -> Run:
 
 @command(app, "migrate")
 def migrate(vms: VmNames, *, to: Node = "", wait: Wait = True) -> Run:
-    """Move VMs to another node. They keep running."""
+    """Move VMs to another node. They keep running. Ctrl-C cancels that."""
     cairn = connect()
-    return follow(cairn, cairn.start("migrate", {"vms": vms, "to": to}), wait=wait)
+    run = cairn.start("migrate", {"vms": vms, "to": to})
+    try:
+        return follow(cairn, run, wait=wait)
+    except KeyboardInterrupt:
+        # The nodes cancel the migrations of a run that has ended.
+        return follow(cairn, cairn.cancel(run.id, now=True))
+
+
+@command(app, "cancel-migration")
+def cancel_migration(vms: VmNames, *, wait: Wait = True) -> Run:
+    """Cancel the migration of VMs. They keep running where they are."""
+    cairn = connect()
+    return follow(cairn, cairn.start("cancel_migration", {"vms": vms}), wait=wait)
 
 
 @command(app, "console")

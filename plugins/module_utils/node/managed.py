@@ -71,6 +71,7 @@ SERVICES = (
     "cairn-lookout.service",
     "cairn-manager.service",
     "cairn-metrics.timer",
+    "cairn-migrate.service",
     "cairn-ovn-tunnels.service",
     "cairn-protection.service",
     "cairn-restore-fetch.timer",

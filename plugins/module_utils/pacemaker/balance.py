@@ -226,7 +226,7 @@ class Negotiation:
 def batches(planned: Mapping[VmGroup, str]) -> list[list[Object]]:
     """Return first the smallest migration to each node, then the others.
 
-    A migration that fails restarts its VM, and a node that has been empty may never have taken one.
+    A node that has been empty may never have taken a VM, and the smallest shows that soonest.
     """
     first = {node: group for group, node in sorted(planned.items(), key=lambda move: -move[0].memory)}
     found: dict[bool, list[Object]] = {True: [], False: []}

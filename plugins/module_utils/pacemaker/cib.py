@@ -27,6 +27,8 @@ DESTROY = "cairn-destroy"
 REMOTE = "cairn-remote"
 # The attribute of a node that runs no VMs.
 WITNESS = "cairn-witness"
+# The attributes of a node that takes no VMs, and of one that is on its way there; see cib_migrations.py.
+STANDBY, DRAINING = "standby", "cairn-draining"
 # The last kind is left over from a power failure, see power.py in the role ha, and has long expired.
 CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-", "cairn-connection-")
 VM_CONSTRAINTS = tuple(

@@ -64,6 +64,8 @@ def properties(ha: Object) -> dict[str, object]:
         # Without a delay, a new coordinator reads the whole CIB once for each VM on each node. With 200 VMs it times
         # out and exits, and so does the next one (abort_transition_graph in Pacemaker's controld_te_utils.c).
         "transition-delay": "10ms",
+        # Each transition counts as an error while a VM is held, and by default all their inputs are kept.
+        "pe-error-series-max": 1000,
     }
     if ha.get("survive") == "domain":
         found[SURVIVE] = "domain"
@@ -95,8 +97,9 @@ def template() -> Element:
         {"name": "start", "timeout": "120s"},
         {"name": "stop", "timeout": f"{SHUTDOWN_TIMEOUT + STOP_MARGIN}s"},
         {"name": "monitor", "interval": "10s", "timeout": "60s", "on-fail": "restart"},
-        {"name": "migrate_to", "timeout": "1800s"},
-        {"name": "migrate_from", "timeout": "1800s"},
+        # Neither copies anything; see cib_migrations.py. The timeout is for nodes with the agent of an older release.
+        {"name": "migrate_to", "timeout": "1800s", "on-fail": "block"},
+        {"name": "migrate_from", "timeout": "120s"},
     )
     found.append(ops)
     return found

@@ -16,7 +16,7 @@ import tempfile
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import WITNESS
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, WITNESS, resource_id, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
 SECONDS = 60
@@ -136,9 +136,20 @@ def _ignored(shown: ET.Element) -> dict[str, bool]:
     return found
 
 
+def held_vms(shown: ET.Element) -> dict[str, str]:
+    """Return the VMs whose move the agent has declined, each with its node; see cib_migrations.py."""
+    blocked = {one.get("id") for one in shown.iterfind("resources//resource[@blocked='true']")}
+    return {
+        vm: one.get("node", "")
+        for one in shown.iterfind("failures/failure[@task='migrate_to']")
+        if (name := one.get("op_key", "").removesuffix("_migrate_to_0")) in blocked and (vm := vm_of(name))
+    }
+
+
 def resources(shown: ET.Element) -> dict[str, Object]:
     """Return the resources by ID: agent, current and target role, nodes, and whether Pacemaker has given up (blocked),
-    has yet to recover from a failure (failed), or is working on it (pending). A dead BMC counts as stopped.
+    has yet to recover from a failure (failed), or is working on it (pending). A dead BMC counts as stopped, and a
+    held VM as running on its node, which it does.
     """
     found: dict[str, Object] = {
         one.get("id", ""): {
@@ -156,17 +167,24 @@ def resources(shown: ET.Element) -> dict[str, Object]:
     for name, works in _ignored(shown).items():
         if not works:
             found[name]["role"] = "Stopped"
+    for vm, node in held_vms(shown).items():
+        found[resource_id(vm)] |= {"role": "Started", "nodes": [node], "blocked": False, "failed": False}
     return found
 
 
 def nodes(shown: ET.Element) -> dict[str, Object]:
-    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on, and `witness`."""
+    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on, and `witness`.
+
+    A node that is draining takes no VMs either, so it counts as in standby.
+    """
     found = {
         node.get("name", ""): {key: value == "true" for key, value in node.items() if value in {"true", "false"}}
         for node in shown.iterfind("nodes/node")
     }
     for node in shown.iterfind(f"node_attributes/node/attribute[@name='{WITNESS}']/.."):
         found[node.get("name", "")]["witness"] = True
+    for node in shown.iterfind(f"node_attributes/node/attribute[@name='{DRAINING}']/.."):
+        found[node.get("name", "")]["standby"] = True
     return found
 
 
@@ -177,11 +195,15 @@ def last_fenced(shown: ET.Element) -> dict[str, str]:
 
 
 def latest_failures(shown: ET.Element) -> dict[str, str]:
-    """Return the latest failure of each resource, in Pacemaker's words; but not of a BMC that answers again."""
+    """Return the latest failure of each resource, in Pacemaker's words; but not of a BMC that answers again,
+    and not the move of a held VM.
+    """
+    held = {f"{resource_id(vm)}_migrate_to_0" for vm in held_vms(shown)}
     found = {
         failure.get("op_key", "").rsplit("_", 2)[0]: f"{failure.get('task')} on {failure.get('node')}: "
         f"{failure.get('exitreason') or failure.get('exitstatus')}"
         for failure in shown.iterfind("failures/failure")
+        if failure.get("op_key") not in held
     }
     works = _ignored(shown)
     return {name: text for name, text in found.items() if not works.get(name)}

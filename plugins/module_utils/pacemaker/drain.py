@@ -12,11 +12,9 @@ import copy
 from collections.abc import Iterator, Mapping, Set
 from xml.etree.ElementTree import Element
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY, merge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-
-STANDBY = "standby"
 
 
 def drained(cib: Element, names: Set[str], running: Mapping[str, Object]) -> Element:
@@ -41,12 +39,37 @@ def undrained(cib: Element, names: Set[str], *, forget: bool) -> Element:
     made = merge(cib, [], gone) if gone else copy.deepcopy(cib)
     for name in names:
         moves.set_attribute(made, name, STANDBY, None)
+        moves.set_attribute(made, name, DRAINING, None)
     return made
+
+
+def by_requests(before: Element, after: Element, nodes: Set[str], targets: Mapping[str, str]) -> Element:
+    """Return a CIB in which the service makes the moves that `after` would leave to Pacemaker.
+
+    The availability of `nodes` changes, and the VMs go to `targets`.
+    """
+    made = cib_migrations.requested(cib_migrations.with_returns(after, nodes, 0), targets)
+    for name in nodes:
+        if in_standby(after, name) and not in_standby(before, name) and targets:
+            moves.set_attribute(made, name, STANDBY, None)
+            moves.set_attribute(made, name, DRAINING, "true")
+    return made
+
+
+def in_standby(cib: Element, name: str) -> bool:
+    """Whether a node is in standby until somebody ends that."""
+    return moves.attributes(cib, name).get(STANDBY) in {"on", "true", "yes", "1"}
+
+
+def relocations(running: Mapping[str, Object], after: Mapping[str, Object]) -> dict[str, str]:
+    """Return the running VMs that would be on another node, with that node."""
+    places = {vm: (moves.running_on(now), moves.running_on(after[vm])) for vm, now in running.items() if vm in after}
+    return {vm: to for vm, (home, to) in places.items() if home and to and home != to}
 
 
 def availability(cib: Element, name: str) -> str:
     """Return `active`, `drained`, or `returning` for a node that is taking back its VMs."""
-    if moves.attributes(cib, name).get(STANDBY) in {"on", "true", "yes", "1"}:
+    if in_standby(cib, name) or DRAINING in moves.attributes(cib, name):
         return "drained"
     return "returning" if any(node == name for _id, _vm, node in moves.pulls(cib, moves.DRAINED)) else "active"
 

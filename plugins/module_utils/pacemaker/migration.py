@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Live migrations of VMs, as a resource: a constraint in Pacemaker's CIB that lasts until the VM has moved.
+"""Live migrations of VMs, as a resource: a request in Pacemaker's CIB that lasts until the VM has moved.
 
 Private to the collection.
 """
@@ -13,7 +13,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import silent_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -48,7 +48,7 @@ class Migrations(Resource):
         """Return the VMs that are drawn to a node; before a change, predict where the others would go."""
         self.cib, shown = cli.query(), cli.monitor()
         self.nodes, self.vms = cli.nodes(shown), moves.vms(cli.resources(shown))
-        there = {vm: node for _id, vm, node in moves.pulls(self.cib, moves.MOVED)}
+        there = cib_migrations.requests(self.cib)
         found = {name: {"name": name, "node": self.home(name), "to": to} for name, to in there.items()}
         if self.wanted and not self.after:
             self.after = self.simulated(found)
@@ -85,7 +85,7 @@ class Migrations(Resource):
                 drawn.append(("constraints", moves.pull(moves.MOVED + name, name, to or now, score)))
         if not drawn:
             return self.vms
-        return moves.vms(cli.resources(cli.simulate(merge(self.cib, drawn, ()))))
+        return moves.vms(cli.resources(cli.simulate(merge(cib_migrations.binding_for_simulation(self.cib), drawn, ()))))
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Fill in the target node: that of an interrupted migration or, if none is named, Pacemaker's choice.
@@ -144,12 +144,12 @@ class Migrations(Resource):
             raise ResourceError(f"{name} can't leave {now}: {moves.why_not(self.cib, self.after, name, others)}.")
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
-        """Write all constraints in one patch. Pacemaker then moves the VMs; they stay when the constraints are gone."""
+        """Write all requests in one patch. A VM whose request is removed stays where it is, and its drain ends."""
         cib = cli.query()
-        put = [
-            ("constraints", moves.pull(moves.MOVED + item["name"], item["name"], item["to"]))
-            for _current, item, _changes in work
-            if item["state"] == "present"
-        ]
-        gone = [moves.MOVED + item["name"] for _current, item, _changes in work if item["state"] == "absent"]
-        cli.patch(cib, merge(cib, put, gone))
+        targets = {item["name"]: item["to"] for _current, item, _changes in work if item["state"] == "present"}
+        # It is too late for those, and Pacemaker would restart a VM if it lost the request while it follows.
+        gone = {item["name"] for _current, item, _changes in work} - targets.keys() - cib_migrations.binding(cib)
+        drains = {self.home(name) or "" for name in gone}
+        if self.params.get("cancel_on_exit") and targets:
+            underway.cancel_on_exit()
+        cli.patch(cib, cib_migrations.withdrawn(cib_migrations.requested(cib, targets), gone, drains))

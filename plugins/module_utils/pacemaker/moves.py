@@ -21,7 +21,7 @@ DRAINED, MOVED = "drained-", "moved-"
 PULL = STICKINESS + STICKINESS // 2
 
 
-def pull(identity: str, vm: str, node: str, score: int = PULL) -> Element:
+def pull(identity: str, vm: str, node: str, score: int | str = PULL) -> Element:
     """Return a constraint that draws a VM to a node or, with a negative score, away from it."""
     return Element("rsc_location", {"id": identity, "rsc": resource_id(vm), "node": node, "score": str(score)})
 

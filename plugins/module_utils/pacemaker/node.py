@@ -20,7 +20,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     silent_nodes,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    cib_migrations,
+    cli,
+    drain,
+    moves,
+    sleep,
+    underway,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -46,6 +54,8 @@ class ClusterNodes(Resource):
         self.shown: dict[str, Object] = {}
         self.running: dict[str, Object] = {}
         self.blockers: dict[str, list[str]] = {}
+        # The VMs that the service should migrate, with their targets.
+        self.targets: dict[str, str] = {}
 
     def open(self) -> None:
         """Wait until the cluster is ready."""
@@ -58,19 +68,47 @@ class ClusterNodes(Resource):
         there = [entry.get("uname", "") for entry in self.cib.iterfind("configuration/nodes/node")]
         names = there if wanted is None else [item["name"] for item in wanted if item["name"] in there]
         found = {name: self.entry(name) for name in names}
+        aims = {item["name"]: item["availability"] for item in self.wanted if item["name"] in found}
         self.leaving = {
-            item["name"]
-            for item in self.wanted
-            if item["availability"] == "drained" and found.get(item["name"], {}).get("availability") != "drained"
-        } & found.keys()
+            name
+            for name, aim in aims.items()
+            if aim == "drained" and (found[name]["availability"] != "drained" or self.left_behind(found[name]))
+        }
+        self.targets = {}
         self.blockers = self.ask_blockers() if self.leaving else {}
+        back = {name for name, aim in aims.items() if aim == "returning" and self.away(found[name])}
+        if back and cib_migrations.has_service(self.cib):
+            self.targets |= self.ask_returns(back)
         return found
+
+    def left_behind(self, node: Object) -> bool:
+        """Whether a drained node has VMs that are not on their way, because their migration has failed."""
+        stay = set(node["vms"]) - cib_migrations.requests(self.cib).keys()
+        return bool(stay) and cib_migrations.has_service(self.cib)
+
+    def away(self, node: Object) -> bool:
+        """Whether a node misses VMs that it had before its drain, or is about to lose some."""
+        return node["availability"] == "drained" or not set(node["returning_vms"]) <= set(node["vms"])
+
+    def leaving_vms(self, nodes: set[str]) -> set[str]:
+        """Return the VMs whose requests end when these nodes are no longer drained."""
+        drained = {name for name in nodes if drain.availability(self.cib, name) == "drained"}
+        own = {vm for vm, now in self.running.items() if moves.running_on(now) in drained}
+        return own - cib_migrations.binding(self.cib)
+
+    def ask_returns(self, back: set[str]) -> dict[str, str]:
+        """Return the VMs that Pacemaker would move if these nodes took back their own, unless they move already."""
+        cib = cib_migrations.withdrawn(drain.undrained(self.cib, back, forget=False), self.leaving_vms(back))
+        made = cib_migrations.with_returns(cib_migrations.binding_for_simulation(cib), back, moves.PULL)
+        found = drain.relocations(self.running, moves.vms(cli.resources(cli.simulate(made))))
+        return dict(sorted(found.items() - cib_migrations.requests(cib).items()))
 
     def entry(self, name: str) -> Object:
         """Describe one node."""
         shown = self.shown.get(name, {})
         own = [vm for _id, vm, node in moves.pulls(self.cib, moves.DRAINED) if node == name]
-        plain = {key: value for key, value in moves.attributes(self.cib, name).items() if key != drain.STANDBY}
+        pairs = moves.attributes(self.cib, name).items()
+        plain = {key: value for key, value in pairs if key not in (STANDBY, DRAINING)}
         return {
             "name": name,
             "availability": drain.availability(self.cib, name),
@@ -90,7 +128,9 @@ class ClusterNodes(Resource):
         found = {name: list(drain.node_blockers(name, shown, self.leaving - {name}, members)) for name in self.leaving}
         if any(found.values()):
             return found
-        after = moves.vms(cli.resources(cli.simulate(drain.drained(self.cib, self.leaving, self.running))))
+        made = drain.drained(cib_migrations.binding_for_simulation(self.cib), self.leaving, self.running)
+        after = moves.vms(cli.resources(cli.simulate(made)))
+        self.targets = drain.relocations(self.running, after)
         state = {name: one | {"standby": True} if name in self.leaving else one for name, one in shown.items()}
         for name in self.leaving:
             found[name] += drain.vm_blockers(name, self.cib, state, self.running, after)
@@ -160,14 +200,7 @@ class ClusterNodes(Resource):
         if current is None:
             there = ", ".join(sorted(entry.get("uname", "") for entry in self.cib.iterfind("configuration/nodes/node")))
             raise ResourceError(f"{name} is not a node of this cluster, which has {there or 'none'}.")
-        changes = []
-        before, after = current["availability"], wanted["availability"]
-        if after and name in sleep.in_stage(self.cib, *sleep.OUT):
-            raise ResourceError(sleep.wake_first(name))
-        if after not in (None, before) and (before, after) != ("active", "returning"):
-            if self.blockers.get(name):
-                raise ResourceError("\n".join(self.blockers[name]))
-            changes.append(Change("availability", before, after))
+        changes = self.plan_availability(name, current["availability"], wanted["availability"])
         given = (wanted["attributes"] or {}).items()
         pairs = {key: str(value) if value not in (None, "") else None for key, value in given}
         new = {key: value for key, value in (current["attributes"] | pairs).items() if value is not None}
@@ -175,8 +208,19 @@ class ClusterNodes(Resource):
             changes.append(Change("attributes", current["attributes"], new))
         return changes
 
+    def plan_availability(self, name: str, before: str, after: str | None) -> list[Change]:
+        """Return the change of availability; also one to the same value if VMs have yet to move for it."""
+        if after and name in sleep.in_stage(self.cib, *sleep.OUT):
+            raise ResourceError(sleep.wake_first(name))
+        if self.blockers.get(name):
+            raise ResourceError("\n".join(self.blockers[name]))
+        unfinished = name in self.leaving or (after == "returning" and name in self.targets.values())
+        if unfinished or (after not in (None, before) and (before, after) != ("active", "returning")):
+            return [Change("availability", before, after)]
+        return []
+
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
-        """Change all nodes in one patch, after which Pacemaker moves the VMs. Then forget those that are absent."""
+        """Change all nodes in one patch, after which the VMs move. Then forget those that are absent."""
         gone = {wanted["name"] for _current, wanted, _changes in work if wanted["state"] == "absent"}
         before = made = cli.query()
         new: dict[str, set[str]] = {state: set() for state in ("active", "returning", "drained")}
@@ -186,6 +230,11 @@ class ClusterNodes(Resource):
         made = drain.drained(made, new["drained"], self.running)
         made = drain.undrained(made, new["active"] | gone, forget=True)
         made = drain.undrained(made, new["returning"], forget=False)
+        if cib_migrations.has_service(before):
+            made = cib_migrations.withdrawn(made, self.leaving_vms(new["active"] | new["returning"]))
+            made = drain.by_requests(before, made, new["drained"] | new["returning"], self.targets)
+        if self.params.get("cancel_on_exit") and self.targets:
+            underway.cancel_on_exit()
         for _current, wanted, _changes in work:
             for key, value in (wanted["attributes"] or {}).items():
                 moves.set_attribute(made, wanted["name"], key, None if value in (None, "") else str(value))

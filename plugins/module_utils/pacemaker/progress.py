@@ -13,13 +13,20 @@ from collections.abc import Iterator, Mapping
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import PENDING, has_service
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # Pacemaker keeps the last failure of a resource on a node and, separately, its last migration, failed or not.
 HISTORY = re.compile(rf"{VM}(.+)_(last_failure|migrate_to|migrate_from)_0")
-# The exit code of an operation in progress (Pacemaker's PCMK_OCF_UNKNOWN).
-PENDING = "193"
 MIGRATIONS = {"migrate_to", "migrate_from"}
+# How the keys of failures begin that the service reports: the VM stays, or restarts because the inventory allows it.
+STAYS, RESTARTS = "stays ", "restarts "
+COPYING = ": migrating from "
+# Pacemaker needs a moment to notice a change, so it must be idle twice in a row.
+LOOKS = 2
+# Seconds between two lines about the progress of a copy, and that a node has to notice a request.
+TELL, NOTICE = 10.0, 60.0
 
 
 def place_of(vm: Object) -> str | None:
@@ -47,8 +54,9 @@ def moved_lines(before: Mapping[str, str], after: Mapping[str, str], seconds: fl
 
 
 def failed(cib: Element, since: float) -> Iterator[tuple[str, Element]]:
-    """Yield the operations that failed since a time in seconds, with their VMs."""
-    for operation in cib.iter("lrm_rsc_op"):
+    """Yield the operations that failed since a time in seconds, with their VMs. A hold is no failure."""
+    holds = "migrate_to" if has_service(cib) else None
+    for operation in (one for one in cib.iter("lrm_rsc_op") if one.get("operation") != holds):
         vm = HISTORY.fullmatch(operation.get("id", ""))
         when = float(operation.get("last-rc-change") or "0")
         if vm and operation.get("rc-code") not in {"0", PENDING} and when >= since:
@@ -63,13 +71,41 @@ def failures_since(cib: Element, since: float) -> dict[str, str]:
     }
 
 
+def migration_failures(reported: Mapping[str, Object], since: float) -> dict[str, str]:
+    """Return the migrations that have failed since a time, by the nodes' reports, in the form of `failures_since`."""
+    return {
+        f"{RESTARTS if one['restart'] else STAYS}{vm} {one['time']}": failure_sentence(vm, one)
+        for vm, one in sorted(reported.items(), key=lambda pair: float(pair[1]["time"]))
+        if one["time"] >= since
+    }
+
+
+def failure_sentence(vm: str, failure: Object) -> str:
+    """Describe a migration that has failed."""
+    then = "It is restarted on another node." if failure["restart"] else f"It stays on {failure['node']}."
+    return f"{vm} did not migrate to {failure['to']}: {failure['why'].rstrip('.')}. {then}"
+
+
+def progress_line(vm: str, one: Object) -> str:
+    """Describe a migration. Each pass after the first sends what the guest has changed meanwhile."""
+    if not one.get("total"):
+        return f"{vm}{COPYING}{one['node']} to {one['to'] or 'another node'}, {one['state']}"
+    percent = 100 * (one["total"] - one["remaining"]) // one["total"]
+    parts = [f"{percent} % of {one['total'] // MIB} MiB", f"{one['rate'] / MIB:.0f} MiB/s"]
+    if one["passes"] > 1:
+        parts += [f"pass {one['passes']}", f"may pause for {one['pause_ms']} ms"]
+    if one["throttle"]:
+        parts.append(f"slowed down by {one['throttle']} %")
+    return f"{vm}{COPYING}{one['node']} to {one['to']}, {', '.join(parts)}"
+
+
 def is_migration(failure: str) -> bool:
-    """Whether a key of `failures_since` stands for a live migration."""
+    """Whether a key of `failures_since` stands for a live migration that Pacemaker has answered with a restart."""
     return any(f"_{task}_0 " in failure for task in MIGRATIONS)
 
 
 def sentence(vm: str, operation: Element) -> str:
-    """Describe one failure. After a failed live migration Pacemaker has lost track of the guest, and restarts it."""
+    """Describe one failure. After a failed step of a move, Pacemaker has lost track of the guest, and restarts it."""
     task, node = operation.get("operation"), operation.get("on_node")
     text = f"{vm}: {task} failed on {node} ({operation.get('exit-reason') or f'see journalctl -u pacemaker on {node}'})"
     return f"{text}; Pacemaker shuts the VM down and restarts it on an allowed node" if task in MIGRATIONS else text
@@ -82,3 +118,68 @@ def missing_vms(vms: Mapping[str, Object], failed: Mapping[str, str]) -> dict[st
         for name, vm in sorted(vms.items())
         if vm["target_role"] != "Stopped" and vm["role"] != "Started"
     }
+
+
+class Watch:
+    """Follows the answers of `underway.look`: what to tell, whether to wait on, and what has gone wrong."""
+
+    def __init__(self, now: float, before: Mapping[str, Object] | None = None) -> None:
+        """`now` is a monotonic time, and `before` has the VMs as they were before the change."""
+        self.start = self.copied = self.told = self.noticed = now
+        self.places = None if before is None else places(before, {})
+        self.failures: dict[str, str] = {}
+        self.idle = 0
+        self.migrations: dict[str, Object] = {}
+        self.abandoned: list[str] = []
+
+    def see(self, state: Object, now: float) -> list[str]:
+        """Take the next answer, and return lines about what has changed."""
+        self.idle = self.idle + 1 if state["idle"] else 0
+        found = {key: text for key, text in (state["failures"] | self.lost(state)).items() if key not in self.failures}
+        self.failures |= found
+        self.migrations = state["migrations"]
+        # Pacemaker shows a VM as stopped while it finds out where that runs.
+        known = {name: vm for name, vm in state["vms"].items() if name not in self.migrations or vm["nodes"]}
+        before = places(known, {}) if self.places is None else self.places
+        self.places = {name: where for name, where in before.items() if name in state["vms"]} | places(known, before)
+        self.check_services(now)
+        return [*moved_lines(before, self.places, now - self.start), *found.values(), *self.copies(now)]
+
+    def lost(self, state: Object) -> dict[str, str]:
+        """Return the failures of migrations whose source is gone, and so can't report them."""
+        return {
+            f"{STAYS}{vm} lost": f"{vm} did not migrate to {one['to']}: {one['node']} was lost."
+            for vm, one in self.migrations.items()
+            if one["node"] in state["offline"] and one["state"] in ("waiting", "copying")
+        }
+
+    def copies(self, now: float) -> list[str]:
+        """Return the progress of all copies, if that is due."""
+        if any(one["state"] == "copying" for one in self.migrations.values()):
+            self.copied = now
+        lines = [progress_line(vm, one) for vm, one in sorted(self.migrations.items()) if one.get("total")]
+        if not lines or now - self.told < TELL:
+            return []
+        self.told = now
+        return lines
+
+    def check_services(self, now: float) -> None:
+        """Give up on nodes that don't react to their requests."""
+        nodes = sorted({one["node"] for one in self.migrations.values() if one["state"] == "unnoticed"})
+        self.noticed = self.noticed if nodes else now
+        remedy = "see 'systemctl status cairn-migrate' there, or run site.yml"
+        if now - self.noticed > NOTICE:
+            self.abandoned = [f"{node} does not migrate its VMs; {remedy}." for node in nodes]
+
+    def waited(self, now: float) -> float:
+        """Return the seconds since a VM was last copied. A copy has the time that it needs."""
+        return now - self.copied
+
+    def is_over(self) -> bool:
+        """Whether there is nothing more to wait for."""
+        return self.idle >= LOOKS or bool(self.abandoned)
+
+    def problems(self, *, live: bool) -> list[str]:
+        """Return the failed migrations; with `live`, also those that Pacemaker has answered with a restart."""
+        found = [text for key, text in self.failures.items() if key.startswith(STAYS) or (live and is_migration(key))]
+        return found + self.abandoned

@@ -26,6 +26,7 @@ from xml.etree import ElementTree as ET
 from ansible.module_utils.common.warnings import warn
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     PASSED_THROUGH,
@@ -260,8 +261,7 @@ class Vms(Domains):
     def arrives(self, domain: Any) -> bool:
         """Whether a domain is the incoming half of a migration, which does not run yet."""
         with explained(f"domain {domain.name()}"):
-            state: list[int] = domain.state()
-        return state == [self.libvirt.VIR_DOMAIN_PAUSED, self.libvirt.VIR_DOMAIN_PAUSED_MIGRATION]
+            return is_arriving(domain)
 
     def definition(self, name: str) -> str | None:
         """Return the XML of a VM that has been a domain of one node until now."""

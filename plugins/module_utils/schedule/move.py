@@ -22,10 +22,10 @@ from xml.etree.ElementTree import Element
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.command import run, say, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import run, say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, moves, progress, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, nvpairs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import BALANCE
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
@@ -37,14 +37,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import r
 
 # The cluster's property with the time when the last balance began.
 BALANCED = "cairn-balanced"
-# Seconds to measure the load, until a node that was needed is considered again, and that migrations may take.
+# Seconds to measure the load, until a node that was needed is considered again, and that Pacemaker may be busy.
 MEASURE, AGAIN, LONGEST = 10, 900, 3600
 # For how long a node that is back may still get its share. Later, nobody expects migrations.
 MORNING = timedelta(hours=1)
 # Without ha_balance, the cluster is only balanced after a node has woken up.
 DEFAULTS: Object = {"hours": [], "most": None, "tolerance": TOLERANCE, "measure_seconds": MEASURE}
 OPTIONS: Object = {"timeout": 30, "leave_domains": False, "storage_vms": []}
-# Ceph's health checks with which disks may hang. A migration would fail, and its VM restart.
+# Ceph's health checks with which disks may hang. A migration would fail.
 STALLED = {"PG_AVAILABILITY", "SLOW_OPS", "OSD_FULL", "POOL_FULL"}
 
 
@@ -121,32 +121,17 @@ def balance_is_due(cib: Element, now: datetime) -> bool:
     return bool(due_for_vms(cib, now) or new_window(cib, now)) and not sleep.in_stage(cib, sleep.WAKING)
 
 
-def finish_migrations() -> None:
-    """Wait until Pacemaker is idle. Only then clear the constraints, or a VM that is on its way would restart."""
-
-    def idle() -> bool:
-        time.sleep(2)
-        return cli.is_idle(cli.monitor())
-
-    # Pacemaker needs a moment to notice a change.
-    wait(lambda: all(idle() for _look in range(2)), LONGEST, "Pacemaker has not become idle")
-    cib = cli.query()
-    cli.patch(cib, merge(cib, [], [one for one, _vm, _node in moves.pulls(cib, moves.MOVED)]))
-
-
 def migrate_batches(batches: list[list[Object]]) -> None:
-    """Migrate VMs. If that fails, halt the schedule and raise ResourceError, so that no more of them restart."""
+    """Migrate VMs. If that fails, halt the schedule and raise ResourceError, so that somebody looks at the cause."""
     for batch in batches:
-        since = int(time.time())
+        since = time.time()
         if why := next(unrest(cli.query(), cli.monitor()), None):
             raise ResourceError(why)
         say("Migrating " + ", ".join(f"{one['name']} to {one['to']}" for one in batch))
         converge(Migrations(OPTIONS), [one | {"state": "present"} for one in batch], check_mode=False)
-        finish_migrations()
-        for key, text in progress.failures_since(cli.query(), since).items():
-            if progress.is_migration(key):
-                set_property(sleep.HALTED, f"{text}.")
-                raise ResourceError(f"{text}.")
+        if problems := underway.await_migrations(since, LONGEST, say):
+            set_property(sleep.HALTED, problems[0])
+            raise ResourceError(problems[0])
 
 
 def unrest(cib: Element, shown: Element) -> Iterator[str]:
@@ -215,7 +200,7 @@ def move_vms() -> None:
     with unless_locked() as free:
         if not free:
             return
-        finish_migrations()
+        underway.await_migrations(time.time(), LONGEST, say)
         cib, now = cli.query(), datetime.now().astimezone()
         if names := due_to_sleep(cib, now):
             homes = list(balance.where_running(cli.monitor()).values())

@@ -21,15 +21,14 @@ from xml.etree.ElementTree import Element, SubElement
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, progress
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, merge, resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, progress, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
-    PATIENCE,
     failures_of,
     move_guest,
     place_now,
@@ -75,20 +74,13 @@ def change_cib(
     cib = cli.query()
     made = merge(cib, [("constraints", one) for one in put], gone)
     for node, value in (standby or {}).items():
-        moves.set_attribute(made, node, drain.STANDBY, value)
+        moves.set_attribute(made, node, STANDBY, value)
     cli.patch(cib, made)
 
 
 def await_moves(since: float) -> None:
-    """Wait until Pacemaker has nothing more to do. Raise Fault if it has failed with any VM."""
-    idle = [False]
-
-    def stays_idle() -> bool:
-        idle.append(cli.is_idle(cli.monitor()))
-        return all(idle[-2:])
-
-    wait(stays_idle, DRAIN_SECONDS, "Pacemaker has not moved all VMs", pause=1)
-    if found := failures_of(None, since):
+    """Wait until no VM moves. Raise Fault if anything has failed with a VM."""
+    if found := underway.await_migrations(since, DRAIN_SECONDS) or failures_of(None, since):
         raise Fault("vms_disturbed", "; ".join(found), "See 'crm_mon -1', and run playbooks/verify.yml.")
 
 
@@ -112,7 +104,7 @@ def drain_node(guests: Guests, node: str) -> str:
     if (agent := guests.main_agent()).node != node:
         move_guest(guests, agent, node)
     begin, vms = time.time(), progress.places(moves.vms(cli.resources(cli.monitor())), {})
-    change_cib(put=[moves.pull(OURS, guests.main, node)])
+    change_cib(put=[moves.pull(OURS, guests.main, node, 0)])
     try:
         set_availability(guests, node, "drained")
     except ResourceError as error:
@@ -195,7 +187,7 @@ def cut_power(guests: Guests, node: str) -> str:
     name = guests.main
     change_cib(put=[ban_others(node, name, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
     try:
-        wait(lambda: place_now(name) == node, PATIENCE, f"The guest has not moved to {node}", pause=1)
+        move_guest(guests, guests.agent(name), node)
         agent = guests.agent(name)
         boot, records = agent.boot_id(), agent.records()
         refuse_harm(guests, node)

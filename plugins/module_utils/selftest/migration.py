@@ -11,9 +11,8 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
@@ -28,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skipped,
 )
 
-# A connection to a port that a firewall drops takes two minutes to fail, and is tried twice.
+# Seconds that Pacemaker may be busy.
 PATIENCE = 420
 
 
@@ -50,15 +49,13 @@ def move_guest(guests: Guests, agent: Agent, to: str) -> str:
     begin = time.time()
     apply(Migrations, [{"name": name, "to": to, "state": "present"}])
     try:
-        arrived = wait(lambda: place_now(name) == to or bool(failures_of(name, begin)), PATIENCE, pause=1)
-        seconds = time.time() - begin
-        # After a failure, Pacemaker restarts the guest.
-        wait(lambda: cli.is_idle(cli.monitor()), PATIENCE if failures_of(name, begin) else 0, pause=1)
+        problems = underway.await_migrations(begin, PATIENCE)
     finally:
         apply(Migrations, [{"name": name, "to": None, "state": "absent"}])
+    seconds = time.time() - begin
     remedy = f"Allow TCP 49152 to 49215 from {agent.node} to {to}, and see 'journalctl -u libvirtd' on both."
-    if not arrived:
-        raise Fault("migration_hangs", f"The migration to {to} has not ended within {PATIENCE} s.", remedy)
+    if place_now(name) == agent.node and agent.boot_id() == boot:
+        raise Fault("migration_failed", problems[0] if problems else f"The guest has not left {agent.node}.", remedy)
     why = failures_of(name, begin)
     if why or (after := guests.agent(name)).boot_id() != boot:
         cause = f"The guest was restarted instead of migrated from {agent.node} to {to}"

@@ -18,6 +18,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
     connect,
@@ -213,7 +214,7 @@ class VmFinder:
         """Describe a VM by its definition, and by what runs: a disk that was just plugged in is part of it."""
         libvirt, managed = binding(), text is not None
         with explained(f"domain {name}"):
-            running = {node: domain for node, domain in there.items() if domain.isActive() and not arriving(domain)}
+            running = {node: domain for node, domain in there.items() if domain.isActive() and not is_arriving(domain)}
             if text is None:
                 domain = next(iter((running or there).values()))
                 text = str(domain.XMLDesc(libvirt.VIR_DOMAIN_XML_INACTIVE | libvirt.VIR_DOMAIN_XML_SECURE))
@@ -222,9 +223,3 @@ class VmFinder:
         if f"{name}.{TPM}" in self._images:
             images = (*images, f"{self.pool}/{name}.{TPM}")
         return FoundVm(name, text, images, local, node, domain, managed)
-
-
-def arriving(domain: Any) -> bool:
-    """Whether a domain is the incoming half of a migration, which does not run yet."""
-    libvirt = binding()
-    return bool(domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_MIGRATION])

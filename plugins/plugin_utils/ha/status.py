@@ -31,6 +31,7 @@ def ha_problems(ha: Object, found: Object, vms: Mapping[str, Object]) -> Iterato
     for name, failure in sorted(found["failures"].items()):
         if name not in excused and fails(found["resources"].get(name)):
             yield f"{name} failed: {failure}; {CLEAN}."
+    yield from found.get("stuck", ())
     yield from resource_problems(found["resources"], vms)
     for lock in found["stale_locks"]:
         yield (

@@ -14,4 +14,7 @@ ha_survive: node
 ha_witness: false
 ha_migration_network: storage
 ha_migrations: 2
+ha_migration_pause_ms: 2000
+ha_migration_streams: 0
+ha_drain_restarts: false
 ha_ups_seconds: 300

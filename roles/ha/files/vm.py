@@ -12,14 +12,14 @@ import argparse
 import importlib
 import json
 import os
-import shlex
 import signal
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar
 from xml.etree import ElementTree
@@ -41,13 +41,14 @@ LOOK, ASK_AGAIN, RESERVE = 0.1, 15.0, 15.0
 # The reserve of a stop. A node that fails to stop a guest is fenced, and one that stops many guests is slow.
 STOP_RESERVE = 105.0
 PATIENCE = 5.0
-# Only in a cluster with a second one: its settings, and the code that knows which of the two a VM belongs to.
-MIRROR, CODE = Path("/etc/cairn/mirror.json"), "/usr/local/lib/cairn/python"
-GUARD = "ansible_collections.cairn.hci.plugins.module_utils.mirror.guard"
-# Only in a cluster with isolated networks: the environment in which ovn-nbctl reaches OVN's databases.
-OVN = Path("/etc/default/ovn-nbctl")
-# Milliseconds.
-LONG_PAUSE = 10_000
+# Seconds for which a client is cut off from Ceph. It can't come back afterwards.
+BLOCKLISTED = 3600
+# The modules' code, which is only imported where it is needed.
+CODE, PACKAGE = "/usr/local/lib/cairn/python", "ansible_collections.cairn.hci.plugins.module_utils"
+# Only in a cluster with a second one, and in one with isolated networks.
+MIRROR, OVN = Path("/etc/cairn/mirror.json"), Path("/etc/default/ovn-nbctl")
+# In the metadata of the copy on the target of a migration, until that is the guest (libvirt/arrival.py).
+ARRIVING = "urn:cairn:migration"
 
 
 T = TypeVar("T")
@@ -89,6 +90,23 @@ def lookup(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | Non
         if error.get_error_code() == libvirt.VIR_ERR_NO_DOMAIN:
             return None
         raise
+
+
+def library(name: str) -> Any:
+    """Import a part of the modules' code."""
+    sys.path.insert(0, CODE)
+    return importlib.import_module(f"{PACKAGE}.{name}")
+
+
+def guest(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | None:
+    """Find a running guest. A mere copy is ended: Pacemaker only starts a VM when its source is gone."""
+    domain = lookup(connection, name)
+    if domain is None or (state := domain.state())[0] != libvirt.VIR_DOMAIN_PAUSED:
+        return domain
+    if state[1] != libvirt.VIR_DOMAIN_PAUSED_MIGRATION and ARRIVING not in domain.XMLDesc():
+        return domain
+    domain.destroy()
+    return None
 
 
 # -- start
@@ -175,72 +193,44 @@ def peers() -> dict[str, str]:
     return {node["storage"]: name for name, node in settings()["nodes"].items() if name in members and name != own}
 
 
-def runs_at(node: str, name: str) -> bool:
-    """Whether a VM runs on another node. False if that node does not answer within PATIENCE."""
+def runs_at(node: str, name: str) -> bool | None:
+    """Whether a VM runs on another node. None if that node does not answer within PATIENCE."""
 
     def ask() -> bool:
         with libvirt.open(f"qemu+tls://{node}/system") as connection:
-            return lookup(connection, name) is not None
+            return guest(connection, name) is not None
 
-    return bool(within(PATIENCE, ask))
+    return within(PATIENCE, ask)
 
 
 def take_disks(ceph: rados.Rados, name: str, images: list[tuple[str, str]]) -> None:
     """Break the exclusive locks that a dead process or fenced node still holds on the disks.
 
     librbd itself would wait up to 30 s for the watch of a dead client to expire. Breaking a lock blocklists its owner,
-    so a guest that survives unnoticed can't write any more. Raise Failure if the VM is known to run elsewhere.
+    so a guest that survives unnoticed can't write any more. A guest that has just migrated has no lock until it writes,
+    but it watches its disks. Raise Failure if the VM is known to run elsewhere.
     """
+    online, runs = cache(peers), cache(runs_at)
     for pool, image in images:
         with ceph.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
-            for owner in list(opened.lock_get_owners()):
-                node = peers().get(owner["owner"].rpartition(":")[0].strip("[]"))
-                if node and runs_at(node, name):
+            owners = list(opened.lock_get_owners())
+            watchers = {one["addr"] for one in opened.watchers_list() if one["id"] != ceph.get_instance_id()}
+            for client in {one["owner"] for one in owners} | watchers:
+                node = online().get(client.rpartition(":")[0].strip("[]"))
+                if node and runs(node, name):
                     raise Failure(f"{name} runs on {node}, so it is not started here")
-                opened.lock_break(owner["mode"], owner["owner"])
+                if node and runs(node, name) is None:
+                    ceph.blocklist_add(client, BLOCKLISTED)
+            for owner in owners:
+                # Its owner may have released it meanwhile.
+                with suppress(rbd.ImageNotFound):
+                    opened.lock_break(owner["mode"], owner["owner"])
 
 
 def check_second_cluster(name: str) -> None:
     """Raise Failure if the second cluster runs a VM, or may do so."""
-    if MIRROR.exists():
-        sys.path.insert(0, CODE)
-        if reason := importlib.import_module(GUARD).refuse_start(name):
-            raise Failure(reason)
-
-
-def ports(xml: str) -> list[str]:
-    """The ports of a domain's interfaces in isolated networks."""
-    found = ElementTree.fromstring(xml).iterfind("devices/interface/virtualport[@type='openvswitch']/parameters")
-    return [one.get("interfaceid", "") for one in found]
-
-
-def share_ports(xml: str, *nodes: str) -> None:
-    """Prepare the ports of a domain for its migration from one node to another. Without nodes, end that.
-
-    Otherwise, both nodes claim the ports in turn during the whole migration. Now the target gets the packets when the
-    guest runs there, which QEMU announces. A guest without its network is still better than none, so errors are only
-    logged.
-    """
-    names = ports(xml)
-    if not names or not OVN.exists():
-        return
-    environment = dict(word.split("=", 1) for word in shlex.split(OVN.read_text(encoding="utf-8"), comments=True))
-    verb, options = "remove", ["options", "requested-chassis", "activation-strategy"]
-    if nodes:
-        verb = "set"
-        options = [f'options:requested-chassis="{",".join(nodes)}"', "options:activation-strategy=rarp"]
-    # Any member of the databases will do, also while they elect a leader.
-    command = ["ovn-nbctl", "--no-leader-only", f"--timeout={PATIENCE:g}", *(["--wait=sb"] if nodes else [])]
-    for name in names:
-        command += ["--", "--if-exists", verb, "Logical_Switch_Port", name, *options]
-    until = time.monotonic() + 3 * PATIENCE
-    try:
-        while subprocess.run(command, env=os.environ | environment, check=False).returncode:
-            if time.monotonic() > until:
-                return
-            time.sleep(LOOK)
-    except OSError as error:
-        print(f"ovn-nbctl: {error}", file=sys.stderr)
+    if MIRROR.exists() and (reason := library("mirror.guard").refuse_start(name)):
+        raise Failure(reason)
 
 
 def start(name: str) -> int:
@@ -251,12 +241,7 @@ def start(name: str) -> int:
         xml, cpu = definition(ceph, name)
         take_disks(ceph, name, disks(xml))
     connection = connect(until)
-    domain = lookup(connection, name)
-    # What is left of a migration whose other node was lost.
-    if domain is not None and domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_MIGRATION]:
-        domain.destroy()
-        domain = None
-    if domain is None:
+    if guest(connection, name) is None:
         common = with_cpu(xml, cpu)
         try:
             connection.createXML(common)
@@ -266,7 +251,9 @@ def start(name: str) -> int:
             # A guest that can't move to all nodes is better than none.
             connection.createXML(xml)
     # What is left of a migration whose node was lost would keep the guest from its networks here.
-    share_ports(xml)
+    if OVN.exists():
+        ports = library("migrate.ports")
+        ports.share_ports(ports.ports_of(xml))
     return SUCCESS
 
 
@@ -287,6 +274,9 @@ def ask_to_stop(name: str) -> None:
     def ask() -> None:
         with libvirt.open("qemu:///system") as connection:
             domain = lookup(connection, name)
+            if domain is not None and domain.jobInfo()[0] != libvirt.VIR_DOMAIN_JOB_NONE:
+                # Or it would go on running on the target of its migration.
+                domain.abortJob()
             if domain is not None and domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
                 domain.resume()
             if domain is not None:
@@ -334,58 +324,28 @@ def stop(name: str, pid: int, until: float | None = None) -> int:
 # -- migration and errors
 
 
-def send(domain: Any, latest: float, *how: object) -> None:
-    """Migrate, and try once more before `latest`, because Pacemaker answers a failure by restarting the guest."""
-    try:
-        domain.migrateToURI3(*how)
-    except libvirt.libvirtError:
-        # libvirt leaves the guest paused if it can't tell whether the other node has started it.
-        if time.monotonic() > latest or domain.state()[0] != libvirt.VIR_DOMAIN_RUNNING:
-            raise
-        domain.migrateToURI3(*how)
-
-
 def migrate(name: str, target: str) -> int:
-    """Move the running guest to another node, encrypted, from node to node.
-
-    A guest that writes faster than the network can copy is slowed down (auto-converge). After half of the time, it may
-    also pause for LONG_PAUSE. When the time is up, the migration is aborted; otherwise, Pacemaker would believe that
-    the guest had stayed, while it moves on. No post-copy: it would lose the guest if either node fails.
-    """
-    until = deadline()
-    domain = lookup(connect(until), name)
-    if domain is None:
-        return NOT_RUNNING
-    flags = libvirt.VIR_MIGRATE_LIVE | libvirt.VIR_MIGRATE_PEER2PEER | libvirt.VIR_MIGRATE_TLS
-    flags |= libvirt.VIR_MIGRATE_AUTO_CONVERGE
-    if domain.isPersistent():
-        flags |= libvirt.VIR_MIGRATE_UNDEFINE_SOURCE
-    address = settings()["nodes"][target]["migration"]
-    left = until - time.monotonic()
-    timers = [
-        threading.Timer(left / 2, domain.migrateSetMaxDowntime, (LONG_PAUSE,)),
-        threading.Timer(left, domain.abortJob),
-    ]
-    for timer in timers:
-        timer.daemon = True
-        timer.start()
-    parameters = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}"}
-    xml = domain.XMLDesc()
-    share_ports(xml, os.uname().nodename, target)
-    try:
-        send(domain, until - left / 2, f"qemu+tls://{target}/system", parameters, flags)
-    finally:
-        share_ports(xml)
-    for timer in timers:
-        timer.cancel()
+    """Move the guest while Pacemaker waits, as the CIB of an older release expects."""
+    record = library("migrate.journal").Record(name, target)
+    transfer = library("migrate.transfer").Transfer(record, library("migrate.service").settings_for(target))
+    timer = threading.Timer(deadline() - time.monotonic(), transfer.cancel, ("the time is up",))
+    timer.daemon = True
+    timer.start()
+    transfer.run()
+    record.remove()
+    if transfer.why:
+        raise Failure(transfer.why)
     return SUCCESS
 
 
 def arrived(name: str) -> int:
-    """Whether the guest runs here after its migration."""
+    """Start the copy of a guest that its source has given up, but could not start here itself."""
     domain = lookup(connect(deadline()), name)
     if domain is None:
         return NOT_RUNNING
+    mark = ElementTree.fromstring(domain.XMLDesc()).find(f"metadata/{{{ARRIVING}}}arriving")
+    if mark is not None:
+        library("libvirt.arrival").admit(domain, running=mark.get("power") == "running")
     return SUCCESS
 
 

@@ -7,6 +7,8 @@
 #
 # The monitor runs every few seconds for every VM, so it is pure shell. It starts no process and asks no daemon. That way, a
 # libvirt that is slow, stopped or restarting is never mistaken for a dead guest. The rest is in vm.py.
+#
+# No action copies a guest, because Pacemaker decides nothing new until an action has ended. cairn-migrate.service does that.
 
 HELPER=/usr/local/lib/cairn/vm.py
 TPM=/usr/local/lib/cairn/tpm.py
@@ -14,6 +16,8 @@ TPM_STATE=/var/lib/libvirt/swtpm/$OCF_RESKEY_tpm
 RUN=/run/libvirt/qemu
 POWER=/sys/fs/cgroup/system.slice/cairn-power.service
 SHUT=/run/cairn/power
+MOVER=/sys/fs/cgroup/system.slice/cairn-migrate.service
+MOVES=/run/cairn/migrations
 OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_UNIMPLEMENTED=3 OCF_ERR_CONFIGURED=6 OCF_NOT_RUNNING=7
 name=$OCF_RESKEY_name
 # Pacemaker may stop a removed resource without its parameters, and would fence the node if that failed.
@@ -50,11 +54,11 @@ read_status() {
                 pid=${rest##*pid=\'} pid=${pid%%\'*}
                 state=${rest#*state=\'} state=${state%%\'*}
                 reason=${rest#*reason=\'} reason=${reason%%\'*}
-                [ "$state $reason" = "paused migration" ] || return 0 ;;
-            "<job") # Only read if the guest is paused in a migration: an incoming copy doesn't run here yet.
-                case $rest in *"async='migration in'"*) incoming=yes ;; esac
-                return 0 ;;
-            "<domain") return 0 ;;
+                [ "$state" = paused ] || return 0 ;;
+            # The rest is only read if the guest is paused: the copy on the target of a migration is not the guest yet.
+            "<job") case $rest in *"async='migration in'"*) incoming=yes ;; esac ;;
+            "<memory") return 0 ;;
+            *) case $rest in *urn:cairn:migration*) incoming=yes ;; esac ;;
         esac
     done < "$RUN/$name.xml"
 }
@@ -65,8 +69,29 @@ alive() {
     is_qemu "$pid" && [ -z "$incoming" ]
 }
 
+# Whether the guest is being migrated away, or has been. Sets its target and the stage.
+leaving() {
+    [ -r "$MOVES/$name" ] && read -r target stage rest < "$MOVES/$name"
+}
+
+# Confirm a migration that is complete, and decline any other. That is an error, so Pacemaker leaves the VM alone (on-fail=block).
+migrate_to() {
+    # During an upgrade, this agent is installed before the CIB has that option.
+    [ "$OCF_RESKEY_CRM_meta_on_fail" = block ] || helper migrate "$name" "$OCF_RESKEY_CRM_meta_migrate_target"
+    if ! alive && leaving && [ "$target $stage" = "$OCF_RESKEY_CRM_meta_migrate_target switched" ]; then
+        # The service may not get to it: it stops with Pacemaker.
+        rm -f "$MOVES/$name"
+        exit $OCF_SUCCESS
+    fi
+    echo > "$MOVES.bell"
+    echo "ocf-exit-reason:not an error: the VM runs on, and cairn-migrate.service takes over its migration" >&2
+    exit $OCF_ERR_GENERIC
+}
+
 # The guest's process is gone. That is a failure, unless the guest was shut down from inside and should stay off.
 gone() {
+    # The service is about to tell Pacemaker what has become of it.
+    [ "${OCF_RESKEY_CRM_meta_interval:-0}" != 0 ] && [ -d "$MOVER" ] && leaving && exit $OCF_SUCCESS
     # A probe also runs on nodes where the guest has been before, with an outdated TPM.
     [ "${OCF_RESKEY_CRM_meta_interval:-0}" = 0 ] || save_tpm
     if [ "${OCF_RESKEY_CRM_meta_interval:-0}" != 0 ] && [ -e "$SHUT/$name" ]; then
@@ -132,8 +157,8 @@ Stopped), 'restart' starts it again.</longdesc>
 <action name="start" timeout="120s"/>
 <action name="stop" timeout="240s"/>
 <action name="monitor" depth="0" timeout="60s" interval="10s"/>
-<action name="migrate_to" timeout="1800s"/>
-<action name="migrate_from" timeout="1800s"/>
+<action name="migrate_to" timeout="20s"/>
+<action name="migrate_from" timeout="120s"/>
 <action name="reload-agent" timeout="5s"/>
 <action name="meta-data" timeout="5s"/>
 <action name="validate-all" timeout="5s"/>
@@ -149,14 +174,14 @@ esac
 validate
 case $1 in
     monitor | status) monitor ;;
-    start) alive && exit $OCF_SUCCESS; rm -f "$SHUT/$name"; fetch_tpm; helper start "$name" ;;
+    start) alive && exit $OCF_SUCCESS; rm -f "$SHUT/$name" "$MOVES/$name"; fetch_tpm; helper start "$name" ;;
     stop)
         # In a subshell, because the helper replaces it.
         if alive; then (helper stop "$name" "$pid"); result=$?; save_tpm; exit $result; fi
         [ -n "$incoming" ] && is_qemu "$pid" && helper end "$name" "$pid"
         exit $OCF_SUCCESS ;;
-    migrate_to) helper migrate "$name" "$OCF_RESKEY_CRM_meta_migrate_target" ;;
-    migrate_from) rm -f "$SHUT/$name"; helper arrived "$name" ;;
+    migrate_to) migrate_to ;;
+    migrate_from) rm -f "$SHUT/$name"; alive && exit $OCF_SUCCESS; helper arrived "$name" ;;
     validate-all | reload-agent) exit $OCF_SUCCESS ;;
     *) exit $OCF_ERR_UNIMPLEMENTED ;;
 esac

@@ -198,6 +198,20 @@ argument_specs:
         type: int
         default: 2
         description: The maximum number of concurrent live migrations per node.
+      ha_migration_pause_ms:
+        type: int
+        default: 2000
+        description:
+          - The longest pause of a guest at the end of a live migration, in milliseconds.
+          - A migration aims at 300, and raises that in steps only while the guest changes its memory faster than it is copied.
+      ha_migration_streams:
+        type: int
+        default: 0
+        description: The number of connections of a live migration. With 0, it follows the speed of the link. Debian 12 always uses one.
+      ha_drain_restarts:
+        type: bool
+        default: false
+        description: Whether a drain may shut down a VM whose live migration fails, and start it on another node. Otherwise, the drain stops.
       ha_balance:
         type: dict
         description: Lets the cluster do by itself what C(playbooks/balance.yml) does.

@@ -1,10 +1,4 @@
 ---
-- name: Install the code
-  ansible.builtin.include_role:
-    name: cairn.hci.backup
-    tasks_from: code
-  when: ha_scheduled
-
 - name: Stop the timer of the schedule
   ansible.builtin.systemd_service:
     name: cairn-schedule.timer

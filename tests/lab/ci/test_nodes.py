@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.lab.harness.machines import Machines
+from tests.lab.harness.migrations import process, refuse_migrations
 
 pytestmark = pytest.mark.lab("default")
 
@@ -24,6 +25,17 @@ def test_a_node_is_drained_and_gets_its_vms_back(lab, site, play, record_propert
     record_property("migrate, drain, undrain and balance", site.undisturbed(drain_and_return))
     # At the full rate, they would take a third of a core from the later tests.
     site.cluster.install_witness(period=2)
+
+
+def test_a_refused_migration_leaves_its_vm_running(cluster, site):
+    home = cluster.homes()["web1"]
+    target, before = min(cluster.nodes.keys() - {home}), process(cluster, home, "web1")
+    refuse_migrations(cluster, target)
+    done = site.play("vm/migrate", vms="web1", to=target)
+    assert done.status
+    assert f"web1 did not migrate to {target}: unable to connect to server" in done.text
+    assert (process(cluster, home, "web1"), process(cluster, target, "web1")) == (before, "")
+    assert cluster.run(home, "virsh domstate web1").strip() == "running"
 
 
 def test_the_status_has_the_nodes_and_the_vms(play):

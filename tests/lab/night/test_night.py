@@ -112,7 +112,8 @@ def test_a_new_vm_starts_where_the_planner_says(cluster, site, play):
 def test_the_cluster_balances_itself_in_the_hours_of_ha_balance(cluster, site, play):
     with only_migrations(cluster):
         cluster.ask("crm_standby --node node2 --update on")
-        cluster.on("node1", "crm_resource --wait", seconds=LONG)
+        emptied = "until crm_mon -1 | grep -q 'node2: standby$'; do sleep 2; done; crm_resource --wait"
+        cluster.on("node1", emptied, seconds=LONG)
         cluster.ask("crm_standby --node node2 --delete")
         assert "node2" not in cluster.homes().values()
         site.tree["nodes"]["vars"]["ha_balance"] = {"hours": hours(cluster, 0, 30), "measure_seconds": 1}

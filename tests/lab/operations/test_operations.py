@@ -118,9 +118,9 @@ def test_a_failed_migration_is_reported_and_its_vm_runs(machines, site):
     machines.run("node2", f"mv {certificate} {certificate}.away")
     done = site.play("vm/migrate", vms="web2", to="node2")
     machines.run("node2", f"mv {certificate}.away {certificate}")
-    assert "web2: migrate_to failed on node1" in done.text
-    machines.run("node1", "crm_resource --cleanup --resource vm-web2; crm_resource --wait")
-    assert "web2" in machines.where()
+    assert done.status
+    assert "web2 did not migrate to node2: " in done.text
+    assert machines.where()["web2"] == "node1"
 
 
 def test_a_killed_rolling_reboot_is_finished_with_one_reboot_each(lab, machines, play, record_property):

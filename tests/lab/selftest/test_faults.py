@@ -72,11 +72,11 @@ def test_a_blocked_migration_port(site, plant):
     assert "migration" in report.checks("held") & report.checks("skipped")
 
 
-def test_a_migration_that_restarts_the_guest(site, plant):
+def test_a_migration_that_fails(site, plant):
     """The ports that are probed are open, but not those that the migration takes."""
     plant("node3", FIREWALL % "49168-49215 reject", "nft delete table inet planted")
     report = run_selftest(site, only="migration", keep_image=True)
-    assert [(one["code"], one["subject"]) for one in report.of("failed")] == [("migration_restarted", "node2 to node3")]
+    assert [(one["code"], one["subject"]) for one in report.of("failed")] == [("migration_failed", "node2 to node3")]
 
 
 def test_a_backup_store_that_refuses_writes(site, plant):

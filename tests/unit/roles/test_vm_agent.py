@@ -40,7 +40,7 @@ def qemu(tmp_path: Path) -> Iterator[subprocess.Popen[bytes]]:
 def agent(tmp_path: Path) -> Agent:
     """Run the agent on files below tmp_path; log the calls of its helper and of crm_resource."""
     text = AGENT.read_text(encoding="utf-8")
-    for path in ("/run/libvirt/qemu", "/var/log/libvirt/qemu", "/run/cairn/power"):
+    for path in ("/run/libvirt/qemu", "/var/log/libvirt/qemu", "/run/cairn/power", "/run/cairn/migrations"):
         (tmp_path / path[1:]).mkdir(parents=True)
         text = text.replace(path, str(tmp_path / path[1:]))
     text = text.replace("/sys/fs/cgroup/system.slice", str(tmp_path))
@@ -88,6 +88,47 @@ def test_monitor(
     write_status(tmp_path, qemu.pid, *status)
     assert agent("monitor") == expected
     assert called(tmp_path) == ""
+
+
+def test_a_complete_copy_is_not_the_guest_yet(agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path) -> None:
+    write_status(tmp_path, qemu.pid, "paused", "user")
+    path = tmp_path / "run/libvirt/qemu/web1.xml"
+    mark = '    <cairn:arriving xmlns:cairn="urn:cairn:migration" power="running"/>\n</domstatus>'
+    path.write_text(path.read_text(encoding="utf-8").replace("</domstatus>", mark), encoding="utf-8")
+    assert agent("monitor") == NOT_RUNNING
+    assert agent("stop") == agent("migrate_from") == SUCCESS
+    assert called(tmp_path).splitlines() == [f"end web1 {qemu.pid}", "arrived web1"]
+
+
+def test_a_move_is_declined_unless_the_guest_is_there(
+    agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path
+) -> None:
+    record = tmp_path / "run/cairn/migrations/web1"
+    move = {"OCF_RESKEY_CRM_meta_migrate_target": "node2", "OCF_RESKEY_CRM_meta_on_fail": "block"}
+    write_status(tmp_path, qemu.pid)
+    assert agent("migrate_to", **move) == ERROR
+    assert record.parent.with_suffix(".bell").exists()
+    qemu.kill()
+    qemu.wait()
+    for words, expected in (("node2 copying", ERROR), ("node3 switched", ERROR), ("node2 switched", SUCCESS)):
+        record.write_text(f"{words} running\n", encoding="utf-8")
+        assert agent("migrate_to", **move) == expected
+    assert (called(tmp_path), record.exists()) == ("", False)
+
+
+def test_a_move_is_not_declined_if_the_cib_of_an_older_release_would_restart_the_vm(
+    agent: Agent, tmp_path: Path
+) -> None:
+    assert agent("migrate_to", OCF_RESKEY_CRM_meta_migrate_target="node2") == SUCCESS
+    assert called(tmp_path) == "migrate web1 node2"
+
+
+def test_a_guest_that_has_left_is_not_dead_while_the_service_runs(agent: Agent, tmp_path: Path) -> None:
+    (tmp_path / "run/cairn/migrations/web1").write_text("node2 switched running\n", encoding="utf-8")
+    assert agent("monitor", OCF_RESKEY_CRM_meta_interval="10000") == NOT_RUNNING
+    (tmp_path / "cairn-migrate.service").mkdir()
+    assert agent("monitor", OCF_RESKEY_CRM_meta_interval="10000") == SUCCESS
+    assert agent("monitor") == NOT_RUNNING
 
 
 def test_an_io_error_is_resumed(agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path) -> None:

@@ -1,70 +1,64 @@
-"""The resource agent's live migrations: a second try, and the ports of the VM in OVN."""
+"""The resource agent starts no VM of which a migration has left a guest or a copy on another node."""
 
 from __future__ import annotations
 
-import time
+import itertools
 from pathlib import Path
-from typing import Any
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import marked
 
 from tests.unit.programs import load_program
 
 from ..ceph import Ceph
 
-pytest.importorskip("libvirt")
+libvirt = pytest.importorskip("libvirt")
 
 PROGRAM = Path(__file__).parents[3] / "roles/ha/files/vm.py"
-XML = """<domain><devices><interface type='bridge'><source bridge='lan'/></interface>
-<interface type='bridge'><source bridge='br-int'/>
-<virtualport type='openvswitch'><parameters interfaceid='7d6b'/></virtualport></interface></devices></domain>"""
-# It fails at first, as without a leader.
-FAKE = """#!/bin/sh
-[ -e "$0.tried" ] || { touch "$0.tried"; exit 1; }
-echo "$OVN_NB_DB $*" > "$0.said"
-"""
+XML = """<domain type='test'><name>web1</name><uuid>0e6b1a50-0c5c-4f5e-9d53-6f1c1b1d0001</uuid><memory>1024</memory>
+<os><type>hvm</type></os></domain>"""
+WATCHER = "10.0.1.2:0/4711"
 
 
 @pytest.fixture
-def agent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
-    """Import the program, with an ovn-nbctl that writes down what it is asked."""
-    Ceph(monkeypatch)
-    module = load_program(PROGRAM)
-    (tmp_path / "ovn-nbctl").write_text(FAKE)
-    (tmp_path / "ovn-nbctl").chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
-    monkeypatch.setattr(module, "OVN", tmp_path / "settings")
-    return module
-
-
-def test_a_port_belongs_to_both_nodes_during_a_migration(agent: Any) -> None:
-    agent.OVN.write_text("# Ours\nOVN_NB_DB=ssl:10.10.0.1:6641\n")
-    agent.share_ports(XML, "node1", "node2")
-    said = (agent.OVN.parent / "ovn-nbctl.said").read_text()
-    assert said == (
-        "ssl:10.10.0.1:6641 --no-leader-only --timeout=5 --wait=sb -- --if-exists set Logical_Switch_Port 7d6b "
-        'options:requested-chassis="node1,node2" options:activation-strategy=rarp\n'
+def site(monkeypatch, tmp_path):
+    """node2 has the VM's disk open, but not its lock."""
+    ceph, agent, blocklist = Ceph(monkeypatch), load_program(PROGRAM), []
+    ceph.looks = itertools.repeat([WATCHER])
+    (tmp_path / "node.xml").write_text("<node/>")
+    node2 = libvirt.open(f"test://{tmp_path}/node.xml")
+    monkeypatch.setattr(agent, "peers", lambda: {"10.0.1.2": "node2"})
+    monkeypatch.setattr(node2, "close", lambda: None)
+    monkeypatch.setattr(libvirt, "open", lambda _uri: node2)
+    monkeypatch.setattr(agent, "connect", lambda _until: node2)
+    client = SimpleNamespace(open_ioctx=ceph.pools.get, get_instance_id=lambda: 1)
+    client.blocklist_add = lambda address, _seconds: blocklist.append(address)
+    return SimpleNamespace(
+        agent=agent, node2=node2, blocklist=blocklist, take=lambda: agent.take_disks(client, "web1", [("vms", "disk")])
     )
-    agent.share_ports(XML)
-    said = (agent.OVN.parent / "ovn-nbctl.said").read_text()
-    assert said.endswith("remove Logical_Switch_Port 7d6b options requested-chassis activation-strategy\n")
 
 
-def test_other_clusters_ask_nobody(agent: Any) -> None:
-    agent.share_ports(XML, "node1", "node2")
-    agent.OVN.write_text("OVN_NB_DB=ssl:10.10.0.1:6641\n")
-    agent.share_ports("<domain><devices><interface type='bridge'/></devices></domain>")
-    assert not (agent.OVN.parent / "ovn-nbctl.said").exists()
+def test_a_guest_that_has_arrived_but_not_written_yet_is_not_started_again(site):
+    site.node2.createXML(XML)
+    with pytest.raises(site.agent.Failure, match="web1 runs on node2"):
+        site.take()
 
 
-@pytest.mark.parametrize(("paused", "seconds", "tries"), [(False, 60, 2), (False, -1, 1), (True, 60, 1)])
-def test_a_second_try_if_the_guest_surely_runs_here(agent: Any, paused: bool, seconds: int, tries: int) -> None:
-    """libvirt's test driver can't migrate."""
-    xml = "<domain type='test'><name>moving</name><memory>1024</memory><os><type>hvm</type></os></domain>"
-    domain = agent.libvirt.open("test:///default").createXML(xml)
-    if paused:
-        domain.suspend()
-    with pytest.raises(agent.libvirt.libvirtError) as raised:
-        agent.send(domain, time.monotonic() + seconds, "test:///default", {}, agent.libvirt.VIR_MIGRATE_PEER2PEER)
-    domain.destroy()
-    assert (2 if raised.value.__context__ else 1) == tries
+def test_a_copy_is_ended_first(site):
+    site.node2.createXML(marked(XML, running=True)).suspend()
+    site.take()
+    assert (site.node2.listAllDomains(), site.blocklist) == ([], [])
+
+
+def test_a_client_whose_node_does_not_answer_is_cut_off(site, monkeypatch):
+    monkeypatch.setattr(site.agent, "runs_at", lambda _node, _name: None)
+    site.take()
+    assert site.blocklist == [WATCHER]
+
+
+def test_the_target_starts_a_copy_that_the_source_could_not(site):
+    copy = site.node2.createXML(marked(XML, running=True))
+    copy.suspend()
+    assert site.agent.arrived("web1") == site.agent.SUCCESS
+    assert (copy.state()[0], site.agent.ARRIVING in copy.XMLDesc()) == (libvirt.VIR_DOMAIN_RUNNING, False)

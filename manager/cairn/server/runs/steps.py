@@ -10,6 +10,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import COPYING
+
 from cairn.models import Problem, RunState, Step
 from cairn.server.runs.differences import differences
 from cairn.server.runs.folder import Folder
@@ -81,9 +83,11 @@ class Recorder:
         self.worth, self.progress.since = False, None
 
     def note(self, lines: Iterator[str]) -> None:
-        """Add notes to the last step."""
-        there = self.progress.steps[-1].notes
-        there += [line for line in dict.fromkeys(lines) if line not in there][: MOST - len(there)]
+        """Add notes to the last step. The progress of a VM's migration lasts until the next note about that VM."""
+        there, new = self.progress.steps[-1].notes, dict.fromkeys(lines)
+        about = tuple(line.replace(":", " ").partition(" ")[0] + COPYING for line in new)
+        there[:] = [line for line in there if not line.startswith(about)]
+        there += [line for line in new if line not in there][: MOST - len(there)]
 
     def fail(self, kind: str, data: Event) -> None:
         """Record a failure: a problem for each sentence."""

@@ -92,7 +92,6 @@ def test_a_drained_node_takes_none(pacemaker: Pacemaker, run_module: Run) -> Non
 
 
 def test_a_node_whose_libvirt_does_not_answer(pacemaker: Pacemaker, run_module: Run) -> None:
-    # A live migration that fails would restart the guest.
     pacemaker.would, pacemaker.silent = {"web1": "node3"}, "libvirt does not answer"
     message = run_module("migration", name="web1", to="node3")["msg"]
     assert (message, pacemaker.patches) == ("web1 can't move to node3: libvirt does not answer.", 0)

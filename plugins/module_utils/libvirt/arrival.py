@@ -1,0 +1,44 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The copy of a guest on the target of a migration, which is not the guest until the source has given it up.
+
+It stays paused, and has a mark in its metadata, which the agent ocf:cairn:vm also knows.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+
+NAMESPACE = "urn:cairn:migration"
+
+
+def marked(xml: str, *, running: bool) -> str:
+    """Return the XML of a guest for its copy, which notes whether the guest is `running`. Pure."""
+    mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"/>'
+    xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata/>", "", xml)
+    if "</metadata>" in xml:
+        return xml.replace("<metadata>", f"<metadata>{mark}", 1)
+    return xml.replace("</uuid>", f"</uuid><metadata>{mark}</metadata>", 1)
+
+
+def is_arriving(domain: Any) -> bool:
+    """Whether a domain is such a copy, complete or not."""
+    libvirt = binding()
+    state, reason = domain.state()
+    if state != libvirt.VIR_DOMAIN_PAUSED:
+        return False
+    return reason == libvirt.VIR_DOMAIN_PAUSED_MIGRATION or NAMESPACE in domain.XMLDesc()
+
+
+def admit(domain: Any, *, running: bool) -> None:
+    """Make a complete copy the guest. Only when the source can no longer resume it."""
+    libvirt = binding()
+    if running and domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
+        domain.resume()
+    domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, None, None, NAMESPACE, libvirt.VIR_DOMAIN_AFFECT_LIVE)

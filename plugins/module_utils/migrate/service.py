@@ -1,0 +1,132 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""cairn-migrate.service: migrates the VMs of this node, so that no copy is an action in Pacemaker's transition.
+
+Pacemaker decides nothing new while an action is under way, and restarts a VM whose action has failed.
+
+Private to the collection. It runs on the nodes without Ansible.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from contextlib import suppress
+from pathlib import Path
+from xml.etree import ElementTree as ET
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.mover import Mover
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+SETTINGS = Path("/usr/local/lib/cairn/migration.json")
+# Written after each change of the configuration, on members; touched by the agent when it declines a move.
+CONFIGURATION, BELL = Path("/var/lib/pacemaker/cib/cib.xml"), Path("/run/cairn/migrations.bell")
+CODE = Path("/usr/local/lib/cairn/python.sha256")
+# Seconds between two looks at these files, and at Pacemaker while there is work.
+TICK, LOOK = 0.1, 1.0
+# Seconds between two questions whether there is work: on a member, and on a remote node, which has no such file.
+CALM, REMOTE = 30.0, 5.0
+# Seconds that a declined move may need to appear in the CIB.
+ALERT = 10.0
+# Seconds without an answer from Pacemaker after which this node may have been fenced.
+CUT_OFF = 5.0
+
+
+def settings_for(node: str) -> Object:
+    """Return the settings of a migration to a node."""
+    found: Object = json.loads(SETTINGS.read_bytes())
+    address = json.loads(Path(cli.SETTINGS).read_bytes())["nodes"].get(node, {}).get("migration", node)
+    return found | {"address": address, "uri": f"qemu+tls://{node}/system"}
+
+
+def changed_at(path: Path) -> int:
+    """Return the time of a file; 0 if there is none."""
+    with suppress(OSError):
+        return path.stat().st_mtime_ns
+    return 0
+
+
+def has_work(node: str) -> bool:
+    """Whether there is a request, a drain, an override or a hold. That costs little, even in a large cluster."""
+    paths = (
+        f"/cib/configuration/constraints/rsc_location[starts-with(@id, '{moves.MOVED}')]",
+        f"/cib/configuration/nodes/node[@uname='{node}']/instance_attributes/nvpair[@name='{DRAINING}']",
+        f"/cib/configuration/resources/*/*/nvpair[@name='{cib_migrations.SOURCE}']",
+        f"/cib/status/node_state[@uname='{node}']/lrm/*/*/lrm_rsc_op[@operation='migrate_to' and @rc-code!='0']",
+    )
+    return bool(cli.ask_pacemaker("cibadmin", "--query", "--xpath", "|".join(paths), expected=(0, underway.NO_SUCH)))
+
+
+def run_has_ended() -> bool:
+    """Whether the run to which the requests belong has released its lock. If it is only cut off, they go on."""
+    return underway.OWNER.exists() and underway.lock_holder() == ""
+
+
+class Service:
+    """Lets the mover look at the cluster whenever there may be something to do."""
+
+    def __init__(self, node: str) -> None:
+        """Take over the migrations of an earlier process."""
+        self.mover, self.busy, self.complaint = Mover(node, settings_for), False, ""
+        self.alert, self.answered = 0.0, time.monotonic()
+        for record in journal.records():
+            self.mover.start(record, begun=True)
+
+    def events(self) -> tuple[object, ...]:
+        """Return something that changes when it is time for a look."""
+        ended = [name for name, one in self.mover.transfers.items() if one.done.is_set()]
+        return changed_at(BELL), changed_at(CONFIGURATION), ended, run_has_ended()
+
+    def look(self) -> None:
+        """Take one step. A node that may be fenced must not complete a copy: its VM may start on a third one."""
+        try:
+            ended = run_has_ended()
+            self.busy = (self.busy or bool(self.mover.transfers) or has_work(self.mover.node)) and self.step(ended)
+            if ended:
+                underway.OWNER.unlink(missing_ok=True)
+            self.answered, self.complaint = time.monotonic(), ""
+        except (ResourceError, ET.ParseError) as error:
+            if self.busy and str(error) != self.complaint:
+                say(error, problem=True)
+            self.complaint = str(error)
+            if time.monotonic() - self.answered > CUT_OFF:
+                self.mover.cancel_all(f"Pacemaker does not answer on {self.mover.node}")
+
+    def step(self, ended: bool) -> bool:
+        """Return whether there is more to watch."""
+        view = View(cli.query(), cli.monitor())
+        self.answered = time.monotonic()
+        if not view.quorum:
+            self.mover.cancel_all(f"{self.mover.node} has lost the quorum")
+        if ended:
+            self.mover.withdraw_requests(view)
+            return True
+        # Without a quorum, no VM can leave; but a held one must not keep its node from shutting down.
+        may_act = cli.is_ready(view.cib) or view.nodes.get(self.mover.node, {}).get("shutdown")
+        return not may_act or self.mover.step(view, underway.reports())
+
+    def serve(self) -> None:
+        """Work until there is newer code, and nothing to lose. systemd then starts that."""
+        code, seen, due = changed_at(CODE), self.events(), 0.0
+        while self.busy or changed_at(CODE) == code:
+            begin, events = time.monotonic(), self.events()
+            if events[0] != seen[0]:
+                self.alert = begin + ALERT
+            if events != seen or begin > due:
+                self.look()
+                calm = CALM if CONFIGURATION.exists() and not self.complaint else REMOTE
+                pause = LOOK if self.busy or self.mover.transfers or begin < self.alert else calm
+                # At most a fifth of the time goes into looking.
+                seen, due = events, begin + max(pause, 5 * (time.monotonic() - begin))
+            time.sleep(TICK)
+
+
+if __name__ == "__main__":
+    Service(os.uname().nodename).serve()

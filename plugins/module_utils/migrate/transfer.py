@@ -1,0 +1,235 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One live migration, from libvirt to libvirt and encrypted. Whatever fails, the guest runs on at most one node.
+
+The target keeps its copy paused. Left to itself, libvirt would start the copy, and also resume the original if the
+answer got lost. Here, the copy is started only when the source has committed itself to ending the original; until then,
+every failure leaves the guest where it was. There is no post-copy, which would lose the guest with either node.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from contextlib import closing, suppress
+from threading import Event, Thread
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import say, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, marked
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect, explained
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import link, pace
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+LOCAL = "qemu:///system"
+# Seconds between two looks at the status file, which add to the guest's pause, and at the statistics.
+GLANCE, LOOK = 0.005, 0.25
+# Seconds that libvirt has to cancel a copy, and that the target has to answer afterwards.
+CANCEL, ANSWER = 5.0, 10.0
+# Seconds for which the start of the copy is tried. After that, the agent on the target does it.
+ADMIT = 20.0
+KIB_PER_GIB = 2**20
+
+
+def in_background(work: Callable[[], object]) -> Thread:
+    """Start a thread that may hang for ever, and whose errors from libvirt don't matter."""
+
+    def attempt() -> None:
+        with suppress(ResourceError, binding().libvirtError):
+            work()
+
+    thread = Thread(target=attempt, daemon=True)
+    thread.start()
+    return thread
+
+
+def running_domain(connection: Any, name: str) -> Any:
+    """Return a domain that has a process, or None."""
+    libvirt = binding()
+    try:
+        domain = connection.lookupByName(name)
+        return domain if domain.isActive() else None
+    except libvirt.libvirtError as error:
+        if error.get_error_code() == libvirt.VIR_ERR_NO_DOMAIN:
+            return None
+        raise
+
+
+def discard_copy(connection: Any, name: str) -> None:
+    """End what a failed migration has left on its target."""
+    if (domain := running_domain(connection, name)) and is_arriving(domain):
+        domain.destroy()
+
+
+class Transfer:
+    """The migration of one guest from this node. `run` carries it out; other threads may watch and cancel it."""
+
+    def __init__(self, record: Record, settings: Object) -> None:
+        """`settings` has the target's `address` and `uri`, `pause_ms` and `streams`."""
+        self.record, self.settings, self.status = record, settings, Status(record.name)
+        self.pace = pace.Pace(settings["pause_ms"], 0, time.monotonic())
+        # Why the guest has stayed; the first reason counts.
+        self.why = ""
+        self.done = Event()
+        self._domain: Any = None
+        self._target: Any = None
+        self._call: Thread | None = None
+
+    def cancel(self, why: str) -> None:
+        """Have the copy end, unless it is too late."""
+        self.why = self.why or why
+
+    def run(self, *, begun: bool = False) -> None:
+        """Migrate the guest. If an earlier process has `begun`, libvirt has gone on without it."""
+        try:
+            try:
+                (self._rejoin if begun else self._begin)()
+            except (ResourceError, binding().libvirtError) as error:
+                self.cancel(str(error))
+            if self.record.stage == SWITCHED or self._follow():
+                self._switch()
+            else:
+                self._stay()
+            share_ports(self.record.ports)
+        finally:
+            self._domain = self._target = None
+            self.done.set()
+
+    def _rejoin(self) -> None:
+        self._domain = running_domain(connect(LOCAL), self.record.name)
+        # Now, so that it doesn't add to the pause.
+        in_background(self._reach_target)
+
+    def _reach_target(self) -> Any:
+        if self._target is None or not self._target.isAlive():
+            self._target = connect(self.settings["uri"], ANSWER)
+        return self._target
+
+    def _begin(self) -> None:
+        libvirt, record = binding(), self.record
+        self._domain = domain = running_domain(connect(LOCAL), record.name)
+        if domain is None:
+            raise ResourceError("it is not running")
+        discard_copy(self._reach_target(), record.name)
+        xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
+        record.running = domain.state() != [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_USER]
+        record.ports = ports_of(xml)
+        flags, parameters = self._options(marked(xml, running=record.running))
+        self.pace = pace.Pace(self.settings["pause_ms"], domain.maxMemory() / KIB_PER_GIB, time.monotonic())
+        domain.migrateSetMaxDowntime(self.pace.pause)
+        record.save()
+        share_ports(record.ports, os.uname().nodename, record.to)
+
+        def migrate() -> None:
+            try:
+                domain.migrateToURI3(self.settings["uri"], parameters, flags)
+            except libvirt.libvirtError as error:
+                self.cancel(str(error))
+
+        if not self.why:
+            self._call = in_background(migrate)
+
+    def _options(self, xml: str) -> tuple[int, Object]:
+        """Return libvirt's flags and parameters. A guest that writes faster than it is copied is slowed down."""
+        libvirt, address = binding(), self.settings["address"]
+        flags = libvirt.VIR_MIGRATE_LIVE | libvirt.VIR_MIGRATE_PEER2PEER | libvirt.VIR_MIGRATE_TLS
+        flags |= libvirt.VIR_MIGRATE_AUTO_CONVERGE | libvirt.VIR_MIGRATE_PAUSED
+        if self._domain.isPersistent():
+            flags |= libvirt.VIR_MIGRATE_UNDEFINE_SOURCE
+        parameters = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}", libvirt.VIR_MIGRATE_PARAM_DEST_XML: xml}
+        qemu = min(self._domain.connect().getVersion(), self._target.getVersion())
+        streams = pace.streams(self.settings["streams"], link.speed_to(address), os.cpu_count() or 1, qemu)
+        if streams > 1:
+            flags |= libvirt.VIR_MIGRATE_PARALLEL
+            parameters[libvirt.VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS] = streams
+        return flags, parameters
+
+    def _follow(self) -> bool:
+        """Wait until the source has committed itself (True) or has no copy under way (False).
+
+        This thread never waits for libvirt, which doesn't answer in the last phase.
+        """
+        steering, cancelled = in_background(self._steer), None
+        while True:
+            calling = self._call is not None and self._call.is_alive()
+            self.status.refresh()
+            if self.status.committed:
+                return True
+            if not (calling or self.status.migrating):
+                return not self.status.pid and self.status.ended_by_migration()
+            now = time.monotonic()
+            self.cancel(self.pace.hopeless(now))
+            if not steering.is_alive():
+                steering = in_background(self._steer)
+            if self.why and now - (cancelled := cancelled or now) > CANCEL:
+                link.sever(self.status.pid, self.settings["address"], self.record.to if self.status.paused else None)
+                cancelled = now
+            time.sleep(GLANCE)
+
+    def _steer(self) -> None:
+        """Look at the copy once, after a while. A libvirtd that was killed starts again, and cancels the copy."""
+        time.sleep(LOOK)
+        domain = self._domain
+        if domain is None or not domain.connect().isAlive():
+            self._domain = running_domain(connect(LOCAL), self.record.name)
+        elif self.why:
+            domain.abortJob()
+        else:
+            before = self.pace.pause
+            self.pace.see(domain.jobStats(), time.monotonic())
+            if self.pace.pause != before:
+                domain.migrateSetMaxDowntime(self.pace.pause)
+
+    def _switch(self) -> None:
+        """Start the guest on the target, and wait until it is gone here."""
+
+        def admitted() -> bool:
+            try:
+                with explained(self.record.to):
+                    domain = running_domain(self._reach_target(), self.record.name)
+                    if domain is None:
+                        self.why = f"it was lost on {self.record.to} at the moment of the switch, and restarts"
+                    else:
+                        admit(domain, running=self.record.running)
+            except ResourceError as error:
+                say(error, problem=True)
+                return False
+            return True
+
+        def gone() -> bool:
+            self.status.refresh()
+            return not self.status.pid
+
+        self.why, self.record.stage = "", SWITCHED
+        self.record.save()
+        wait(admitted, ADMIT)
+        while not wait(gone, ANSWER, pause=10 * GLANCE):
+            in_background(lambda: connect(LOCAL).close())
+
+    def _stay(self) -> None:
+        """Make sure that the guest runs here, and that nothing of it is left on the target."""
+        libvirt = binding()
+
+        def runs() -> bool:
+            with suppress(ResourceError, libvirt.libvirtError), closing(connect(LOCAL)) as connection:
+                domain = running_domain(connection, self.record.name)
+                # After a restart of its own, libvirtd can't know whether the target has started the copy.
+                if domain and domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED and domain.state()[1] in waiting:
+                    domain.resume()
+                return True
+            return False
+
+        self.cancel("libvirt has ended the copy; see 'journalctl -u libvirtd' on both nodes")
+        waiting = (libvirt.VIR_DOMAIN_PAUSED_MIGRATION, libvirt.VIR_DOMAIN_PAUSED_UNKNOWN)
+        self.status.refresh()
+        while self.record.running and self.status.paused and not runs():
+            time.sleep(1)
+            self.status.refresh()
+        self.record.remove()
+        in_background(lambda: discard_copy(self._reach_target(), self.record.name)).join(ANSWER)

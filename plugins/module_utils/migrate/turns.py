@@ -1,0 +1,98 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which requests may begin, and which can't be carried out. Every node comes to the same result.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Set
+from functools import cached_property
+from xml.etree.ElementTree import Element
+
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, sleep
+
+
+class View:
+    """The cluster at one moment."""
+
+    def __init__(self, cib: Element, shown: Element) -> None:
+        """Take the CIB, and what crm_mon shows."""
+        self.cib, self.shown = cib, shown
+        self.nodes, self.vms, self.held = cli.nodes(shown), moves.vms(cli.resources(shown)), cli.held_vms(shown)
+        self.requests, self.overrides = cib_migrations.requests(cib), cib_migrations.overrides(cib)
+        self.dc = next((one.get("name") for one in shown.iterfind("summary/current_dc")), None)
+        self.time, self.quorum = time.monotonic(), cib.get("have-quorum") == "1"
+        self.places = {name: moves.running_on(vm) for name, vm in self.vms.items()}
+        # Source and target of the VMs that have yet to move.
+        self.open = {
+            name: (home, to)
+            for name, to in self.requests.items()
+            if (home := self.places.get(name)) and to not in self.vms[name]["nodes"]
+        }
+        self._room: dict[str, dict[str, int]] = {}
+
+    @cached_property
+    def idle(self) -> bool:
+        """Whether Pacemaker has nothing to do."""
+        return cli.is_idle(self.shown)
+
+    def room(self, node: str) -> dict[str, int]:
+        """Return the free capacity of a node."""
+        if node not in self._room:
+            self._room[node] = moves.room(self.cib, node, self.vms)
+        return self._room[node]
+
+    def size(self, name: str) -> dict[str, int]:
+        """Return what a VM takes of a node."""
+        return moves.size(moves.resource_of(self.cib, name))
+
+    def should_stop(self, name: str) -> bool:
+        """Whether a VM is being stopped or removed, so that nobody needs its migration."""
+        vm = self.vms.get(name)
+        return vm is None or vm["target_role"] == "Stopped" or vm["pending"] == "Stopping"
+
+    def is_searched(self, name: str) -> bool:
+        """Whether Pacemaker leaves a VM alone until it has found out where that runs."""
+        return cib_migrations.SEARCH.items() <= self.overrides.get(name, {}).items()
+
+    def declines(self, name: str, to: str) -> bool:
+        """Whether Pacemaker keeps trying to move a VM to another node than the one that has it."""
+        return cib_migrations.hold_targets(self.cib, self.places.get(name) or "").get(name, to) != to
+
+    def obstacle(self, name: str, to: str) -> str:
+        """Return why a VM can't migrate to a node, or no longer; empty if it can."""
+        if not self.quorum:
+            return "the cluster has no quorum"
+        if not moves.takes_vms(self.nodes.get(to, {})):
+            return f"{to} is {moves.why_unusable(self.nodes.get(to, {}))}"
+        if self.nodes[to].get("shutdown"):
+            return f"{to} is shutting down"
+        # Pacemaker counts a held VM on its target, but gives the room of other targets to the VMs of a lost node.
+        makes_room = any(home == to for home, _to in self.open.values())
+        if name not in self.held and not makes_room and not moves.fits(self.size(name), self.room(to)):
+            return f"{to} no longer has room for it"
+        return ""
+
+    def turns(self, copying: Set[str]) -> list[str]:
+        """Return the VMs whose copy may begin beside those that are `copying`, on all nodes."""
+        limit, busy = int(sleep.cluster_property(self.cib, "migration-limit", "-1")), Counter[str]()
+        coming: dict[str, Counter[str]] = {to: Counter() for _home, to in self.open.values()}
+        found, crowded = [], []
+        for name in sorted(self.open, key=lambda name: name not in copying):
+            home, to = self.open[name]
+            if name not in copying:
+                if 0 < limit <= max(busy[home], busy[to]) or self.vms[name]["role"] != "Started":
+                    continue
+                if not moves.fits(coming[to] + Counter(self.size(name)), self.room(to)):
+                    crowded.append(name)
+                    continue
+                found.append(name)
+            busy.update((home, to))
+            coming[to].update(self.size(name))
+        # If all wait for each other's room, one goes ahead, as in Pacemaker.
+        return found if busy else crowded[:1]

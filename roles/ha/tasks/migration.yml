@@ -1,0 +1,29 @@
+---
+# Before the agent, which needs the code, and the CIB, which tells the modules that the nodes have the service.
+- name: Install the code
+  ansible.builtin.include_role:
+    name: cairn.hci.backup
+    tasks_from: code
+
+- name: Configure live migration
+  cairn.hci.config_file:
+    files:
+      - path: /usr/local/lib/cairn/migration.json
+        content: "{{ migration_settings | to_json(sort_keys=true) }}\n"
+      - path: /etc/systemd/system/cairn-migrate.service
+        content: "{{ lookup('ansible.builtin.file', 'cairn-migrate.service', rstrip=false) }}"
+  vars:
+    migration_settings:
+      pause_ms: "{{ lookup('cairn.hci.checked', 'ha_migration_pause_ms') }}"
+      streams: "{{ lookup('cairn.hci.checked', 'ha_migration_streams') }}"
+      restart: "{{ lookup('cairn.hci.checked', 'ha_drain_restarts') }}"
+
+- name: Start cairn-migrate
+  ansible.builtin.systemd_service:
+    name: cairn-migrate.service
+    state: started
+    enabled: true
+  when: not cairn_node.services['cairn-migrate.service'].ready
+  register: _ha_migrate
+  # In check mode, the unit may not be installed yet.
+  failed_when: _ha_migrate is failed and not ansible_check_mode

@@ -1,0 +1,275 @@
+"""A migration that fails leaves its VM running where it was, and no migration delays a failover."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.lab.harness.basics import start, wait
+from tests.lab.harness.migrations import (
+    LIBVIRT,
+    PORTS,
+    SECONDS,
+    SlowCopy,
+    block,
+    refuse_migrations,
+    unfinished,
+    unharmed,
+)
+from tests.lab.harness.sampler import first_elsewhere
+
+pytestmark = pytest.mark.lab("faults")
+
+GUEST = "web1"
+# Far less than the slow copy takes.
+FAILOVER_SECONDS = 20
+SETTINGS = "/usr/local/lib/cairn/migration.json"
+STARVE = """group=/sys/fs/cgroup/starved; mkdir -p $group; echo 0 > $group/memory.swap.max
+echo 1M > $group/memory.max && cat /run/libvirt/qemu/{guest}.pid > $group/cgroup.procs"""
+
+
+@pytest.fixture(autouse=True)
+def witness(cluster):
+    cluster.install_witness()
+
+
+@pytest.fixture
+def background():
+    with ThreadPoolExecutor() as pool:
+        yield pool.submit
+
+
+def others(cluster, guest=GUEST):
+    """The nodes without a guest, the emptiest first."""
+    homes = cluster.homes()
+    return sorted(cluster.nodes.keys() - {homes[guest]}, key=lambda node: (list(homes.values()).count(node), node))
+
+
+def guests_on(cluster, node):
+    return {guest for guest, home in cluster.homes().items() if home == node}
+
+
+def await_home(cluster, guest, *nodes):
+    wait(lambda: unfinished(cluster) or [f"{guest} has not moved"] * (cluster.homes().get(guest) not in nodes), SECONDS)
+
+
+def await_report(cluster, node, since):
+    """Wait until a node reports that a migration has failed."""
+    command = f"journalctl -u cairn-migrate --since @{since:.0f} | grep 'It stays on'"
+    wait(lambda: [] if cluster.succeeds(node, command) else [f"{node} reports no failure"], SECONDS)
+
+
+def kill_libvirtd(cluster, node):
+    cluster.run(node, "systemctl kill --kill-whom=main --signal=KILL libvirtd")
+
+
+def target_killed(copy):
+    copy.cluster.kill(copy.target)
+
+
+def target_qemu_killed(copy):
+    copy.signal_copy("KILL")
+
+
+def target_qemu_frozen(copy):
+    copy.signal_copy("STOP")
+
+
+def target_libvirtd_killed(copy):
+    kill_libvirtd(copy.cluster, copy.target)
+
+
+def source_libvirtd_killed(copy):
+    kill_libvirtd(copy.cluster, copy.source)
+
+
+def link_cut(copy):
+    block(copy.cluster, copy.target, f"tcp dport {{ {PORTS}, {LIBVIRT} }} drop")
+
+
+def no_memory(copy):
+    copy.cluster.run(copy.target, STARVE.format(guest=copy.guest))
+    copy.cluster.repairs.callback(copy.cluster.on, copy.target, "rmdir /sys/fs/cgroup/starved")
+
+
+def answer_lost(copy):
+    """The target gets the whole guest, but the source never learns that."""
+    block(copy.cluster, copy.target, f"tcp sport {LIBVIRT} drop", hook="output")
+    copy.hurry()
+
+
+FAULTS = (
+    target_qemu_killed,
+    target_qemu_frozen,
+    target_libvirtd_killed,
+    source_libvirtd_killed,
+    link_cut,
+    no_memory,
+    target_killed,
+)
+CASES = [(fault, moment) for fault in FAULTS for moment in ("early", "late")] + [(answer_lost, "early")]
+
+
+def test_a_drain_stops_at_refused_ports_and_finishes_when_they_are_open(cluster, site, play):
+    node = cluster.homes()[GUEST]
+    with unharmed(cluster):
+        refuse_migrations(cluster, *others(cluster))
+        done = site.play("drain", node=node)
+        assert done.status
+        assert f"It stays on {node}." in done.text
+    assert cluster.homes()[GUEST] == node
+    with unharmed(cluster):
+        play("drain", node=node)
+        assert not guests_on(cluster, node)
+        play("undrain", node=node)
+    assert cluster.homes()[GUEST] == node
+
+
+def test_ctrl_c_cancels_a_migration(cluster):
+    with unharmed(cluster):
+        copy, since = SlowCopy(cluster, GUEST, others(cluster)[0]), time.time()
+        with start(cluster.inventory, "vm/migrate", "-e", f"vms={GUEST} to={copy.target}") as run:
+            copy.await_begin()
+            os.killpg(run.pid, signal.SIGINT)
+        await_report(cluster, copy.source, since)
+    assert cluster.homes()[GUEST] == copy.source
+
+
+@pytest.mark.parametrize(("fault", "moment"), CASES, ids=[f"{fault.__name__}_{moment}" for fault, moment in CASES])
+def test_a_fault_in_the_copy(cluster, site, background, fault, moment):
+    with unharmed(cluster) as lost:
+        copy = SlowCopy(cluster, GUEST, others(cluster)[0])
+        lost.update(guests_on(cluster, copy.target) if fault is target_killed else ())
+        run = background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
+        copy.await_begin()
+        if moment == "late":
+            copy.hold_in_last_phase()
+        fault(copy)
+        done = run.result()
+        assert done.status
+        assert f"{GUEST} did not migrate to {copy.target}: " in done.text
+        wait(cluster.silent, SECONDS)
+    assert cluster.homes()[GUEST] == copy.source
+
+
+def test_a_drain_restarts_a_vm_if_the_inventory_allows_it(cluster, play):
+    node = cluster.homes()[GUEST]
+    settings = cluster.run(node, f"cat {SETTINGS}")
+    with unharmed(cluster, *guests_on(cluster, node)):
+        cluster.repairs.callback(cluster.on, node, f"cat > {SETTINGS}", stdin=settings.encode())
+        cluster.run(node, f"cat > {SETTINGS}", stdin=json.dumps(json.loads(settings) | {"restart": True}).encode())
+        refuse_migrations(cluster, *others(cluster))
+        assert "It is restarted on another node." in play("drain", node=node)
+        assert not guests_on(cluster, node)
+        cluster.repairs.close()
+        play("undrain", node=node)
+
+
+def test_a_move_that_pacemaker_decides_fails_and_is_tried_again(cluster):
+    node, targets, since = cluster.homes()[GUEST], others(cluster), time.time()
+    with unharmed(cluster):
+        refuse_migrations(cluster, *targets)
+        cluster.run(node, f"crm_standby --node {node} --update on")
+        try:
+            await_report(cluster, node, since)
+            assert cluster.places()[GUEST] == {node}
+            cluster.repairs.close()
+            await_home(cluster, GUEST, *targets)
+        finally:
+            cluster.run(node, f"crm_standby --node {node} --delete")
+
+
+def test_a_held_vm_that_crashes_is_started_again(cluster):
+    node, targets, since = cluster.homes()[GUEST], others(cluster), time.time()
+    with unharmed(cluster, GUEST):
+        refuse_migrations(cluster, *targets)
+        cluster.run(node, f"crm_resource --resource vm-{GUEST} --ban --node {node}")
+        try:
+            await_report(cluster, node, since)
+            cluster.run(node, f"virsh destroy {GUEST}")
+            await_home(cluster, GUEST, *targets)
+        finally:
+            cluster.run(node, f"crm_resource --resource vm-{GUEST} --clear")
+
+
+@pytest.mark.parametrize("refused", [False, True], ids=["stop_migrates", "stop_restarts"])
+def test_pacemaker_stops_when_its_vms_have_left(cluster, refused):
+    node, targets = cluster.homes()[GUEST], others(cluster)
+    with unharmed(cluster, *(guests_on(cluster, node) if refused else ())):
+        refuse_migrations(cluster, *(targets if refused else ()))
+        try:
+            cluster.run(node, "systemctl stop pacemaker", seconds=SECONDS)
+            assert node not in cluster.places()[GUEST]
+        finally:
+            cluster.run(node, "systemctl start pacemaker", seconds=SECONDS)
+
+
+def test_a_node_that_dies_during_the_migration_of_two_others(cluster, site, play, background, record_property):
+    with unharmed(cluster) as lost:
+        target, third = others(cluster)
+        if not guests_on(cluster, third):
+            play("vm/migrate", vms="web2", to=third)
+        lost.update(guests_on(cluster, third))
+        copy = SlowCopy(cluster, GUEST, target)
+        run = background(site.play, "vm/migrate", vms=GUEST, to=target)
+        copy.await_begin()
+        begin = time.monotonic()
+        cluster.kill(third)
+
+        def moved():
+            return [first_elsewhere(cluster.sampler.seen[guest], begin, frozenset([third])) for guest in lost]
+
+        wait(lambda: [f"the VMs of {third} don't run"] * (None in moved()), FAILOVER_SECONDS)
+        record_property("VMs run elsewhere during a migration", f"{max(moved()) - begin:.1f} s")
+        print(f"The VMs of {third} run elsewhere after {max(moved()) - begin:.1f} s.")
+        copy.await_begin()
+        copy.hurry()
+        # The run itself may have used that node.
+        run.result()
+        wait(lambda: [f"{GUEST} has not moved"] * (cluster.homes().get(GUEST) != target), SECONDS)
+
+
+@pytest.mark.parametrize("held", [False, True], ids=["source_killed", "source_killed_held"])
+def test_a_vm_whose_node_dies_during_the_copy_is_failed_over(cluster, site, background, held):
+    with unharmed(cluster) as lost:
+        copy = SlowCopy(cluster, GUEST, others(cluster)[0])
+        lost.update(guests_on(cluster, copy.source))
+        if held:
+            cluster.repairs.callback(cluster.ask, f"crm_resource --resource vm-{GUEST} --clear")
+            cluster.ask(f"crm_resource --resource vm-{GUEST} --move --node {copy.target}")
+        run = None if held else background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
+        copy.await_begin()
+        runs, begin = cluster.runs(), time.monotonic()
+        cluster.kill(copy.source)
+        wait(lambda: [f"{GUEST} has not restarted"] * (GUEST not in cluster.restarted(runs)), 2 * FAILOVER_SECONDS)
+        print(f"{GUEST} answers again after {time.monotonic() - begin:.1f} s.")
+        if run:
+            cluster.heal()
+            assert run.result().status
+
+
+def test_a_migration_outlives_the_service(cluster, site, background):
+    with unharmed(cluster):
+        copy = SlowCopy(cluster, GUEST, others(cluster)[0])
+        run = background(site.succeed, "vm/migrate", vms=GUEST, to=copy.target)
+        copy.await_begin()
+        cluster.run(copy.source, "systemctl kill --signal=KILL cairn-migrate")
+        copy.hurry()
+        run.result()
+    assert cluster.homes()[GUEST] == copy.target
+
+
+def test_a_migration_shows_its_progress_and_is_cancelled_by_another_run(cluster, site, play, background):
+    with unharmed(cluster):
+        copy = SlowCopy(cluster, GUEST, others(cluster)[0])
+        run = background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
+        copy.await_begin()
+        assert "migrating" in play("status")
+        play("vm/cancel_migration", vms=GUEST)
+        assert f"the migration was cancelled. It stays on {copy.source}." in run.result().text
+    assert cluster.homes()[GUEST] == copy.source

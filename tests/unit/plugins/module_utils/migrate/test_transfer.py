@@ -1,0 +1,96 @@
+"""The end of a copy between two of libvirt's test drivers. They can't migrate, so the test writes the status."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
+
+libvirt = pytest.importorskip("libvirt")
+
+XML = """<domain type='test'><name>web1</name><uuid>0e6b1a50-0c5c-4f5e-9d53-6f1c1b1d0001</uuid><memory>1024</memory>
+<os><type>hvm</type></os></domain>"""
+STATUS = "<domstatus state='running' pid='70'>\n<job type='none' async='migration out' phase='{}'>\n<domain type='kvm'>"
+SETTINGS = {"address": "192.0.2.2", "uri": "target", "pause_ms": 2000, "streams": 1}
+
+
+@pytest.fixture
+def nodes(monkeypatch, tmp_path):
+    """The guest on the source, and its complete copy on the target."""
+    (tmp_path / "node.xml").write_text("<node/>")
+    both = {uri: libvirt.open(f"test://{tmp_path}/node.xml") for uri in (transfer.LOCAL, "target")}
+    monkeypatch.setattr(transfer, "connect", lambda uri, *_seconds: both[uri])
+    for name in ("STATUS", "LOGS"):
+        monkeypatch.setattr(journal, name, tmp_path)
+    monkeypatch.setattr(journal, "RECORDS", tmp_path / "records")
+    copy = both["target"].createXML(arrival.marked(XML, running=True))
+    copy.suspend()
+    guest = both[transfer.LOCAL].createXML(XML)
+    return SimpleNamespace(guest=guest, copy=copy, target=both["target"], status=tmp_path / "web1.xml")
+
+
+def follow(*, running=True):
+    """Follow the migration as after a restart of the service."""
+    journal.Record("web1", "node2", running=running).save()
+    one = transfer.Transfer(journal.records()[0], SETTINGS)
+    transfer.in_background(lambda: one.run(begun=True))
+    return one
+
+
+def report(nodes, phase):
+    new = nodes.status.with_suffix(".new")
+    new.write_text(STATUS.format(phase))
+    new.replace(nodes.status)
+
+
+@pytest.mark.parametrize(("running", "state"), [(True, libvirt.VIR_DOMAIN_RUNNING), (False, libvirt.VIR_DOMAIN_PAUSED)])
+def test_the_copy_becomes_the_guest_when_the_source_has_committed_itself(nodes, running, state):
+    report(nodes, "perform3_done")
+    one = follow(running=running)
+    assert wait(lambda: one.status.migrating, 60)
+    assert arrival.is_arriving(nodes.copy)
+    report(nodes, "confirm3")
+    assert wait(lambda: arrival.NAMESPACE not in nodes.copy.XMLDesc(), 60)
+    nodes.status.unlink()
+    assert one.done.wait(60)
+    assert (nodes.copy.state()[0], one.why, journal.records()[0].stage) == (state, "", "switched")
+
+
+def test_a_complete_copy_is_ended_if_the_source_keeps_the_guest(nodes):
+    report(nodes, "confirm3_cancelled")
+    one = follow()
+    assert wait(lambda: one.status.migrating, 60)
+    nodes.status.write_text("<domstatus state='running' pid='70'>")
+    assert one.done.wait(60)
+    assert (nodes.target.listAllDomains(), nodes.guest.isActive(), journal.records()) == ([], 1, [])
+    assert one.why
+
+
+@pytest.mark.parametrize(
+    ("log", "arrives"),
+    [
+        ("starting up\nshutting down, reason=migrated", True),
+        ("starting up\nshutting down, reason=crashed", False),
+        ("shutting down, reason=migrated\nstarting up", False),
+    ],
+)
+def test_a_guest_that_is_gone_has_only_moved_if_libvirt_says_so(nodes, log, arrives):
+    nodes.status.with_suffix(".log").write_text(log)
+    assert follow().done.wait(60)
+    assert [one.state()[0] for one in nodes.target.listAllDomains()] == [libvirt.VIR_DOMAIN_RUNNING] * arrives
+
+
+def test_a_migration_that_libvirt_refuses_leaves_the_guest_running(nodes):
+    one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
+    one.run()
+    assert one.why
+    assert (nodes.guest.state()[0], journal.records()) == (libvirt.VIR_DOMAIN_RUNNING, [])
+
+
+@pytest.mark.parametrize("metadata", ["", "<metadata/>", '<metadata><a:b xmlns:a="urn:a"/></metadata>'])
+def test_a_copy_has_one_mark_and_keeps_other_metadata(metadata):
+    xml = arrival.marked(arrival.marked(XML.replace("</uuid>", f"</uuid>{metadata}"), running=False), running=True)
+    assert (xml.count("<metadata"), xml.count(arrival.NAMESPACE), "urn:a" in xml) == (1, 1, "urn:a" in metadata)

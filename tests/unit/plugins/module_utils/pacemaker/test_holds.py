@@ -1,0 +1,136 @@
+"""What Pacemaker's own scheduler makes of requests, holds and overrides."""
+
+from __future__ import annotations
+
+import copy
+import time
+from xml.etree import ElementTree as ET
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS
+
+from .simulator import simulated
+
+MIGRATES = {"web1": ("migrate", "node1", "node2")}
+
+
+@pytest.fixture(scope="module")
+def built(tmp_path_factory):
+    cluster = simulated(tmp_path_factory.mktemp("holds"), {"web1": {"vm_prefer": ["node2"]}, "db1": {}})
+    cluster.place({"web1": "node1", "db1": "node3"})
+    return cluster
+
+
+@pytest.fixture
+def cluster(built):
+    """web1 runs on node1, and db1 on node3."""
+    return copy.deepcopy(built)
+
+
+@pytest.fixture
+def held(cluster):
+    """node1 is in standby, and the agent has declined the move of web1 to node2."""
+    moves.set_attribute(cluster.cib, "node1", "standby", "on")
+    history = cluster.state("node1").find("lrm/lrm_resources/lrm_resource[@id='vm-web1']")
+    key = "1:1:0:7a0035c6-aefc-46ce-973b-b54d4d7289c7"
+    declined = {"id": "vm-web1_migrate_to_0", "operation_key": "vm-web1_migrate_to_0", "operation": "migrate_to"}
+    declined |= {"call-id": "99", "rc-code": "1", "transition-key": key, "transition-magic": f"0:1;{key}"}
+    declined |= {"migrate_source": "node1", "migrate_target": "node2", "last-rc-change": f"{time.time() - 5:.0f}"}
+    ET.SubElement(history, "lrm_rsc_op", history[0].attrib | declined)
+    return cluster
+
+
+def actions(cluster, *events):
+    """The operations on VMs that Pacemaker would run, and the nodes that it would let go."""
+    answer = cluster.ask("--simulate", *events)
+    found = [(one.get("resource"), one.get("op"), one.get("node")) for one in answer.iterfind("transition/rsc_action")]
+    done = [(name[3:], op, node) for name, op, node in found if name.startswith("vm-") and op != "monitor"]
+    return done + [
+        ("", "shutdown", one.get("node")) for one in answer.iter("cluster_action") if "shutdown" in one.get("task")
+    ]
+
+
+def shut_down(cluster, node):
+    attributes = cluster.state(node).find("transient_attributes/instance_attributes")
+    ET.SubElement(attributes, "nvpair", id="shutdown", name="shutdown", value="1790000000")
+
+
+def test_a_request_moves_nothing_until_it_is_binding(cluster):
+    cluster.cib = cib_migrations.requested(cluster.cib, {"web1": "node2"})
+    assert cluster.decide() == {}
+    cluster.cib = cib_migrations.requested(cluster.cib, {"web1": "node2"}, ALWAYS)
+    assert cluster.decide() == MIGRATES
+
+
+def test_a_vm_whose_source_is_lost_starts_on_its_target(cluster):
+    cluster.cib = cib_migrations.requested(cluster.cib, {"web1": "node3"})
+    assert cluster.loss("node1")["web1"][2] == "node3"
+
+
+def test_a_drain_leaves_nothing_to_pacemaker(cluster):
+    running = {"web1": {"role": "Started", "nodes": ["node1"]}}
+    standby = drain.drained(cluster.cib, {"node1"}, running)
+    cluster.cib = drain.by_requests(cluster.cib, standby, {"node1"}, {"web1": "node2"})
+    assert (cluster.decide(), drain.availability(cluster.cib, "node1")) == ({}, "drained")
+    cluster.cib = cib_migrations.binding_for_simulation(cluster.cib)
+    assert cluster.decide() == MIGRATES
+
+
+def test_a_held_vm_is_left_alone_and_shown_where_it_runs(held, show):
+    assert actions(held) == []
+    shown = show(held)
+    assert (cli.held_vms(shown), cli.latest_failures(shown)) == ({"web1": "node1"}, {})
+    assert moves.running_on(cli.resources(shown)["vm-web1"]) == "node1"
+    assert cib_migrations.hold_targets(held.cib, "node1") == {"web1": "node2"}
+
+
+def test_a_held_vm_outlives_its_target(held):
+    held.forget("node2")
+    assert actions(held, "--node-fail=node2") == []
+    held.lose("node2")
+    assert actions(held) == []
+
+
+def test_a_hold_delays_no_failover(held):
+    held.forget("node3")
+    assert actions(held, "--node-fail=node3") == [("db1", "start", "node2")]
+
+
+def test_a_held_vm_is_failed_over_after_its_copy_is_ended(held):
+    held.forget("node1")
+    assert actions(held, "--node-fail=node1") == [("web1", "stop", "node2"), ("web1", "start", "node2")]
+
+
+@pytest.mark.parametrize(
+    ("meta", "expected"),
+    [
+        (None, []),
+        (cib_migrations.FOLLOW, [("migrate_to", "node1"), ("migrate_from", "node2"), ("stop", "node1")]),
+        (cib_migrations.RESTART, [("stop", "node1"), ("start", "node2")]),
+    ],
+)
+def test_a_node_shuts_down_only_when_its_hold_is_overridden(held, meta, expected):
+    shut_down(held, "node1")
+    held.cib = cib_migrations.overridden(held.cib, ["web1"], meta, "node1")
+    assert held.valid() == "" or meta is None
+    leaves = [("", "shutdown", "node1")] if meta else []
+    assert actions(held) == [("web1", *one) for one in expected] + leaves
+
+
+def test_a_vm_that_is_searched_for_is_not_stopped_for_being_on_two_nodes(cluster):
+    cluster.cib = cib_migrations.overridden(cluster.cib, ["web1"], cib_migrations.SEARCH, "node1")
+    assert actions(cluster, "--op-inject=vm-web1_monitor_0@node2=0") == []
+    assert cib_migrations.overrides(cib_migrations.overridden(cluster.cib, ["web1"])) == {}
+
+
+def test_a_drained_node_asks_its_vms_back_and_again_after_a_failure(cluster, show, run_module, monkeypatch):
+    cluster.cib = drain.drained(cluster.cib, {"node2"}, {"db1": {"role": "Started", "nodes": ["node2"]}})
+    monkeypatch.setattr(cli, "patch", lambda _before, after: (setattr(cluster, "cib", after), show(cluster)))
+    for changed in (True, False):
+        show(cluster)
+        assert run_module("cluster_node", name="node2", availability="returning")["changed"] is changed
+        assert (cib_migrations.requests(cluster.cib), cluster.decide()) == ({"db1": "node2"}, {})
+    cluster.cib = cib_migrations.withdrawn(cluster.cib, ["db1"])
+    show(cluster)
+    assert run_module("cluster_node", name="node2", availability="returning")["changed"]
