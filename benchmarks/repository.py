@@ -14,7 +14,7 @@ from _bench import Bench
 from _store import Store, answer, program, versions
 
 # VMs, and the chunks of each.
-SIZES = {"2 VMs of 4 GiB": (2, 1024), "20 VMs of 4 GiB": (20, 1024), "2 VMs of 40 GiB": (2, 10240)}
+SIZES = {"1 VM of 4 GiB": (1, 1024), "10 VMs of 4 GiB": (10, 1024), "1 VM of 40 GiB": (1, 10240)}
 
 
 def third_night(code: Path, vms: int, chunks: int) -> dict[str, float]:

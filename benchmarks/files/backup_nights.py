@@ -94,7 +94,7 @@ class Node:
         """Take a snapshot."""
         record = {
             "vm": vm.name,
-            "name": f"{name}-{self.day}",
+            "name": name,
             "id": self.day,
             "kind": kind,
             "by": by,
@@ -141,7 +141,7 @@ class Node:
                 stack.enter_context(patch(PACKAGE + name, value))
             before = sum(os.times()[:4])
             if night.Night(self.settings, finder).run():
-                raise SystemExit("The night has failed.")
+                raise SystemExit(f"The night has failed: {self.pools['vms'].objects['cairn.backups']}")
             seconds = sum(os.times()[:4]) - before
         for disk in self.disks.values():
             disk.write(range(self.day * CHANGES, (self.day + 1) * CHANGES))
