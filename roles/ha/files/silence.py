@@ -37,8 +37,8 @@ RETURN = 20.0
 SIGN, REJOIN = 2.0, 5.0
 # Seconds after a change of the members in which a fence may still be the answer to it: the time of one attempt.
 OUTDATED = 60.0
-# If one look takes longer, this node has paused itself, and can't tell what the other one did meanwhile.
-STALL = 1.5
+# If a look takes longer than the first, this node may have paused itself. What it knows is fresh after the second.
+STALL, CATCH_UP = 1.5, 3.0
 
 
 def output(*command: str) -> str:
@@ -126,7 +126,9 @@ class Suspect:
         if not seen.quorate and seen.since > self._begun - RETURN:
             raise OSError(errno.EAGAIN, "this node has lost the quorum")
         shown = find(f"nodes/node[@name='{self.name}']", "crm_mon", "--one-shot", "--output-as=xml")
-        moved = seen.moved(self._id)
+        moved, member = seen.moved(self._id), self._id in seen.members
+        if not shown and member and moved > self._begun - OUTDATED:
+            raise OSError(errno.EAGAIN, "the node is back in Corosync, and Pacemaker does not say more")
         if shown and shown[0].get("online") == "true":
             if not self._away and seen.changed < self._begun - OUTDATED - self._patience:
                 # An administrator wants it, or the node has failed to stop a VM.
@@ -135,7 +137,6 @@ class Suspect:
                 raise OSError(errno.EAGAIN, "the node has come back by itself")
             return max(moved + RETURN, seen.since + RETURN, seen.changed + REJOIN)
         self._away = True
-        member = self._id in seen.members
         lost = self._begun if member or moved == NEVER else moved
         # After a switch restart or a power cut, the first nodes gain quorum and would fence the last one.
         end = max(lost + self._patience, seen.since + RETURN, moved + REJOIN if member else NEVER)
@@ -146,20 +147,21 @@ class Suspect:
 
     def wait(self, *, patient: bool = True) -> None:
         """Return when the node is to be fenced. Raise OSError if it must not be, or not yet and `patient` is false."""
-        end, due, stalled = math.inf, NEVER, 0.0
+        end, due, fresh = math.inf, NEVER, NEVER
         while True:
             seen, now = membership.load(), time.monotonic()
             if self.power.off() and self._id not in seen.members:
                 return
-            if now >= min(due, end + stalled):
-                end, due = self._deadline(seen, now - stalled), time.monotonic() + ASK
-                if now >= end + stalled:
+            if now >= min(due, max(end, fresh)):
+                end, due = self._deadline(seen, now), time.monotonic() + ASK
+                if now >= max(end, fresh):
                     return
                 if not patient:
                     raise OSError(errno.EAGAIN, "the node still has time to come back")
             time.sleep(LOOK)
-            if (took := time.monotonic() - now) > STALL:
-                stalled += took
+            # Never once the time is over, because on an overloaded node each look takes long.
+            if now < end and time.monotonic() - now > STALL:
+                fresh = time.monotonic() + CATCH_UP
 
     def advise(self) -> None:
         """Tell the BMC's agent if the next level should fence the node instead."""

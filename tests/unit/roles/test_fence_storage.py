@@ -81,9 +81,12 @@ def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable
     time = SimpleNamespace(monotonic=lambda: clock[-1], sleep=lambda seconds: clock.append(clock[-1] + seconds))
     monkeypatch.setattr(silence, "time", time)
 
-    def run(node: str, state: str) -> int | None:
-        shown = f'<result><nodes><node name="{node}" {STATES[state]}/></nodes></result>'
-        monkeypatch.setattr(silence, "output", lambda *command: shown if command[0] == "crm_mon" else "")
+    def run(node: str, state: str | None, slowness: float = 0) -> int | None:
+        def output(*command: str) -> str:
+            time.sleep(slowness * (command[0] == "crm_mon"))
+            return f'<r><nodes><node name="{node}" {STATES[state]}/></nodes></r>' if state else ""
+
+        monkeypatch.setattr(silence, "output", output)
         try:
             agent.Suspect(node, 8).wait()
         except BlockingIOError:
@@ -107,6 +110,9 @@ def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable
         ({900: "123"}, "node3", "failed", 0),
         # It is a member again, but its Pacemaker stays away.
         ({900: "123", 9: "12", 2: "123"}, "node3", "failed", 18),
+        # Pacemaker is too busy to answer.
+        ({900: "123", 9: "12", 2: "123"}, "node3", None, None),
+        ({900: "123", 1: "12"}, "node3", None, 7),
         # The node that is asked has lost the quorum itself.
         ({900: "123", 9: "12", 1: "1"}, "node3", "lost", None),
         # The guard does not run.
@@ -120,6 +126,10 @@ def test_when_a_node_is_fenced(fenced_after: Any, notices: dict, node: str, stat
     for age, members in notices.items():
         membership.save(membership.load().then(age, set(map(int, members)), NOW - age, quorate=len(members) > 1))
     assert fenced_after(node, state) == seconds
+
+
+def test_a_slow_pacemaker_does_not_multiply_the_wait(fenced_after: Any) -> None:
+    assert 8 <= fenced_after("node3", "lost", slowness=2) <= 16
 
 
 def test_the_bmc_is_asked_with_the_settings_of_its_device(

@@ -1,0 +1,219 @@
+"""The real guard, fence agents and unfence.py, with the simulated cluster in place of their operating system.
+
+They are loaded once. Whatever they call acts on the node of the task that runs.
+"""
+
+from __future__ import annotations
+
+import errno
+import json
+import re
+import subprocess
+import sys
+from contextlib import nullcontext
+from functools import partial
+from types import ModuleType
+from types import SimpleNamespace as Names
+from unittest.mock import patch
+
+from greenlet import getcurrent
+
+from tests.unit.programs import ROOT
+
+NAMES = ("unfence", "membership", "elections", "silence", "fence_cairn_storage", "fence_cairn_bmc", "guard")
+
+
+def here():
+    return getcurrent().node
+
+
+def kernel():
+    return getcurrent().kernel
+
+
+def sleep(seconds):
+    getcurrent().kernel.sleep(seconds)
+
+
+def nothing(*_arguments, **_options):
+    return None
+
+
+class Rados:
+    """A client of the monitors."""
+
+    def __init__(self, conf, **_options):
+        self.seconds = float(conf["rados_mon_op_timeout"])
+
+    def __enter__(self):
+        self.connect()
+        return self
+
+    __exit__ = shutdown = nothing
+
+    def connect(self):
+        if not here().cluster.ceph.reach(here(), self.seconds):
+            raise TimeoutError(errno.ETIMEDOUT, "error connecting to the cluster")
+
+    def conf_get(self, _name):
+        return " ".join(node.address for node in here().cluster.nodes)
+
+    def mon_command(self, text, _data):
+        ceph = here().cluster.ceph
+        return (0, ceph.command(text), "") if ceph.reach(here(), self.seconds) else (-errno.ETIMEDOUT, b"", "")
+
+    def open_ioctx(self, _pool):
+        return nullcontext(Names(stat=nothing))
+
+
+class Thread:
+    def __init__(self, target, args=(), **_options):
+        self.work, self.task = partial(target, *args), None
+
+    def start(self):
+        self.task = kernel().spawn(here(), self.work)
+
+    def is_alive(self):
+        return self.task is not None and self.task.alive
+
+    def join(self, seconds):
+        kernel().join(self.task, seconds)
+
+
+def submit(function, *arguments, **options):
+    """Stand in for a pool of threads. Its work only begins a little earlier."""
+    return Names(result=partial(lambda found: found, function(*arguments, **options)))
+
+
+def firewall(rules):
+    node, grace = here(), re.search(r"timeout (\d+)ms", rules)
+    node.closed = '"tun" drop' in rules
+    node.apart_at = kernel().now + (int(grace[1]) / 1000 if grace else 0) if "5405-5412 drop" in rules else None
+    node.cluster.check()
+
+
+def run(command, **options):
+    """Stand in for subprocess.run."""
+    node, text = here(), ""
+    if command[0] == "nft":
+        firewall(options["input"])
+    elif command[0] == "corosync-cmapctl":
+        linked = node.cluster.corosync.linked(node, int(re.search(r"node(\d+)", command[-1])[1]))
+        text = f"{command[-1]}link0.connected (u8) = {linked:d}\n"
+    elif command[0] != "systemctl" and node.pacemaker:
+        text = getattr(node.cluster.pacemaker, command[0])(node, command)
+    elif options["check"]:
+        raise subprocess.CalledProcessError(102, command)
+    return Names(returncode=0, stdout=text)
+
+
+class Popen:
+    """The BMC's agent, as fence_cairn_storage runs it."""
+
+    def __init__(self, _program, **_options):
+        lines, node = [], here()
+        self.task = kernel().spawn(node, node.cluster.programs["fence_cairn_bmc"].main, 0.2, lines)
+        self.pid, self.stdin = self.task.pid, nullcontext(Names(write=lambda data: lines.extend(data.decode().split())))
+
+    def poll(self):
+        return None if self.task.alive else self.task.result
+
+    wait = nothing
+
+
+class Record:
+    """The file in /run in which the guard writes down the members."""
+
+    def read_bytes(self):
+        return here().record
+
+    def write_text(self, text, **_options):
+        here().record = text
+
+    def with_suffix(self, _suffix):
+        return self
+
+    replace = nothing
+
+
+class Cgroup:
+    """Pacemaker's control group."""
+
+    def __truediv__(self, _name):
+        return self
+
+    def write_text(self, *_arguments, **_options):
+        here().restart_pacemaker()
+
+
+class System:
+    argv, stderr = ("agent",), None
+    stdin = property(lambda _self: getcurrent().stdin)
+
+
+def settings(**_options):
+    nodes = {node.name: {"storage": node.address, "osds": [node.address]} for node in here().cluster.nodes}
+    return json.dumps({"pool": "vms", "nodes": nodes})
+
+
+def corosync_conf(**_options):
+    return "".join(f"node {{\n name: {node.name}\n nodeid: {node.id}\n}}\n" for node in here().cluster.nodes)
+
+
+RADOS = Names(Rados=Rados, Error=TimeoutError, TimedOut=TimeoutError, ObjectNotFound=FileNotFoundError)
+# Each program gets those that it has a name for.
+SURROUNDINGS = {
+    "time": Names(
+        monotonic=lambda: getcurrent().kernel.now,
+        time=lambda: getcurrent().kernel.now,
+        sleep=sleep,
+    ),
+    "subprocess": Names(**vars(subprocess) | {"run": run, "Popen": Popen}),
+    "threading": Names(Thread=Thread),
+    "ThreadPoolExecutor": lambda: nullcontext(Names(submit=submit)),
+    "os": Names(
+        kill=lambda guest, _signal: here().guests.discard(guest),
+        killpg=lambda pid, _signal: kernel().end(kernel().tasks[pid]),
+        getpid=lambda: getcurrent().pid,
+        getppid=lambda: getcurrent().creator.pid if getcurrent().creator.alive else 1,
+        waitpid=lambda pid, _options: (pid, kernel().join(kernel().tasks[pid])),
+        waitstatus_to_exitcode=lambda status: status,
+    ),
+    "sys": System(),
+    "socket": Names(gethostname=lambda: here().name),
+    "syslog": Names(openlog=nothing, syslog=nothing, LOG_ERR=3),
+    "RECORD": Record(),
+    "CGROUPS": Cgroup(),
+    "STATE": Names(mkdir=nothing),
+    "EXTERNAL": Names(exists=bool),
+    "SETTINGS": Names(read_text=settings),
+    "COROSYNC": Names(read_text=corosync_conf),
+    # What reads /proc, forks, or talks to a socket.
+    "guests": lambda: sorted(here().guests),
+    "active": lambda _service: here().pacemaker,
+    "own_taps": tuple,
+    "apart": lambda work: kernel().spawn(here(), work).pid,
+    "ipmi": lambda given, action, seconds: here().cluster.bmcs[given["ip"]].ask(here(), action, seconds),
+    "elect_without": lambda _lost: here().cluster.ceph.elect(),
+    "watch": nothing,
+}
+
+
+def load(mutation=None):
+    """Return the programs by name. `mutation` is the name of one, a piece of its source, and what replaces that."""
+    found = {}
+    with patch.dict(sys.modules, rados=RADOS):
+        for name in NAMES:
+            path = ROOT / f"roles/ha/files/{name}.py"
+            source = path.read_text()
+            if mutation and mutation[0] == name:
+                assert source.count(mutation[1]) == 1, "the mutation no longer fits the source"
+                source = source.replace(*mutation[1:])
+            found[name] = sys.modules[name] = ModuleType(name)
+            names = vars(found[name])
+            exec(compile(source, path, "exec"), names)
+            names |= {key: value for key, value in SURROUNDINGS.items() if key in names} | {"print": nothing}
+    found["guard"].Quorum.listen = lambda quorum: here().listen(quorum)
+    # Nothing in the simulation changes faster.
+    found["silence"].LOOK = 0.25
+    return found

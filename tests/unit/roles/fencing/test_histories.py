@@ -1,0 +1,130 @@
+"""The guard, both fence agents and unfence.py together, in seeded histories of a simulated cluster.
+
+In each history, no two copies of a VM can write or be reached, and the cluster heals by itself (cluster.py). A failure
+prints the seed and the history. HISTORIES=50 in the environment runs 50 times as many.
+"""
+
+from __future__ import annotations
+
+import os
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+from tests.unit.plugins.plugin_utils.conftest import World
+from tests.unit.roles.fencing import programs
+from tests.unit.roles.fencing.cluster import Cluster
+
+SCALE = int(os.environ.get("HISTORIES", "1"))
+PAUSES = ("silence", "silence", "freeze", "storage", "management", "corosync")
+FAULTS = (*PAUSES, "power", "power", "dead BMC", "slow BMC", "guard", "pacemaker")
+# Nodes, whether they have BMCs, and variables. `with` gives them a watchdog.
+CLUSTERS = {
+    "usual": (3, True, {}),
+    "no BMC": (3, False, {}),
+    "five": (5, True, {}),
+    "patient": (3, True, {"ha_silence_seconds": 20}),
+    "watchdog": (3, True, {"ha_storage_fencing": "with"}),
+    "only a watchdog": (3, False, {"ha_storage_fencing": "with"}),
+}
+
+
+@cache
+def plan(kind):
+    nodes, bmcs, variables = CLUSTERS[kind]
+    world = World(Path(os.devnull))
+    world.grow(nodes)
+    world.available()
+    world.groups["vms"].clear()
+    world.nodes |= {"ha_storage_fencing": "alone", **variables}
+    for name in () if bmcs else world.groups["nodes"]:
+        del world.hosts[name]["ha_bmc"]
+    return world.plan()["ha"]
+
+
+def pauses(cluster):
+    """Pauses of nodes, rooms or all, which repeat and overlap, restart nothing. A third end just at the limit."""
+    random, limit, faults = cluster.random, cluster.ha["silence"], []
+    free, now = dict.fromkeys(cluster.nodes, 0.0), 1.0
+    for _pause in range(random.choice((1, 1, 2, 3))):
+        nodes = random.sample(cluster.nodes, random.choice((1, 1, 1, 2, len(cluster.nodes))))
+        # A watchdog counts from the loss of the quorum, whoever has caused it.
+        now = max(now, *(free[node] for node in (cluster.nodes if cluster.ha["watchdog_timeout"] else nodes)))
+        seconds = min(random.uniform(0.5, 1.5 * limit), limit)
+        faults.append((now, random.choice(PAUSES), nodes, seconds))
+        free |= dict.fromkeys(nodes, now + seconds + 4)
+        now += random.uniform(0, 12)
+    cluster.play(faults)
+    cluster.require(cluster.happened.keys() <= {"down"}, f"after a pause: {', '.join(cluster.happened)}")
+
+
+def anything(cluster):
+    """Faults of any kind and length. Many end just when the node is fenced."""
+    random, limit, faults = cluster.random, cluster.ha["silence"], []
+    for _fault in range(random.choice((1, 2, 3, 4))):
+        nodes = random.sample(cluster.nodes, random.choice((1, 1, 1, 1, 2, len(cluster.nodes))))
+        seconds = random.choice((random.uniform(0, 25), limit + random.uniform(0, 6)))
+        faults.append((random.uniform(1, 15), random.choice(FAULTS), nodes, seconds))
+    cluster.play(faults)
+
+
+def loss(cluster):
+    """A node that stays away is replaced in time, and the other disks don't wait for that."""
+    node, kind = cluster.random.choice(cluster.nodes), cluster.random.choice(("power", "silence", "freeze"))
+    dead = [(1, "dead BMC", [node], 18)] * cluster.random.choice((0, 1))
+    cluster.play([*dead, (1, kind, [node], 18)])
+    after = {step: when - cluster.begin - 1 for step, when in cluster.happened.items()}
+    limit = 6.5 if kind == "power" and cluster.bmcs and not dead else 15
+    cluster.require(after.get("down", 99) <= 5, "the other disks wait too long")
+    cluster.require(after.get("restarted", 99) <= limit, f"the failover takes more than {limit} s")
+
+
+def power_cut(cluster):
+    """The slowest server is left to boot, and the VMs don't wait for it."""
+    cluster.random.choice(cluster.nodes).boot_seconds = 50
+    cluster.play([(1, "power", cluster.nodes, 3)])
+    cluster.require("switched off" not in cluster.happened, "a server is switched off while it boots")
+    cluster.require(cluster.happened["restarted"] < cluster.begin + 50, "the VMs wait for the slowest server")
+
+
+# How many histories of each kind, on each of these clusters.
+HISTORIES = {
+    pauses: (150, list(CLUSTERS)),
+    anything: (170, list(CLUSTERS)),
+    loss: (30, ["usual", "no BMC"]),
+    power_cut: (10, ["usual", "five"]),
+}
+
+
+def run(history, kind, loaded):
+    for seed in range(SCALE * HISTORIES[history][0]):
+        history(Cluster(loaded, plan(kind), f"{kind} {seed}"))
+
+
+@pytest.mark.parametrize(("history", "kind"), [(one, kind) for one, of in HISTORIES.items() for kind in of[1]])
+def test_histories(history, kind):
+    run(history, kind, programs.load())
+
+
+MUTATIONS = [
+    ("unfence", "                end_guests()\n", "", anything, "no BMC", "can write"),
+    ("fence_cairn_storage", "pool.submit(ask, ceph, **block)", "pool.submit(int)", anything, "no BMC", "can write"),
+    ("guard", "and fenced is not False and", "and False and", anything, "no BMC", "can be reached"),
+    ("guard", "lost = -math.inf if quorum.held else quorum.seen.since", "lost = 0", pauses, "usual", "after a pause"),
+    ("guard", "quorum, storage) if alone else None", "quorum, storage) and None", anything, "no BMC", "old copy"),
+    ("silence", "and self._linked()", "and False", pauses, "usual", "after a pause"),
+    ("silence", "seen.since + RETURN, moved + REJOIN", "moved + REJOIN", pauses, "usual", "after a pause"),
+    ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 6.5 s"),
+    ("guard", "bypass(unexpected(lost))", "pass", loss, "usual", "disks wait"),
+    ("silence", "unseen or self.power.dead()", "unseen", loss, "usual", "more than 15 s"),
+    ("fence_cairn_bmc", 'on(given) if advised == "booting" else ', "", power_cut, "usual", "while it boots"),
+]
+
+
+@pytest.mark.parametrize("mutation", MUTATIONS, ids=lambda one: f"{one[0]}: {one[-1]}")
+def test_the_histories_find_a_mistake(mutation):
+    *change, history, kind, finding = mutation
+    loaded = programs.load(change)
+    with pytest.raises(AssertionError, match=f"^.*{finding}"):
+        run(history, kind, loaded)
