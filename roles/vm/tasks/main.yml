@@ -6,6 +6,10 @@
   ansible.builtin.include_tasks: addresses.yml
   when: cairn_plan.leases | default(none) is not none or '/etc/cairn/addresses.json' in cairn_node.files | default({}, true)
 
+- name: Give VMs with Secure Boot the certificates of 2023
+  ansible.builtin.include_tasks: secure_boot.yml
+  when: cairn_plan.secure_boot is not none
+
 - name: Configure the isolated networks
   ansible.builtin.include_tasks: networks.yml
   when: cairn_plan.ovn is not none
@@ -24,6 +28,7 @@
     members: "{{ cairn_plan.ha.members | map(attribute='name') | reject('in', cairn_plan.ha.witnesses) }}"
     pool: "{{ cairn_plan.vm_pool }}"
     domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].vm_domain_type }}"
+    new_hardware: "{{ _vm_hardware }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     warn_of_defaults: false
@@ -50,6 +55,7 @@
   cairn.hci.domain:
     domains: "{{ cairn_plan.domains[inventory_hostname] }}"
     domain_type: "{{ cairn_plan.nodes[inventory_hostname].vm_domain_type }}"
+    new_hardware: "{{ _vm_hardware }}"
     ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
     ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
     warn_of_defaults: false
