@@ -55,6 +55,7 @@ SHAPES = tuple(
         rf"""(?im)^[ \t]*[\w.-]{{0,60}}{NAME}(?!(?<=token): \d+$)[ \t]*[:=][ \t]*(?!{_SWITCH})([^\s"'].*)""",
         rf"""(?im){NAME}(?!(?<=token): \d+$)\\?["']?[ \t]*(?:=>?|:)[ \t]*{_VALUE}""",
         rf"(?i) --[\w-]{{0,30}}(?:{NAME}|key)[ =](?!-){_VALUE}",
+        r"""\b(?:ipmitool\b[^\n]{0,300}? -P|sshpass -p) ?("[^"\n]+"|'[^'\n]+'|\S+)""",
         r"neighbor \S+ password (\S+)",
     )
 )

@@ -40,6 +40,8 @@ SHAPED = [
     ("run AWS_SECRET_ACCESS_KEY={} restic", "abc/def"),
     ("tool --password {} --verbose", "s3cr3t"),
     (" neighbor 10.0.0.1 password {}", "s3cr3t"),
+    ("sudo: COMMAND=/usr/bin/ipmitool -I lanplus -U ops -P {} sel list", "s3cr3t"),
+    ("CRON[7]: (root) CMD (sshpass -p {} scp a b:)", "s3cr3t"),
     ("systemd[1]: Started run-u7.service - /usr/bin/ipmitool {}\nnext", "-U ops -P s3cr3t sel list."),
     ("Started dump.service - [systemd-run] /usr/bin/mysqldump {}", "-ps3cr3t shop."),
     ("  run-r0a1b.service  loaded active running /usr/bin/curl {}", "-u ops:s3cr3t ftp.example"),
