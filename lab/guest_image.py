@@ -1,6 +1,6 @@
 """Build a small Debian cloud image for the lab's VMs. It works like Debian's own, but boots faster under emulation.
 
-It boots with BIOS and UEFI (see disk.py), has cloud-init (NoCloud), and grows to the size of its disk.
+It boots with BIOS and UEFI (see boot_disk.py), has cloud-init (NoCloud), and grows to the size of its disk.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import lzma
 import shutil
 from pathlib import Path
 
-import disk
+import boot_disk
 import host
 import rootfs
 
@@ -18,7 +18,7 @@ RELEASE = "trixie"
 NAME = "guest-debian-13.qcow2"
 # The image that also has LAB_GUEST_PACKAGES.
 NAME_WITH_PACKAGES = "guest-debian-13-packages.qcow2"
-TOOLS = {"cpio": "cpio", "qemu-img": "qemu-utils", **disk.TOOLS}
+TOOLS = {"cpio": "cpio", "qemu-img": "qemu-utils", **boot_disk.TOOLS}
 PACKAGES = [
     *("linux-image-cloud-amd64", "busybox-static", "e2fsprogs", "cloud-init", "cloud-guest-utils", "qemu-guest-agent"),
     *("systemd-sysv", "systemd-resolved", "udev", "dbus", "openssh-server", "python3", "sudo", "ca-certificates"),
@@ -26,7 +26,7 @@ PACKAGES = [
 ]
 
 # The minimum; see _size().
-SIZE = 1024 * disk.MIB
+SIZE = 1024 * boot_disk.MIB
 LABEL = "cairn-root"
 
 # Emulated CPUs are about fifteen times slower, so everything that a lab's guest doesn't need is off.
@@ -113,7 +113,7 @@ exec /bin/busybox switch_root /root /sbin/init
 
 
 def _recipe(packages: list[str]) -> str:
-    text = "".join(Path(module).read_text() for module in (__file__, disk.__file__, rootfs.__file__))
+    text = "".join(Path(module).read_text() for module in (__file__, boot_disk.__file__, rootfs.__file__))
     parts = [text, *host.apt_sources(RELEASE), *host.apt_settings(), *packages]
     return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:12]
 
@@ -121,7 +121,7 @@ def _recipe(packages: list[str]) -> str:
 def _size(root: Path) -> int:
     """Return the size of the image, in whole MiB, so that a third of the file system is free."""
     used = int(host.run("du", "--summarize", "--block-size=1M", root).split()[0])
-    return max(SIZE, used * 3 // 2 * disk.MIB)
+    return max(SIZE, used * 3 // 2 * boot_disk.MIB)
 
 
 def ensure(packages: list[str]) -> Path:
@@ -129,7 +129,7 @@ def ensure(packages: list[str]) -> Path:
     cached = host.CACHE / "guest" / f"{_recipe([*PACKAGES, *packages])}.qcow2"
     with host.locked(host.CACHE / "guest.lock"):
         if not cached.exists():
-            host.require(*disk.GRUB, commands={**host.PACKAGE_OF, **TOOLS})
+            host.require(*boot_disk.GRUB, commands={**host.PACKAGE_OF, **TOOLS})
             host.say(f"building {NAME_WITH_PACKAGES if packages else NAME} (once per machine)")
             _build(cached, [*PACKAGES, *packages])
     return cached
@@ -144,7 +144,7 @@ def _build(target: Path, packages: list[str]) -> None:
     _configure(root)
     _kernel(root, work)
     raw = work / "disk.raw"
-    disk.assemble(root, work, raw, _size(root), LABEL)
+    boot_disk.assemble(root, work, raw, _size(root), LABEL)
     host.run("qemu-img", "convert", "-f", "raw", "-O", "qcow2", raw, work / "image")
     (work / "image").rename(target)
     shutil.rmtree(work)

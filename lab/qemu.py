@@ -14,7 +14,7 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-import disk
+import boot_disk
 import host
 import network
 import power
@@ -24,7 +24,7 @@ from driver import MODULE_CACHE, Driver
 from plan import MANAGEMENT, LabError, Machine, Node
 from stock import empty
 
-SYSTEM_SIZE = 16 * 1024 * disk.MIB
+SYSTEM_SIZE = 16 * 1024 * boot_disk.MIB
 LABEL = "lab"
 # Three nodes of this size fit into 16 GiB.
 MEMORY = "5G"
@@ -117,8 +117,8 @@ class QemuDriver(Driver):
         """Create the disks and root file systems of machines, without starting them."""
         if (boot := os.environ.get("LAB_BOOT", "disk")) not in ("disk", "network"):
             raise LabError(f"LAB_BOOT={boot} is unknown; use disk or network")
-        commands = {"qemu-system-x86_64": "qemu-system-x86", **disk.TOOLS}
-        host.require(*disk.GRUB, "ipxe-qemu", commands=commands)
+        commands = {"qemu-system-x86_64": "qemu-system-x86", **boot_disk.TOOLS}
+        host.require(*boot_disk.GRUB, "ipxe-qemu", commands=commands)
         if any(machine.empty for machine in machines):
             empty.build_image(KERNEL_OPTIONS)
         super().create(machines, gateway)
@@ -146,7 +146,7 @@ class QemuDriver(Driver):
         host.run("mount", "-t", "overlay", f"cairn-lab-{self.plan.lab_id}", "-o", layers, work / "root")
         try:
             self.configure(work / "root", node, gateway, self._files(node))
-            disk.assemble(work / "root", work, directory / "system.img", SYSTEM_SIZE, LABEL)
+            boot_disk.assemble(work / "root", work, directory / "system.img", SYSTEM_SIZE, LABEL)
         finally:
             host.run("umount", work / "root")
         shutil.rmtree(work)

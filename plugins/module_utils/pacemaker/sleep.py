@@ -14,8 +14,8 @@ from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import STANDBY
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import SLEEP_HOURS
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.drain import STANDBY
 
 ATTRIBUTE = "cairn-sleep"
 # The stages of a night, in order. A node that is NEEDED is considered again soon; one that is WOKEN has yet to get its
