@@ -24,6 +24,9 @@ CERTIFICATES = {"KEK": ("MS_KEK_2023",), "db": ("MS_WIN_2023", "MS_3RD_2023")}
 # AUTHENTICATED_VARIABLE_HEADER in edk2's VariableFormat.h: start, state, the sizes of name and data, and the vendor.
 HEADER = struct.Struct("<HB33xII16s")
 START, VALID, BEING_REPLACED = 0x55AA, 0x3F, 0x3E
+# The state of a header that was being written when the VM died. The firmware puts the next variable right after it
+# (NameSizeOfVariable in edk2's VariableParsing.c).
+TORN = 0xFF
 # The variables of OVMF have 528 KiB.
 LARGEST = 4 * 1024**2
 
@@ -43,7 +46,7 @@ def variable_records(area: bytes) -> Iterator[tuple[tuple[bytes, str], bytes]]:
         start, state, name_size, data_size, vendor = HEADER.unpack_from(area, at)
         if start != START:
             return
-        end = at + (HEADER.size + name_size + data_size + 3) // 4 * 4
+        end = at + HEADER.size + (0 if state == TORN else (name_size + data_size + 3) // 4 * 4)
         if state in (VALID, BEING_REPLACED):
             name = area[at + HEADER.size :][:name_size].decode("utf-16-le", "replace").rstrip("\0")
             yield (vendor, name), area[at:end]

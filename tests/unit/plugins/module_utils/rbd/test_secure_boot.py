@@ -54,6 +54,12 @@ def test_the_certificates_are_added_once_and_all_else_is_kept(tmp_path):
     assert with_certificates(after, "Image") == after
 
 
+@pytest.mark.parametrize("written", [2, 38, 60])
+def test_variables_after_a_header_that_a_crash_has_torn_are_kept(written):
+    torn, later = record("Torn", b"never written", 1, 0xFF)[:written].ljust(60, b"\xff"), record("Boot", b"entry", 1)
+    assert later in with_certificates(store([*keys(), torn, later]), "Image")
+
+
 def test_variables_without_keys_get_none():
     assert with_certificates(store([record("BootOrder", b"\0\0", 1)]), "Image") is None
 
