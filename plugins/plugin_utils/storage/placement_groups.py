@@ -17,6 +17,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 USUAL = 32
 # Ceph's mon_target_pg_per_osd, and the factor by which a pool must be off before the autoscaler acts.
 PER_OSD, TOLERANCE = 100, 3
+# Ceph refuses a pool that would exceed mon_max_pg_per_osd, so room is left for the groups of five others.
+MOST_PER_OSD, FOR_OTHERS = 250, 5 * USUAL
 # Each group costs an OSD memory and time. Below these sizes, OSDs are for trying things out.
 LEAST_MEMORY, LEAST_DISK = 2 * 1024**3, 32 * 1024**3
 # With one of these, the inventory decides.
@@ -30,7 +32,9 @@ def groups_for(osds: int, size: int) -> int:
     """
     target = max(USUAL, PER_OSD * osds // max(size, 3))
     lower = 1 << target.bit_length() - 1
-    return lower if 2 * target < 3 * lower else 2 * lower
+    nearest = lower if 2 * target < 3 * lower else 2 * lower
+    crowded = (nearest + FOR_OTHERS) * size > MOST_PER_OSD * osds
+    return max(USUAL, nearest // 2) if crowded else nearest
 
 
 def share_disks(one: Object, other: Object) -> bool:

@@ -112,7 +112,7 @@ def test_vms_that_need_more_huge_pages_together_than_there_are(servers):
 
 
 @pytest.mark.parametrize(
-    ("osds", "size", "groups"), [(1, 1, 32), (3, 3, 128), (9, 3, 256), (24, 3, 1024), (24, 6, 512)]
+    ("osds", "size", "groups"), [(1, 1, 32), (3, 3, 64), (4, 3, 128), (9, 3, 256), (24, 3, 1024), (24, 6, 512)]
 )
 def test_an_osd_gets_about_a_hundred_groups(osds, size, groups):
     assert groups_for(osds, size) == groups
