@@ -21,9 +21,10 @@ NAMESPACE = "urn:cairn:migration"
 def marked(xml: str, *, running: bool) -> str:
     """Return the XML of a guest for its copy, which notes whether the guest is `running`. Pure."""
     mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"/>'
-    xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata/>", "", xml)
+    # <metadata> may have attributes: libvirt moves the declarations of namespaces there.
+    xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata(?: [^>]*)?/>", "", xml)
     if "</metadata>" in xml:
-        return xml.replace("<metadata>", f"<metadata>{mark}", 1)
+        return re.sub(r"<metadata(?: [^>]*)?>", lambda tag: tag[0] + mark, xml, count=1)
     return xml.replace("</uuid>", f"</uuid><metadata>{mark}</metadata>", 1)
 
 
