@@ -12,6 +12,8 @@ minor_changes:
 bugfixes:
   - domain, vm - A VM with 241 GiB of memory or more starts. The default of ``memory_max`` ends at 960 GiB, and larger VMs get more address bits.
   - domain, vm - Memory that a guest with 62 GiB or more can't add while it runs waits for its next start.
+  - domain, vm - A VM whose memory has grown to exactly its maximum starts again. For one that has grown with an earlier release, raise
+    ``vm_memory_max``.
   - role libvirt - VMs with huge pages of another size than the kernel's default start.
   - role vm - New Debian 12 guests use memory that is added while they run.
   - role ceph - A pool without the autoscaler keeps its placement groups unless the inventory sets ``pg_num``.

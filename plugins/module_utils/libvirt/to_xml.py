@@ -187,6 +187,9 @@ def set_boot_memory(root: ET.Element, size: int) -> None:
     memory.text = str(size)
     if slots is not None and size > kib(slots):
         slots.text = str(address_space.default_maximum(size * 1024) // 1024)
+    if size == kib(slots) and not plugged:
+        # QEMU doesn't start with slots that have no room (machine_set_mem in hw/core/machine.c).
+        drop_children(root, "maxMemory")
 
 
 def set_memory_max(root: ET.Element, value: str) -> None:

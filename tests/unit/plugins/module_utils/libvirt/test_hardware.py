@@ -6,6 +6,7 @@ from xml.etree import ElementTree as ET
 
 import libvirt
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import to_dict, waiting
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan, takes_memory
@@ -68,14 +69,15 @@ def test_a_version_is_the_same_whether_it_is_new_or_reached():
     assert tuning(change(new(hardware=2, **VM), hardware=1)) == FIRST
 
 
-def test_libvirt_keeps_the_version():
+def test_libvirt_keeps_the_version_and_a_migration_marks_its_copy():
     root = new(hardware=2, vcpus=2)
     root.set("type", "test")
     root.find("os/type").attrib = {}
     domain = libvirt.open("test:///default").defineXML(ET.tostring(root, "unicode"))
-    stored = ET.fromstring(domain.XMLDesc())
+    stored = ET.fromstring(arrival.marked(domain.XMLDesc(), running=True))
     domain.undefine()
     assert to_dict(stored)["hardware"] == 2
+    assert stored.find(f"metadata/{{{arrival.NAMESPACE}}}arriving") is not None
 
 
 def test_new_hardware_is_only_for_new_domains():
@@ -138,6 +140,12 @@ def test_huge_pages_are_never_returned():
 def test_the_addresses_hold_the_memory_of_new_and_grown_guests(options, most, bits):
     for root in (new(**options), change(new(), **options)):
         assert (to_dict(root)["memory_max"], to_dict(root)["address_bits"]) == (most, bits)
+
+
+@pytest.mark.parametrize("memory", ["4GiB", "960GiB"])
+def test_a_guest_at_its_maximum_has_no_slots_because_qemu_would_refuse_them(memory):
+    root = change(new(memory="1GiB"), memory=memory)
+    assert (root.find("maxMemory"), to_dict(root)["memory_max"]) == (None, memory)
 
 
 def test_too_few_address_bits_are_refused():
