@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import fcntl
 import json
+import os
 import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -38,7 +39,8 @@ def records(logins: Iterable[Sequence[str]]) -> Object:
     """The address of each interface, by VM. `logins` are the ssh commands for some nodes."""
     with _memory().open("a+", encoding="utf-8") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
-        if not file.tell():
+        # Another process may have written it since it was opened.
+        if not file.seek(0, os.SEEK_END):
             json.dump(_ask(logins), file)
         file.seek(0)
         return dict(json.load(file))
