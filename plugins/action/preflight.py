@@ -163,7 +163,7 @@ class ActionModule(ActionBase):
         if bad & inventory.nodes.keys():
             return None
         mirror.complete_mirror(inventory, problems)
-        leases.complete_addresses(inventory, problems)
+        leases.complete_addresses(inventory, problems, check_mode=bool(variables.get("ansible_check_mode")))
         bad = problems.hosts()
         storage_vms.check(inventory, problems, bad)
         bad = problems.hosts()

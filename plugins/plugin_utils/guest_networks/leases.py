@@ -28,11 +28,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwor
 from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images, nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import homes, known_images, nic_names
 
 # The address of each interface, by VM.
 Records: TypeAlias = dict[str, dict[str, str]]
 POOL = "pool"
+# In a seed's record, this and an address stand in place of an interface that has given the address up.
+FORMER = "former "
 
 
 def is_blind(inventory: Inventory) -> bool:
@@ -84,8 +86,9 @@ class Interface:
 class Leases:
     """Decides on the addresses of one run."""
 
-    def __init__(self, inventory: Inventory, problems: Problems) -> None:
+    def __init__(self, inventory: Inventory, problems: Problems, *, check_mode: bool) -> None:
         """Read the pools and the records."""
+        self.check_mode = check_mode
         self.inventory, self.problems, self.networks = inventory, problems, VmNetworks(inventory)
         self.pools = read_pools(inventory, self.networks, problems)
         self.before, self.blind = recorded(inventory), is_blind(inventory)
@@ -124,7 +127,8 @@ class Leases:
             elif nic.declares and nic.declares in (self.pools.get(nic.network) or ()):
                 # So it stays taken if the VM leaves the inventory, and stays the VM's if only the address does.
                 self.note(nic, nic.declares)
-        self.warn_of_strangers(declared)
+        self.hold_back(vms)
+        self.check_strangers(declared)
 
     def wish(self, nic: Interface) -> ip.Address | None:
         """The address that an interface had according to the nodes. It comes first, if its seed is lost."""
@@ -202,24 +206,41 @@ class Leases:
         own = [mac_address(given)] if given else [derive_mac(vm, nic.name), spare_mac(vm, nic.name)]
         return any(vm in self.holders.get(mac, ()) for mac in own)
 
-    def warn_of_strangers(self, declared: dict[object, str]) -> None:
-        """Name the VMs outside the inventory that have a declared address. In check mode, a rename looks like that."""
+    def hold_back(self, vms: list[Machine]) -> None:
+        """Keep what a running VM gives up from others: it uses that until cloud-init runs again."""
+        places = homes(self.inventory)
+        for vm in (vm.name for vm in vms if any(domain["active"] for domain in places[vm.name].values())):
+            for address in sorted({*self.before.get(vm, {}).values()} - {*self.after.get(vm, {}).values()}):
+                self.after.setdefault(vm, {})[FORMER + address] = address
+
+    def check_strangers(self, declared: dict[object, str]) -> None:
+        """Refuse a declared address that a VM outside the inventory has."""
+        # In check mode, a rename looks like that. Without Ceph, the records may be old, and this run may repair it.
+        report = self.problems.warn if self.check_mode or self.blind else self.problems.add
         for owner in sorted(self.before.keys() - self.inventory.vms.keys()):
             for address in self.before[owner].values():
                 if vm := declared.get(ip.address(address)):
-                    text = f"{address} also belongs to {owner}, which is not in the inventory; remove or rename it."
-                    self.problems.warn(vm, text)
+                    report(
+                        vm,
+                        f"{address} also belongs to {owner}, which is not in the inventory; choose another, add "
+                        f"{owner} with vm_state: absent, or rename it with playbooks/vm/rename.yml.",
+                    )
 
     def plan(self) -> Object | None:
         """The records of all VMs, those that the seeds need, and the VMs that wait for Ceph; None without any."""
         if not (self.before or self.after or self.waiting):
             return None
         seeds = {vm: self.after.get(vm, {}) for vm in self.inventory.vms if vm in self.before or vm in self.after}
-        return {"vms": self.after, "seeds": seeds, "waiting": list(dict.fromkeys(self.waiting))}
+        present = {
+            vm: own
+            for vm, record in self.after.items()
+            if (own := {name: address for name, address in record.items() if not name.startswith(FORMER)})
+        }
+        return {"vms": present, "seeds": seeds, "waiting": list(dict.fromkeys(self.waiting))}
 
 
-def complete_addresses(inventory: Inventory, problems: Problems) -> None:
+def complete_addresses(inventory: Inventory, problems: Problems, *, check_mode: bool = False) -> None:
     """Give the VMs their addresses from pools, as if the inventory declared them; except for VMs with problems."""
-    bad, leases = problems.hosts(), Leases(inventory, problems)
+    bad, leases = problems.hosts(), Leases(inventory, problems, check_mode=check_mode)
     leases.assign([vm for vm in inventory.present() if vm.name not in bad])
     inventory.leases = leases.plan()

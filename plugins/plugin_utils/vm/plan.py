@@ -93,7 +93,7 @@ class VmPlan:
             **self.protected(present, absent),
             "disks_absent": [disk for vm in erased for disk in self.lost_disks(vm)],
             "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
-            "seeds_absent": [self.lost_seed(vm) for vm in lost if vm.get("vm_image") or vm.get("vm_answer_files")],
+            "seeds_absent": [self.lost_seed(vm) for vm in lost if self.has_seed(vm)],
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
         }
@@ -186,6 +186,14 @@ class VmPlan:
         images |= {name: pool for name, pool in states.items() if f"{pool}/{name}" in self.existing}
         return [{"name": name, "pool": pool, "state": "absent", "trash": True} for name, pool in images.items()]
 
+    def leased(self, vm: Machine) -> dict[str, str] | None:
+        """The addresses from pools for a VM's seed; None if it has never had any."""
+        return self.inventory.leases["seeds"].get(vm.name) if self.inventory.leases else None
+
+    def has_seed(self, vm: Machine) -> bool:
+        """Whether a VM may have a seed. One with addresses would keep them taken, whatever the inventory says now."""
+        return bool(vm.get("vm_image") or vm.get("vm_answer_files")) or self.leased(vm) is not None
+
     def seed(self, vm: Machine) -> Object:
         """The cloud-init seed of a VM."""
         user_data = cloud_init.user_data(vm, vm_options.login_keys(vm, self.inventory))
@@ -195,7 +203,7 @@ class VmPlan:
         if vm.get("vm_monitoring"):
             clients = [str(manager.address) for manager in self.inventory.managers.values() if manager.address]
             user_data = cloud_init.merge_documents(user_data, cloud_init.exporter(clients))
-        return given(addresses=(self.inventory.leases or {"seeds": {}})["seeds"].get(vm.name)) | {
+        return given(addresses=self.leased(vm)) | {
             "name": f"{vm.name}.{SEED}",
             "pool": self.pool,
             "user_data": user_data,

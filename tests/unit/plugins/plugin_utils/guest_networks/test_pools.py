@@ -11,6 +11,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import d
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.leases import complete_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
+from ..conftest import domain
+
 FSID = "6b4e1c1e-3b0c-4d3e-8a43-111111111111"
 POOL = "192.0.2.150-192.0.2.159"
 
@@ -163,6 +165,39 @@ def test_an_address_can_be_written_down_and_removed_again(world: Any) -> None:
     assert run(world, "a") == before
     world.groups["vms"] = ["a", "b"]
     assert world.errors() == [f"b: a has {before['a']} from the pool of lan; choose one outside the pool."]
+
+
+def test_the_address_of_a_vm_outside_the_inventory_is_refused(world: Any) -> None:
+    pool(world)
+    address = run(world, "clone")["clone"]
+    world.groups["vms"], world.hosts["b"] = ["b"], {"ansible_host": address}
+    (error,) = world.errors()
+    assert error.startswith(f"b: {address} also belongs to clone, which is not in the inventory; ")
+    problems = Problems()
+    complete_addresses(world.inventory(), problems, check_mode=True)
+    assert (problems.sentences(), problems.warnings()) == ([], [error])
+
+
+def test_a_removed_vm_frees_its_address_whatever_is_left_of_its_variables(world: Any) -> None:
+    pool(world, "192.0.2.150")
+    run(world, "a")
+    world.hosts["a"] = {"vm_state": "absent", "vm_image": ""}
+    run(world, "a")
+    assert run(world, "b") == {"b": "192.0.2.150"}
+
+
+def test_an_address_stays_taken_while_a_vm_may_still_run_with_it(world: Any) -> None:
+    pool(world, "192.0.2.150")
+    run(world, "a")
+    world.facts["node1"]["domains"], world.hosts["a"] = [domain("a")], {"ansible_host": "192.0.2.7"}
+    for _turn in range(2):
+        assert run(world, "a") == {"a": "192.0.2.7"}
+        assert world.facts["node1"]["pool_addresses"] == {}
+        world.groups["vms"] = ["a", "b"]
+        assert "has no free address left" in world.errors()[0]
+    world.facts["node1"]["domains"] = [domain("a", active=False)]
+    run(world, "a")
+    assert run(world, "a", "b")["b"] == "192.0.2.150"
 
 
 def test_without_ceph_nobody_gets_another_address(world: Any) -> None:
