@@ -31,7 +31,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 HEARTBEAT = {"bfd-min-rx": "200", "bfd-min-tx": "100", "bfd-mult": "3"}
 # Priorities. A group that limits what a VM sends overrules its other groups.
 DROP, ALLOW, DROP_SENT, ALLOW_SENT = 1000, 1002, 1004, 1006
-DHCP = "((ip4 && udp.src == 68 && udp.dst == 67) || (ip6 && udp.src == 546 && udp.dst == 547))"
+DHCP6 = "ip6.dst == ff02::1:2 && udp.src == 546 && udp.dst == 547"
+# Only the first packet to a balancer reaches the rules with the balancer's address; the others have that of its VM.
+BALANCED = "ct.est && ct.dnat"
 LEASE = "3600"
 # A VM that misses two checks in a row, one every two seconds, gets no more connections.
 CHECK = {"interval": "2", "timeout": "1", "failure_count": "2", "success_count": "1"}
@@ -246,13 +248,20 @@ class Rows:
         rows += [("to-lport", ALLOW, f"{to} && {match_rule(rule)}", "allow-related") for rule in rules]
         if (sends := self.plan.get("sends", {}).get(name)) is not None:
             rows.append(("from-lport", DROP_SENT, sent, "drop"))
-            allowed = [DHCP, *(match_rule(rule, "dst") for rule in sends)]
+            allowed = [*self.always_sent(), *(match_rule(rule, "dst") for rule in sends)]
             rows += [("from-lport", ALLOW_SENT, f"{sent} && {match}", "allow-related") for match in allowed]
         marks = []
         for direction, priority, match, action in rows:
             marks.append(f"{action} {match}")
             self.add("ACL", marks[-1], direction=direction, priority=priority, match=match, action=action)
         self.add_named("Port_Group", group, ports=ports, acls=list(dict.fromkeys(marks)))
+
+    def always_sent(self) -> list[str]:
+        """What a VM can send whatever its groups say: DHCP to OVN, and the rest of a connection to a balancer."""
+        cidrs = (cidr for network in self.plan["networks"].values() for cidr in ranges(network))
+        servers = sorted({"255.255.255.255", *(str(cidr[GATEWAY]) for cidr in cidrs if cidr.version == 4)})
+        dhcp = f"ip4.dst == {one_of(servers)} && udp.src == 68 && udp.dst == 67"
+        return [dhcp, DHCP6, *([BALANCED] if self.plan["balancers"] else [])]
 
     def add_balancer(self, name: str) -> None:
         """A load balancer on its router, and on the router's switches for the VMs there."""
