@@ -133,6 +133,9 @@
         machine: "{{ vm }}"
         disks: "{{ import_options }}"
         xapi: "{{ import_pool if import_from.kind == 'xcpng' else omit }}"
+      # With pipelining, no password is written to a file.
+      vars:
+        ansible_pipelining: true
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
 
 - name: Start the VM

@@ -8,6 +8,9 @@
 - name: Read the old machine in its pool
   cairn.hci.xapi_vm:
     xapi: "{{ import_pool }}"
+  # With pipelining, no password is written to a file.
+  vars:
+    ansible_pipelining: true
   register: import_xapi
 
 - name: Record the old machine

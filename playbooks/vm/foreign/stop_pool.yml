@@ -12,3 +12,6 @@
     xapi: "{{ import_pool }}"
     stopped: true
     shutdown_timeout: "{{ import_timeout }}"
+  # With pipelining, no password is written to a file.
+  vars:
+    ansible_pipelining: true
