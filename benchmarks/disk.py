@@ -38,8 +38,9 @@ def main() -> None:
         if "ours" in ways:
             compared |= {"a virtio queue with our settings": "ours", "a virtio queue with libvirt's defaults": "plain"}
         for title, way in compared.items():
-            target = {"target": "at least 0.9"} if way == "block" else {}
-            bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd", against=None, **target)
+            figure = bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd")
+            if way == "block":
+                figure["target"] = "at least 0.9"
     bench.finish()
 
 
