@@ -97,6 +97,22 @@ def hold_targets(cib: Element, node: str) -> dict[str, str]:
     return {vm_of(history.get("id", "")) or "": one.get("migrate_target", "") for history, one in declined(cib, node)}
 
 
+def old_arrivals(cib: Element, node: str) -> list[str]:
+    """Return the call IDs of the migrations to a node whose VMs have been stopped there since.
+
+    With one in its history, Pacemaker takes the next declined move to that node for complete and undone, and counts the
+    VM only on its source (unpack_migrate_to_failure). It would give its room away, and stop a strict partner.
+    """
+    return [
+        arrival.get("call-id", "")
+        for history in cib.iterfind(f"status/node_state[@uname='{node}']/lrm/lrm_resources/lrm_resource")
+        for arrival in history.iterfind("lrm_rsc_op[@operation='migrate_from'][@rc-code='0']")
+        for stop in history.iterfind("lrm_rsc_op[@operation='stop'][@rc-code='0']")
+        # Pacemaker compares the operations of two nodes by their seconds.
+        if all(int(stop.get(key, "0")) > int(arrival.get(key, "0")) for key in ("call-id", "last-rc-change"))
+    ]
+
+
 def overrides(cib: Element) -> dict[str, dict[str, str]]:
     """Return the meta-attributes of each VM's override."""
     return {

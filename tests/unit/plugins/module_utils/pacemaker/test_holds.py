@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import copy
 import time
+from types import SimpleNamespace
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import holds, service
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS
 
-from .simulator import simulated
+from .simulator import simulated, tool
 
 MIGRATES = {"web1": ("migrate", "node1", "node2")}
 
@@ -83,6 +85,36 @@ def test_a_held_vm_is_left_alone_and_shown_where_it_runs(held, show):
     assert (cli.held_vms(shown), cli.latest_failures(shown)) == ({"web1": "node1"}, {})
     assert moves.running_on(cli.resources(shown)["vm-web1"]) == "node1"
     assert cib_migrations.hold_targets(held.cib, "node1") == {"web1": "node2"}
+
+
+def test_a_held_vm_counts_on_a_target_that_it_has_been_on_before(held, monkeypatch):
+    history = held.state("node2").find("lrm/lrm_resources/lrm_resource[@id='vm-web1']")
+    key = "1:1:0:7a0035c6-aefc-46ce-973b-b54d4d7289c7"
+    history[0].attrib |= {"rc-code": "0", "transition-key": key, "transition-magic": f"0:0;{key}"}
+    history[0].attrib |= {"operation": "stop", "call-id": "51", "last-rc-change": f"{time.time() - 60:.0f}"}
+    arrival = {"id": "vm-web1_migrate_from_0", "operation": "migrate_from", "migrate_source": "node1"}
+    arrival |= {"migrate_target": "node2", "call-id": "50", "last-rc-change": f"{time.time() - 90:.0f}"}
+    ET.SubElement(history, "lrm_rsc_op", history[0].attrib | arrival)
+    ET.ElementTree(held.cib).write(held.file)
+    ask = cli.ask_pacemaker
+    monkeypatch.setenv("CIB_file", str(held.file))
+    monkeypatch.setattr(cli, "ask_pacemaker", lambda name, *words, **options: ask(tool(name), *words, **options))
+    assert service.has_work("node2")
+    assert holds.forget_arrivals(SimpleNamespace(cib=held.cib, idle=True), "node2")
+    held.cib = ET.parse(held.file).getroot()
+    assert not service.has_work("node2")
+    assert held.ask("--run", "--show-utilization").find(".//utilization[@resource='vm-web1']").get("node") == "node2"
+
+
+@pytest.mark.parametrize(("last", "call", "second"), [("start", 6, 20), ("stop", 4, 5), ("stop", 6, 10)])
+def test_an_arrival_stays_in_the_history_while_pacemaker_needs_it(last, call, second):
+    cib = ET.fromstring(
+        f"""<cib><status><node_state uname="node2"><lrm><lrm_resources><lrm_resource>
+        <lrm_rsc_op operation="migrate_from" rc-code="0" call-id="5" last-rc-change="10"/>
+        <lrm_rsc_op operation="{last}" rc-code="0" call-id="{call}" last-rc-change="{second}"/>
+        </lrm_resource></lrm_resources></lrm></node_state></status></cib>"""
+    )
+    assert cib_migrations.old_arrivals(cib, "node2") == []
 
 
 def test_a_held_vm_outlives_its_target(held):
