@@ -16,7 +16,7 @@ from threading import Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import NOTICE, Holds, forget_arrivals, refresh
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import COPYING, SWITCHED, Record
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, progress, underway
@@ -75,12 +75,12 @@ class Mover:
 
     def report(self, view: View) -> None:
         """Tell the other nodes what happens here, if that has changed or is due."""
-        moving = {name: {"to": one.record.to, "state": one.record.stage} for name, one in self.transfers.items()}
+        moving = {name: {"to": one.record.to, "state": one.state()} for name, one in self.transfers.items()}
         found = {"moving": moving, "resting": sorted(self.holds.resting(view)), "failures": self.failures}
         if (essence := repr(found)) == self.reported[1] and time.monotonic() - self.reported[0] < REPORT:
             return
         for name, one in self.transfers.items():
-            moving[name] |= {} if one.record.stage == SWITCHED else one.pace.progress
+            moving[name] |= one.pace.progress if one.state() == COPYING else {}
         underway.publish(found)
         self.reported = (time.monotonic(), essence)
 

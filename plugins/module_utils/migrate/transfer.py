@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import link, pace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 LOCAL = "qemu:///system"
@@ -34,6 +35,8 @@ GLANCE, LOOK = 0.005, 0.25
 CANCEL, ANSWER = 5.0, 10.0
 # Seconds for which the start of the copy is tried. After that, the agent on the target does it.
 ADMIT = 20.0
+# Seconds after a copy should have been given up in which libvirt must have ended it.
+OVERDUE = 90.0
 KIB_PER_GIB = 2**20
 
 
@@ -84,6 +87,11 @@ class Transfer:
     def cancel(self, why: str) -> None:
         """Have the copy end, unless it is too late."""
         self.why = self.why or why
+
+    def state(self) -> str:
+        """Return the stage, or that libvirt hangs. The copy is still followed then, because libvirt may complete it."""
+        hangs = self.record.stage != SWITCHED and time.monotonic() > self.pace.deadline + OVERDUE
+        return HANGING if hangs else self.record.stage
 
     def run(self, *, begun: bool = False) -> None:
         """Migrate the guest. If an earlier process has `begun`, libvirt has gone on without it."""
@@ -168,7 +176,9 @@ class Transfer:
             if not steering.is_alive():
                 steering = in_background(self._steer)
             if self.why and now - (cancelled := cancelled or now) > CANCEL:
-                link.sever(self.status.pid, self.settings["address"], self.record.to if self.status.paused else None)
+                # libvirtd may be waiting for the target's. That also ends its other migrations to that node.
+                urgent = self.status.paused or now > self.pace.deadline + OVERDUE / 2
+                link.sever(self.status.pid, self.settings["address"], self.record.to if urgent else None)
                 cancelled = now
             time.sleep(GLANCE)
 

@@ -23,6 +23,8 @@ MIGRATIONS = {"migrate_to", "migrate_from"}
 # How the keys of failures begin that the service reports: the VM stays, or restarts because the inventory allows it.
 STAYS, RESTARTS = "stays ", "restarts "
 COPYING = ": migrating from "
+# The state of a migration that libvirt neither continues nor ends.
+HANGING = "hanging"
 # Pacemaker needs a moment to notice a change, so it must be idle twice in a row.
 LOOKS = 2
 # Seconds between two lines about the progress of a copy, and that a node has to notice a request.
@@ -164,12 +166,18 @@ class Watch:
         return lines
 
     def check_services(self, now: float) -> None:
-        """Give up on nodes that don't react to their requests."""
+        """Give up on nodes that don't react to their requests, or whose libvirt hangs."""
         nodes = sorted({one["node"] for one in self.migrations.values() if one["state"] == "unnoticed"})
         self.noticed = self.noticed if nodes else now
         remedy = "see 'systemctl status cairn-migrate' there, or run site.yml"
         if now - self.noticed > NOTICE:
             self.abandoned = [f"{node} does not migrate its VMs; {remedy}." for node in nodes]
+        self.abandoned += [
+            f"{vm} did not migrate to {one['to']}: libvirt or QEMU hangs on {one['node']}. The guest may be paused. "
+            "If the storage works, run 'systemctl restart libvirtd' there (its guests keep running)."
+            for vm, one in sorted(self.migrations.items())
+            if one["state"] == HANGING
+        ]
 
     def waited(self, now: float) -> float:
         """Return the seconds since a VM was last copied. A copy has the time that it needs."""

@@ -26,6 +26,9 @@ class Copy:
     def run(self, begun):
         """The test ends it."""
 
+    def state(self):
+        return self.record.stage
+
     def cancel(self, why):
         self.why = why
         self.done.set()
@@ -249,3 +252,13 @@ def test_a_run_gives_up_on_a_node_without_the_service_and_knows_of_a_lost_one(wo
     world.nodes["node1"]["online"] = "false"
     watch.see(underway.look(0), 5002)
     assert watch.problems(live=False) == ["a did not migrate to node2: node1 was lost."]
+
+
+def test_a_run_gives_up_on_a_libvirt_that_hangs(world):
+    world.ask(a="node2")
+    world.mover.transfers["a"].state = lambda: progress.HANGING
+    world.step()
+    watch = progress.Watch(0)
+    watch.see(underway.look(0), 1)
+    assert watch.is_over()
+    assert watch.problems(live=False)[0].startswith("a did not migrate to node2: libvirt or QEMU hangs on node1.")

@@ -83,6 +83,15 @@ def test_a_guest_that_is_gone_has_only_moved_if_libvirt_says_so(nodes, log, arri
     assert [one.state()[0] for one in nodes.target.listAllDomains()] == [libvirt.VIR_DOMAIN_RUNNING] * arrives
 
 
+def test_a_copy_that_libvirt_never_ends_counts_as_hanging():
+    one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
+    assert one.state() == "copying"
+    one.pace.deadline = float("-inf")
+    assert one.state() == "hanging"
+    one.record.stage = journal.SWITCHED
+    assert one.state() == "switched"
+
+
 def test_a_migration_that_libvirt_refuses_leaves_the_guest_running(nodes):
     one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
     one.run()
