@@ -10,15 +10,20 @@ from __future__ import annotations
 
 import os
 import re
+import time
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
 
 # While a VM has a record, the agent does not take it for dead when its process is gone (vm.sh).
 RECORDS = Path("/run/cairn/migrations")
 STATUS, LOGS = Path("/run/libvirt/qemu"), Path("/var/log/libvirt/qemu")
 COPYING, SWITCHED = "copying", "switched"
 LOG_TAIL = 16384
+# Seconds after which the source of a complete copy has stopped trying to start or end it.
+WAITED = 60.0
 
 
 @dataclass
@@ -49,6 +54,18 @@ def records() -> list[Record]:
     """Return the migrations that an earlier process has not finished."""
     found = {path.name: path.read_text(encoding="utf-8").split() for path in RECORDS.glob("*[!~]")}
     return [Record(name, to, stage, power == "running", ports) for name, (to, stage, power, *ports) in found.items()]
+
+
+def waiting_copies() -> set[str]:
+    """Return the VMs of which this node has had a complete, paused copy for a while."""
+    found = set()
+    for path in STATUS.glob("*.xml"):
+        with suppress(OSError):
+            text = path.read_text(encoding="utf-8", errors="replace")
+            complete = "<domstatus state='paused'" in text and "'migration in'" not in text
+            if complete and NAMESPACE in text and time.time() - path.stat().st_mtime > WAITED:
+                found.add(path.stem)
+    return found
 
 
 class Status:

@@ -11,13 +11,13 @@ Private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from threading import Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import NOTICE, Holds, forget_arrivals, refresh
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import COPYING, SWITCHED, Record
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import COPYING, SWITCHED, Record, waiting_copies
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer, discard_own_copy
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, progress, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, DRAINING, STANDBY
@@ -64,6 +64,7 @@ class Mover:
             self.report(view)
             return True
         others = {name for node, report in reports.items() if node != self.node for name in report["moving"]}
+        self.discard_copies(view, others)
         for name in view.turns(others | copying):
             if name in self.asked:
                 self.start(Record(name, self.asked[name]))
@@ -141,6 +142,13 @@ class Mover:
             self.note(name, to, transfer.why, restart=False)
         else:
             say(f"{name} runs on {to}.")
+
+    def discard_copies(self, view: View, moving: Set[str]) -> None:
+        """End the copies that failed migrations have left here, because their source could not reach this node."""
+        for name in waiting_copies() - moving - view.requests.keys() - view.overrides.keys() - view.held.keys():
+            if view.quorum and view.places.get(name) != self.node and view.idle:
+                say(f"Ending the copy of {name} that a failed migration has left.")
+                discard_own_copy(name)
 
     def note(self, name: str, to: str, why: str, *, restart: bool) -> None:
         """Remember a failure."""

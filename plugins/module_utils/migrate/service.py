@@ -90,7 +90,8 @@ class Service:
         """Take one step. A node that may be fenced must not complete a copy: its VM may start on a third one."""
         try:
             ended = run_has_ended()
-            self.busy = (self.busy or bool(self.mover.transfers) or has_work(self.mover.node)) and self.step(ended)
+            own = self.busy or bool(self.mover.transfers or journal.waiting_copies())
+            self.busy = (own or has_work(self.mover.node)) and self.step(ended)
             if ended:
                 underway.OWNER.unlink(missing_ok=True)
             self.answered, self.complaint = time.monotonic(), ""

@@ -70,6 +70,16 @@ def discard_copy(connection: Any, name: str) -> None:
         domain.destroy()
 
 
+def discard_own_copy(name: str) -> None:
+    """End a copy on this node, without waiting for libvirt."""
+
+    def discard() -> None:
+        with closing(connect(LOCAL)) as connection:
+            discard_copy(connection, name)
+
+    in_background(discard)
+
+
 class Transfer:
     """The migration of one guest from this node. `run` carries it out; other threads may watch and cancel it."""
 

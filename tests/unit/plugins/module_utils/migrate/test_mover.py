@@ -127,6 +127,7 @@ def world(monkeypatch, tmp_path):
     monkeypatch.setattr(holds, "is_alive", lambda _cib, _name: True)
     monkeypatch.setattr(holds, "NOTICE", -1)
     monkeypatch.setattr(journal, "RECORDS", tmp_path)
+    monkeypatch.setattr(journal, "STATUS", tmp_path)
     return found
 
 
@@ -262,3 +263,29 @@ def test_a_run_gives_up_on_a_libvirt_that_hangs(world):
     watch.see(underway.look(0), 1)
     assert watch.is_over()
     assert watch.problems(live=False)[0].startswith("a did not migrate to node2: libvirt or QEMU hangs on node1.")
+
+
+COPY = "<domstatus state='paused'>\n<cairn:arriving xmlns:cairn='urn:cairn:migration'/>"
+
+
+@pytest.mark.parametrize(
+    ("status", "event", "ended"),
+    [
+        (COPY, lambda world: None, ["a"]),
+        (COPY, lambda world: world.at.pop("a"), ["a"]),
+        (COPY, lambda world: setattr(journal, "WAITED", 60), []),
+        (COPY + "<job async='migration in'>", lambda world: None, []),
+        ("<domstatus state='paused'>", lambda world: None, []),
+        (COPY, lambda world: world.at.update(a="node1"), []),
+        (COPY, lambda world: world.ask(a="node1"), []),
+        (COPY, lambda world: world.reports.update(node2={"moving": {"a": {}}}), []),
+    ],
+)
+def test_a_copy_is_ended_when_no_migration_needs_it(world, monkeypatch, status, event, ended):
+    found, world.at["a"] = [], "node2"
+    monkeypatch.setattr(mover, "discard_own_copy", found.append)
+    monkeypatch.setattr(journal, "WAITED", -1)
+    event(world)
+    (journal.STATUS / "a.xml").write_text(status)
+    world.step()
+    assert found == ended
