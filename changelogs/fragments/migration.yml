@@ -16,5 +16,6 @@ minor_changes:
     state=absent.
   - ha_info - It returns the migrations that are under way, and the VMs that are stuck.
 bugfixes:
+  - The migration of a large or busy VM could crash its QEMU, when TLS changed its keys after tens of GiB.
   - A migration whose last answer got lost could leave the guest running on both nodes, until Pacemaker stopped it.
   - A VM whose node was lost just after its migration could be started a second time, if it had not written to its disks yet.

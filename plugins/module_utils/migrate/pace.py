@@ -24,13 +24,22 @@ SETUP, SETUP_PER_GIB = 150.0, 1.0
 PER_STREAM, MOST_STREAMS = 8_000, 8
 # Before this version, a parallel migration with TLS that fails can crash the QEMU of the source.
 PARALLEL_SINCE = 9_000_000
+# GiB that a plain copy may send. After 2**24 records, two for each page, GnuTLS changes its keys, which crashes the
+# QEMU of the source because a second thread reads that connection (QEMU's issue 1937). Parallel ones are only written.
+MOST_PLAIN = 28
+# GiB from which a guest may need more than that, so that its copy is never plain: since PARALLEL_SINCE, and before.
+LARGE, VERY_LARGE = 4, 16
 
 
-def streams(wanted: int, link_speed: int, processors: int, qemu: int) -> int:
-    """Return the number of connections: as many as fill the link (Mbit/s), unless the inventory `wanted` a number."""
+def streams(wanted: int, link_speed: int, processors: int, qemu: int, gibibytes: float) -> int:
+    """Return the number of parallel connections beside the main one; 0 for a plain copy, which only has that.
+
+    They fill the link (Mbit/s), unless the inventory `wanted` a number.
+    """
     if qemu < PARALLEL_SINCE:
-        return 1
-    return wanted or max(1, min(-(-link_speed // PER_STREAM), processors // 2, MOST_STREAMS))
+        return int(gibibytes >= VERY_LARGE)
+    number = wanted or min(-(-link_speed // PER_STREAM), processors // 2, MOST_STREAMS)
+    return number if number > 1 else int(gibibytes >= LARGE)
 
 
 class Pace:
@@ -40,8 +49,9 @@ class Pace:
     not the shortest so far raises the pause by one step.
     """
 
-    def __init__(self, longest_pause: int, gibibytes: float, now: float) -> None:
+    def __init__(self, longest_pause: int, gibibytes: float, now: float, *, plain: bool = False) -> None:
         """`now` is a monotonic time."""
+        self.plain = plain
         self.limit, self.pause = longest_pause, min(FIRST_PAUSE, longest_pause)
         self.deadline = now + SETUP + SETUP_PER_GIB * gibibytes
         self.progress: Object = {}
@@ -81,6 +91,11 @@ class Pace:
             return (
                 f"the guest changes its memory faster than it is copied, even slowed down and with a pause of "
                 f"{self.limit} ms; raise ha_migration_pause_ms, or try again when it is less busy"
+            )
+        if self.plain and self._counters[0] > MOST_PLAIN * 2**30:
+            return (
+                f"the guest has changed so much memory that {MOST_PLAIN} GiB were sent, and more could crash its QEMU; "
+                "try again when it is less busy"
             )
         if now <= self.deadline:
             return ""

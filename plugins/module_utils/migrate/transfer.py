@@ -138,8 +138,11 @@ class Transfer:
         xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
         record.running = domain.state() != [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_USER]
         record.ports = ports_of(xml)
-        flags, parameters = self._options(marked(xml, running=record.running))
-        self.pace = pace.Pace(self.settings["pause_ms"], domain.maxMemory() / KIB_PER_GIB, time.monotonic())
+        size, speed = domain.maxMemory() / KIB_PER_GIB, link.speed_to(self.settings["address"])
+        qemu = min(domain.connect().getVersion(), self._target.getVersion())
+        streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
+        flags, parameters = self._options(marked(xml, running=record.running), streams)
+        self.pace = pace.Pace(self.settings["pause_ms"], size, time.monotonic(), plain=not streams)
         domain.migrateSetMaxDowntime(self.pace.pause)
         record.save()
         share_ports(record.ports, os.uname().nodename, record.to)
@@ -153,7 +156,7 @@ class Transfer:
         if not self.why:
             self._call = in_background(migrate)
 
-    def _options(self, xml: str) -> tuple[int, Object]:
+    def _options(self, xml: str, streams: int) -> tuple[int, Object]:
         """Return libvirt's flags and parameters. A guest that writes faster than it is copied is slowed down."""
         libvirt, address = binding(), self.settings["address"]
         flags = libvirt.VIR_MIGRATE_LIVE | libvirt.VIR_MIGRATE_PEER2PEER | libvirt.VIR_MIGRATE_TLS
@@ -161,9 +164,7 @@ class Transfer:
         if self._domain.isPersistent():
             flags |= libvirt.VIR_MIGRATE_UNDEFINE_SOURCE
         parameters = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}", libvirt.VIR_MIGRATE_PARAM_DEST_XML: xml}
-        qemu = min(self._domain.connect().getVersion(), self._target.getVersion())
-        streams = pace.streams(self.settings["streams"], link.speed_to(address), os.cpu_count() or 1, qemu)
-        if streams > 1:
+        if streams:
             flags |= libvirt.VIR_MIGRATE_PARALLEL
             parameters[libvirt.VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS] = streams
         return flags, parameters

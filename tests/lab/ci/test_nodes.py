@@ -33,7 +33,9 @@ def test_a_refused_migration_leaves_its_vm_running(cluster, site):
     refuse_migrations(cluster, target)
     done = site.play("vm/migrate", vms="web1", to=target)
     assert done.status
-    assert f"web1 did not migrate to {target}: unable to connect to server" in done.text
+    # The words are libvirt's with one stream, and QEMU's with several.
+    assert f"web1 did not migrate to {target}: " in done.text
+    assert "Connection refused" in done.text
     assert (process(cluster, home, "web1"), process(cluster, target, "web1")) == (before, "")
     assert cluster.run(home, "virsh domstate web1").strip() == "running"
 

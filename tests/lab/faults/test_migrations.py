@@ -64,6 +64,13 @@ def await_report(cluster, node, since):
     wait(lambda: [] if cluster.succeeds(node, command) else [f"{node} reports no failure"], SECONDS)
 
 
+def configure(cluster, node, **changes):
+    """Change the settings of a node's migrations until the cluster is healed."""
+    settings = cluster.run(node, f"cat {SETTINGS}")
+    cluster.repairs.callback(cluster.on, node, f"cat > {SETTINGS}", stdin=settings.encode())
+    cluster.run(node, f"cat > {SETTINGS}", stdin=json.dumps(json.loads(settings) | changes).encode())
+
+
 def kill_libvirtd(cluster, node):
     cluster.run(node, "systemctl kill --kill-whom=main --signal=KILL libvirtd")
 
@@ -157,12 +164,23 @@ def test_a_fault_in_the_copy(cluster, site, background, fault, moment):
     assert cluster.homes()[GUEST] == copy.source
 
 
+def test_a_migration_with_several_streams_fails_and_succeeds(cluster, site, play, background):
+    copy = SlowCopy(cluster, GUEST, others(cluster)[0])
+    with unharmed(cluster):
+        configure(cluster, copy.source, streams=2)
+        run = background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
+        copy.await_begin()
+        target_qemu_killed(copy)
+        assert f"It stays on {copy.source}." in run.result().text
+        copy.hurry()
+        play("vm/migrate", vms=GUEST, to=copy.target)
+    assert cluster.homes()[GUEST] == copy.target
+
+
 def test_a_drain_restarts_a_vm_if_the_inventory_allows_it(cluster, play):
     node = cluster.homes()[GUEST]
-    settings = cluster.run(node, f"cat {SETTINGS}")
     with unharmed(cluster, *guests_on(cluster, node)):
-        cluster.repairs.callback(cluster.on, node, f"cat > {SETTINGS}", stdin=settings.encode())
-        cluster.run(node, f"cat > {SETTINGS}", stdin=json.dumps(json.loads(settings) | {"restart": True}).encode())
+        configure(cluster, node, restart=True)
         refuse_migrations(cluster, *others(cluster))
         assert "It is restarted on another node." in play("drain", node=node)
         assert not guests_on(cluster, node)

@@ -45,19 +45,29 @@ def test_a_large_guest_has_longer_to_begin():
 
 
 @pytest.mark.parametrize(
-    ("wanted", "speed", "processors", "qemu", "streams"),
+    ("given", "streams"),
     [
-        (0, 1000, 32, 10_000_000, 1),
-        (0, 0, 32, 10_000_000, 1),
-        (0, 25_000, 32, 10_000_000, 4),
-        (0, 200_000, 64, 10_000_000, 8),
-        (0, 25_000, 2, 10_000_000, 1),
-        (3, 1000, 2, 10_000_000, 3),
-        (3, 25_000, 32, 7_002_000, 1),
+        ((0, 1000, 32, 10_000_000, 1), 0),
+        ((0, 0, 32, 10_000_000, 1), 0),
+        ((0, 25_000, 32, 10_000_000, 1), 4),
+        ((0, 200_000, 64, 10_000_000, 1), 8),
+        ((0, 25_000, 2, 10_000_000, 1), 0),
+        ((3, 1000, 2, 10_000_000, 1), 3),
+        ((3, 25_000, 32, 7_002_000, 8), 0),
+        ((0, 1000, 32, 10_000_000, 8), 1),
+        ((1, 25_000, 32, 10_000_000, 64), 1),
+        ((3, 25_000, 32, 7_002_000, 64), 1),
     ],
 )
-def test_streams(wanted, speed, processors, qemu, streams):
-    assert pace.streams(wanted, speed, processors, qemu) == streams
+def test_streams(given, streams):
+    assert pace.streams(*given) == streams
+
+
+@pytest.mark.parametrize(("plain", "sent", "ends"), [(True, 27, False), (True, 29, True), (False, 500, False)])
+def test_a_plain_copy_ends_before_tls_changes_its_keys(plain, sent, ends):
+    found = Pace(2000, 2, 0, plain=plain)
+    found.see({"data_total": 2 * GIB, "data_processed": sent * GIB, "data_remaining": GIB}, 1)
+    assert bool(found.hopeless(1)) is ends
 
 
 def test_only_the_connections_of_one_migration_are_severed():
