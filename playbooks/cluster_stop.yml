@@ -81,7 +81,7 @@
       cairn.hci.settle:
         before: "{{ stop_look.settled }}"
         stopped: true
-        timeout: "{{ stop_timeout | default(1800) | int(1800) }}"
+        timeout: "{{ stop_timeout | default(1800) | int(1800) or 1 }}"
 
     - name: Set OSD flags so that no data moves
       cairn.hci.ceph_flag:

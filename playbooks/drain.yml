@@ -33,7 +33,7 @@
     - name: Wait until the node is empty
       cairn.hci.settle:
         before: "{{ drain_look.settled }}"
-        timeout: "{{ drain_timeout | default(3600) | int(3600) }}"
+        timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
         empty: "{{ drain_names }}"
 
     # The node comes back, however long it is off, so Ceph must not replace its OSDs.

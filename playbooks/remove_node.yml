@@ -38,7 +38,7 @@
           cairn.hci.settle:
             before: "{{ node_look.settled }}"
             empty: "{{ node_online }}"
-            timeout: "{{ drain_timeout | default(3600) | int(3600) }}"
+            timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
 
 - name: Move the data away and remove the OSDs
   ansible.builtin.import_playbook: remove_osd.yml

@@ -41,7 +41,7 @@
     - name: Wait until the VMs are back
       cairn.hci.settle:
         before: "{{ undrain_look.settled }}"
-        timeout: "{{ undrain_timeout | default(3600) | int(3600) }}"
+        timeout: "{{ undrain_timeout | default(3600) | int(3600) or 1 }}"
 
     - name: Wait until the OSDs of the node are up
       ansible.builtin.import_tasks: rolling/await_osds.yml

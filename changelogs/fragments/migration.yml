@@ -16,6 +16,7 @@ minor_changes:
     state=absent.
   - ha_info - It returns the migrations that are under way, and the VMs that are stuck.
 bugfixes:
+  - With a timeout of 0, a drain, a rolling update, the removal of a node and cluster_stop.yml went on while the VMs were still there.
   - The migration of a large or busy VM could crash its QEMU, when TLS changed its keys after tens of GiB.
   - A migration whose last answer got lost could leave the guest running on both nodes, until Pacemaker stopped it.
   - A VM whose node was lost just after its migration could be started a second time, if it had not written to its disks yet.

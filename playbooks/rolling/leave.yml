@@ -23,7 +23,7 @@
 
 - name: Wait until every VM runs
   cairn.hci.settle:
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) }}"
+    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"
   register: rolling_look
 
@@ -41,7 +41,7 @@
     before: "{{ rolling_look.settled }}"
     live: true
     empty: ["{{ inventory_hostname }}"]
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) }}"
+    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"
 
 - name: Wait until the storage is healthy again

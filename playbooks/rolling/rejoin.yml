@@ -37,7 +37,7 @@
   cairn.hci.settle:
     before: "{{ rolling_look.settled }}"
     live: true
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) }}"
+    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"
 
 - name: Clear noout for the node
