@@ -25,8 +25,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import REC
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, ROLLED_BACK, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import go_back
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
 
 # The notes of promotions that have begun, by VM.
 NOTES = "cairn.promotions"
@@ -92,6 +93,8 @@ class Promotion:
                 if uneven:
                     remove_newer(image, str(point))
                     go_back(self.pools.rbd, image, str(point))
+                # The map of changes is rbd-mirror's work, which a backup from before the VM has left can't rely on.
+                image.metadata_set(ROLLED_BACK, utc_time())
         self.register(point)
         # A lost cluster may have raised the term without having copied that yet.
         text = record_text(self.vm, self.site, self.term + (2 if forced else 1), self.names)

@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time.
 RECORD, DEFINITION = trash.RECORD, trash.DEFINITION
-# On each disk: when it was last rolled back. The next backup then doesn't rely on Ceph's map of what has changed.
+# On each disk: when it was last rolled back or promoted. The next backup then doesn't rely on Ceph's map of changes.
 ROLLED_BACK = "cairn.rolled_back"
 
 

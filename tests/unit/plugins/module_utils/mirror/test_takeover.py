@@ -12,6 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror import job, point
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held, reason_to_stay_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
 
 # Ceph's states of mirror snapshots.
 OWN, OWN_DEMOTED, COPIED, DEMOTED = range(4)
@@ -94,6 +95,7 @@ def test_a_lost_cluster_costs_no_data_if_all_of_it_is_here(states: tuple[int, ..
     image = Copy(*states)
     promotion(image, disks("west", 1, copy=True)).run(forced=True, seconds=0)
     assert (image.primary, image.rolled_back) == (True, rolled_back)
+    assert ROLLED_BACK in image.metadata
 
 
 @pytest.mark.parametrize("begun", [True, False])
