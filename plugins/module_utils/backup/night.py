@@ -205,7 +205,8 @@ class Night:
         leftovers.release_snapshots(self.finder.pools, self.settings)
         self.restic.clear_locks()
         self.restic.refuse_foreign(self.finder.cluster.fsid())
-        return upkeep.look_after(self.restic, self.ioctx, record)
+        upkeep.look_after(self.restic, self.ioctx, record)
+        return record
 
     def points(self, name: str, record: Object) -> list[Object]:
         """Return the backups of a VM. A list opens those of all VMs, so it serves until a record differs from it."""

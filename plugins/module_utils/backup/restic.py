@@ -44,6 +44,7 @@ INDEX_SECONDS = 1800
 # Seconds that an interrupted restic has to remove its lock.
 GRACE = 5
 FULL, MISSING, LOCKED, DAMAGED = "it is full", "there is none yet", "another program has locked it", "it is damaged"
+KILLED = "restic was killed, probably for lack of memory"
 # What restic and its servers say, in the words of both Debian releases, and what it means. The first match counts.
 REASONS = (
     (r"repository contains errors|LoadIndex returned errors", DAMAGED),
@@ -162,6 +163,8 @@ class Restic:
                 interrupt(process)
                 _output, errors = process.communicate()
                 errors += f"\nno answer within {seconds:g} s: timeout"
+        if process.returncode == -signal.SIGKILL:
+            errors += f"\n{KILLED}"
         if process.returncode:
             raise self.fault(errors or output)
         return output

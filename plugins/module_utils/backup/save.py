@@ -9,6 +9,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
+import signal
 import subprocess
 import sys
 from collections.abc import Callable
@@ -22,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHU
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     FULL,
     INDEX_SECONDS,
+    KILLED,
     REQUESTED,
     Restic,
     explain,
@@ -99,7 +101,7 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
     environment = restic.environment | {"PYTHONPATH": ":".join(filter(None, sys.path))}
     pipes: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     messages: dict[str, Object] = {}
-    words = []
+    words: list[str] = []
     with start(*VIEW, environment=environment, **pipes) as process, closing(Watchdog(process)) as watchdog:
         if process.stdin is None or process.stdout is None:
             raise ResourceError("the view has no pipes")
@@ -118,13 +120,14 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
             if message["message_type"] == "status":
                 watchdog.feed([message.get(key) for key in ("bytes_done", "files_done", "total_files")])
                 report(message.get("bytes_done", 0), max(message.get("total_bytes", 0), task["bytes"]))
-    if "summary" not in messages:
-        # restic is killed, not interrupted, because it must not write a snapshot without what it couldn't read.
-        restic.clear_locks()
+    if "summary" in messages and not watchdog.fired and "unreadable" not in messages:
+        return messages["summary"]
+    # restic is killed, not interrupted, because it must not write a snapshot without what it couldn't read.
+    restic.clear_locks()
     if watchdog.fired:
         raise restic.fault(f"no progress within {INDEX_SECONDS:g} s: timeout")
     if unreadable := messages.get("unreadable"):
         raise ResourceError(unreadable["problem"])
-    if "summary" not in messages:
-        raise restic.fault("".join(words) or json.dumps(messages.get("error") or messages.get("exit_error") or {}))
-    return messages["summary"]
+    # The view passes restic's status on, as one byte.
+    words += [KILLED] if process.returncode in {-signal.SIGKILL, 256 - signal.SIGKILL} else []
+    raise restic.fault("".join(words) or json.dumps(messages.get("error") or messages.get("exit_error") or {}))

@@ -27,6 +27,8 @@ FEW_PACKS, PACK = 256, 16 * MIB
 DAY = 86400
 # Bytes per second that even a slow link delivers.
 SLOWEST = MIB
+# Python can't wait longer for a program: poll() counts milliseconds in 31 bits.
+LONGEST = 24 * DAY
 
 
 def limit(restic: Restic) -> list[str]:
@@ -36,7 +38,7 @@ def limit(restic: Restic) -> list[str]:
 
 def patience(restic: Restic, packs: int) -> float:
     """Return the seconds that restic may take for a job in which it reads so many packs."""
-    return DAY + packs * PACK / min(SLOWEST, restic.settings.rate or SLOWEST)
+    return min(LONGEST, DAY + packs * PACK / min(SLOWEST, restic.settings.rate or SLOWEST))
 
 
 def data_option(days: int, share: int, packs: int) -> tuple[str, int]:
@@ -71,7 +73,7 @@ def check(restic: Restic, record: Object) -> None:
         if error.reason == DAMAGED:
             record["damaged"] = option
         raise
-    record |= {"damaged": None, "share": share, "packs": packs, "checked": started}
+    record |= {"damaged": None, "problem": "", "share": share, "packs": packs, "checked": started}
     if restic.settings.cached:
         record["cache"] = room.cache_size(restic.cache)
 
@@ -98,17 +100,20 @@ def is_checked(record: Object, window: str) -> bool:
     return bool(record.get("checked")) and opened_at(window, now) <= datetime.fromisoformat(record["checked"]) <= now
 
 
-def look_after(restic: Restic, ioctx: Any, record: Object) -> Object:
+def look_after(restic: Restic, ioctx: Any, record: Object) -> None:
     """Check the repository. Only if that passes, remove old backups and the data that only they needed.
 
-    New backups share damaged data, so the old ones may be the only ones that can be read.
+    New backups share damaged data, so the old ones may be the only ones that can be read. The record gets the results.
     """
-    if is_damaged(record) or not is_checked(record, restic.settings.window):
-        check(restic, record)
-        record["memory"] = room.peak_memory()
-    if not restic.settings.append_only:
-        restic = room.fitting(restic, record["cache"])
-        expiry.expire(restic, ioctx)
-        # restic repacks little more than the twentieth of the data that it leaves unused.
-        restic.run("prune", *limit(restic), seconds=patience(restic, record["packs"] // 20))
-    return {"memory": max(record["memory"], room.peak_memory())}
+    try:
+        if is_damaged(record) or not is_checked(record, restic.settings.window):
+            check(restic, record)
+            record["memory"] = 0
+        if not restic.settings.append_only:
+            restic = room.fitting(restic, record["cache"])
+            expiry.expire(restic, ioctx)
+            # restic repacks little more than the twentieth of the data that it leaves unused.
+            restic.run("prune", *limit(restic), seconds=patience(restic, record["packs"] // 20))
+    finally:
+        # It matters most if the kernel has killed restic.
+        record["memory"] = max(record.get("memory", 0), room.peak_memory())

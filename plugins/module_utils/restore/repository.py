@@ -100,7 +100,7 @@ class Repository:
         self.trusted_until = math.inf if locked else time.monotonic() + TRUSTED
 
     def can_lock(self) -> bool:
-        """Whether a lock can keep old data from being removed: not during a check, nor in a full repository."""
+        """Whether a lock can keep old data from being removed: not during a prune, nor in a full repository."""
         try:
             Restic(self.restic.settings).run("cat", "config", seconds=FIRST_SECONDS)
         except RepositoryFault:

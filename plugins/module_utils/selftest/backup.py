@@ -58,7 +58,7 @@ def write_fault(repository: str, said: Sequence[str]) -> Fault:
             "store_full", f"{what} refuses writes, because it is full.", "Make room there, or raise its quota."
         )
     if "already locked" in text:
-        remedy = "Run this again when the nightly check of the repository has ended."
+        remedy = "Run this again when the nightly prune of the repository has ended."
         return Fault("store_locked", f"{what} takes no backup now, because {LOCKED}.", remedy)
     why = re.sub(r"^.*?(retrying after [^:]+|failed): ", "", last) or " ".join(text.split())[-300:] or "no answer"
     remedy = "Let the nodes write there: check its permissions, its free space, and that it isn't mounted read-only."

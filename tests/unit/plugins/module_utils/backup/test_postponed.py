@@ -102,6 +102,13 @@ def test_known_damage_outlives_a_postponement(site: Site) -> None:
     assert is_damaged(site.record())
 
 
+def test_damage_that_1_0_0_has_found_ends_with_the_check_not_with_the_prune(site: Site) -> None:
+    record = {"problem": "Fatal: repository contains errors"}
+    site.patch(restic.Restic, "run", lambda *_words, **_options: "")
+    upkeep.check(site.restic, record)
+    assert not is_damaged(record)
+
+
 @pytest.mark.parametrize(("ours", "problem"), [(True, ""), (False, f"the repository can't be used: {restic.LOCKED}")])
 def test_a_backup_waits_as_long_as_another_node_prunes(site: Site, ours: bool, problem: str) -> None:
     refusals = iter(range(500))

@@ -28,3 +28,10 @@ def test_a_backup_that_stands_still_is_ended(script: str, monkeypatch: pytest.Mo
 
 def test_a_slow_backup_goes_on(monkeypatch: pytest.MonkeyPatch) -> None:
     assert watch(f"for done in $(seq 30); do {STATUS % '$done'}; done; {SUMMARY}", monkeypatch)
+
+
+@pytest.mark.parametrize("script", ["kill -9 $$", "exit 247"])
+def test_a_backup_that_is_killed_says_so(script: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Restic, "clear_locks", lambda _own: None)
+    with pytest.raises(RepositoryFault, match="lack of memory"):
+        watch(script, monkeypatch)

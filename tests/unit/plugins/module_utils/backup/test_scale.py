@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job, records, room, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import read_manifest
 
@@ -78,6 +79,18 @@ def test_the_check_reads_the_next_share_within_the_rate(site: Site, days: int, l
 def test_a_slow_rate_gives_the_check_more_time(site: Site) -> None:
     site.configure(rate="512KiB")
     assert upkeep.patience(site.restic, 40_000) > 40_000 * upkeep.PACK / (512 << 10)
+
+
+def test_python_can_wait_for_the_check_of_20_tb(site: Site) -> None:
+    assert site.restic.run("version", seconds=upkeep.patience(site.restic, 1_250_000))
+
+
+def test_a_check_that_is_killed_says_so_and_notes_its_memory(site: Site) -> None:
+    site.patch(Restic, "command", lambda _own, verb, *_words: ["sh", "-c", "kill -9 $$" if verb == "check" else ":"])
+    record: dict[str, int] = {}
+    with pytest.raises(upkeep.RepositoryFault, match="lack of memory"):
+        upkeep.look_after(site.restic, site.ioctx, record)
+    assert record["memory"]
 
 
 def test_the_check_needs_no_second_cache_and_trusts_no_old_one(site: Site) -> None:
