@@ -45,10 +45,17 @@ ceph_section_list: >-
      | dict2items(key_name='name', value_name='options') }}
 
 # An OSD or manager that hears no monitor ends after five minutes, and Debian's units give up after three starts.
+# That limit stays for crashes. Each leaves a report on the system disk, and an OSD that keeps coming back is never marked out.
 ceph_restart_unit: |
   # Written by cairn.hci: start again however long the monitors are away.
   [Unit]
   StartLimitIntervalSec=0
+
+  # But not after three crashes in half an hour.
+  [Service]
+  ExecStopPost=-+/bin/sh -c 'case $$EXIT_STATUS in ABRT|BUS|FPE|ILL|SEGV) ;; *) exit 0 ;; esac; \
+    marks=/run/cairn-crashes/%n; mkdir -p $$marks; touch $$marks/$$INVOCATION_ID; \
+    if [ $$(find $$marks -type f -mmin -30 | wc -l) -ge 3 ]; then rm -r $$marks; systemctl --no-block stop %n; fi'
 ceph_unit_files:
   - {path: /etc/systemd/system/ceph-mon@.service.d/cairn-restart.conf, content: "{{ ceph_restart_unit }}"}
   - {path: /etc/systemd/system/ceph-mgr@.service.d/cairn-restart.conf, content: "{{ ceph_restart_unit }}"}
