@@ -24,6 +24,12 @@
       # There may be no such BMC.
       failed_when: false
 
+- name: Stop cairn-lookout
+  ansible.builtin.systemd_service:
+    name: cairn-lookout.service
+    state: stopped
+  when: cairn_node.services['cairn-lookout.service'].enabled
+
 - name: Remove the configuration of Pacemaker and Corosync
   ansible.builtin.file:
     path: "{{ item }}"
@@ -34,6 +40,8 @@
     - /etc/pacemaker/authkey
     - /etc/pacemaker/cairn
     - /usr/local/lib/cairn/ha.json
+    - /usr/local/lib/cairn/lookout.json
+    - /var/lib/cairn-lookout
     - /var/lib/pacemaker/cib
 
 - name: Stop and undefine the VMs

@@ -14,6 +14,7 @@ import os
 import socket
 import threading
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 from elections import ADMIN_SOCKETS, ask_own
@@ -50,7 +51,7 @@ def work(osd: int) -> tuple[list[int], list[str]]:
 
 
 class Daemon:
-    """Watch a daemon in a thread, until `ended` is set."""
+    """Watch a daemon in the background, until `ended` is set."""
 
     def __init__(self, address: tuple[str, int], osd: int | None, clock: Callable[[], float]) -> None:
         """`osd` is None for a monitor. `clock` stands still while this process is held up."""
@@ -72,11 +73,16 @@ class Daemon:
         return 0.0 if asked is None else self._clock() - asked
 
     def watch(self) -> None:
-        """Look again and again."""
+        """Start to look again and again. In two threads, because a frozen OSD holds up the look at its disks."""
+        looks: list[Callable[[], None]] = [self.greet]
+        if self.osd is not None:
+            looks.append(partial(self.look_at_disks, self.osd))
+        for look in looks:
+            threading.Thread(target=self._repeat, args=(look,), daemon=True).start()
+
+    def _repeat(self, look: Callable[[], None]) -> None:
         while not self.ended.wait(LOOK):
-            self.greet()
-            if self.osd is not None:
-                self.look_at_disks(self.osd)
+            look()
 
     def greet(self) -> None:
         """Wait for its greeting."""

@@ -17,6 +17,7 @@ import time
 import zlib
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping
+from itertools import product
 
 from causes import PORT
 from partition import LARGE, MANAGEMENT, STORAGE, Report
@@ -40,6 +41,11 @@ FAMILIES = {
 }
 # The class of service that Ceph's heartbeats have, too.
 NETWORK_CONTROL = 0xC0
+# The usual limit of a socket's buffers holds two dozen jumbo frames. That is too few for a round of a large cluster,
+# or for those that wait for the ARP answers of dead nodes. Only SO_RCVBUFFORCE and SO_SNDBUFFORCE can exceed it.
+BUFFER, FORCE = 2**23, {socket.SO_RCVBUF: 33, socket.SO_SNDBUF: 32}
+# SO_MEMINFO, and its last field: the packets for which a socket had no room.
+MEMINFO, DROPS = 55, struct.Struct("32xI")
 
 
 def family(address: str) -> socket.AddressFamily:
@@ -53,7 +59,11 @@ def bound(address: str, port: int) -> socket.socket:
     with contextlib.ExitStack() as stack:
         new = stack.enter_context(socket.socket(family(address), socket.SOCK_DGRAM | socket.SOCK_NONBLOCK))
         new.setsockopt(level, service, NETWORK_CONTROL)
-        new.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**22)
+        for option, forced in FORCE.items():
+            try:
+                new.setsockopt(socket.SOL_SOCKET, forced, BUFFER)
+            except PermissionError:
+                new.setsockopt(socket.SOL_SOCKET, option, BUFFER)
         new.bind((address, port))
         stack.pop_all()
     return new
@@ -71,6 +81,8 @@ class Links:
         self.peers = {peer: theirs for peer, theirs in addresses.items() if peer != name}
         self._key = key + json.dumps(addresses, sort_keys=True).encode()
         self._sockets = {network: bound(address, PORT) for network, address in self.own.items()}
+        self._sources = {address for theirs in self.peers.values() for address in theirs.values()}
+        self._drops = dict.fromkeys(self.own, 0)
         self.round = 0
         self._alone = -RETURN
         # By probe and node, the round in which it last arrived. `worked` also has those of earlier processes.
@@ -140,7 +152,9 @@ class Links:
         self.round += 1
         for network, receiver in self._sockets.items():
             for packet, source in waiting(receiver):
-                self._read(network, packet, source)
+                if source in self._sources:
+                    self._read(network, packet, source)
+            self._excuse_overflow(network)
         missing = self.missing()
         if all(len(missing[network]) == len(self.peers) for network in self.own):
             self._alone = self.round
@@ -148,6 +162,16 @@ class Links:
             # Where nothing arrives, neither the MTU nor some loss is the cause.
             self._heard[LARGE, peer] = self.round
             self._arrived.pop(peer, None)
+
+    def _excuse_overflow(self, network: str) -> None:
+        """Don't count a round in which the socket itself has dropped packets. Anybody can flood it."""
+        before = self._drops[network]
+        (self._drops[network],) = DROPS.unpack(
+            self._sockets[network].getsockopt(socket.SOL_SOCKET, MEMINFO, DROPS.size)
+        )
+        if self._drops[network] != before:
+            for key in product((STORAGE, LARGE) if network == STORAGE else (network,), self.peers):
+                self._heard[key] = min(self._heard[key] + 1, self.round)
 
     def _read(self, network: str, packet: bytes, source: str) -> None:
         signature, length = HEAD.unpack(packet[: HEAD.size].ljust(HEAD.size))

@@ -39,6 +39,8 @@ MONITOR_PORT = 3300
 ROUND, DOUBT, DEAD = 0.25, 2.0, 4.0
 # How often in a row the reports must lead to a verdict, because those of a change don't arrive at once.
 STEADY = 3
+# The rounds after which a node that is aside installs its rules again, because reloading a firewall removes them.
+RENEW = 8
 
 
 def every(seconds: float, function: Callable[[], object]) -> None:
@@ -92,7 +94,7 @@ class Own:
                 self.daemons.pop(ident).ended.set()
         for ident in wanted.keys() - self.daemons.keys():
             self.daemons[ident] = Daemon(wanted[ident], ident, self._clock)
-            threading.Thread(target=self.daemons[ident].watch, daemon=True).start()
+            self.daemons[ident].watch()
         self.dead = {
             ident: self.dead.get(ident) or self._cause(self.daemons[ident])
             for ident, osd in own.items()
@@ -164,7 +166,7 @@ class Lookout:
             dropped=self.nodes[self.name]["member"] and not membership.load().quorate,
             needed=osds.needed(osdmap),
             detour=bool(osdmap["osds"]) and osds.allows_detour(osdmap, [one["osds"][0] for one in self.nodes.values()]),
-            aside=self.name in self.verdict.aside,
+            aside=bool(self._rules),
         )
 
     def look(self) -> None:
@@ -200,7 +202,8 @@ class Lookout:
             rules = steering.aside_rules(
                 self.addresses([self.name]), others, corosync=self.name in self.verdict.outside
             )
-        if rules != self._rules and steering.filter_packets(rules):
+        due = rules != self._rules or (rules and not self.links.round % RENEW)
+        if due and steering.filter_packets(rules):
             self._rules = rules
 
     def reconnect(self) -> None:
@@ -219,9 +222,14 @@ class Lookout:
             aside=self.name in self.verdict.aside, outside=self.name in self.verdict.outside, worked=worked
         )
 
+    def gone(self) -> list[str]:
+        """The addresses of the nodes that say they have stepped aside. Any other would come back again and again."""
+        reports = self.reports
+        return self.addresses([name for name in self.verdict.aside if name in reports and reports[name].aside])
+
     def steer_monitor(self) -> None:
         """Give the monitors a quorum that lasts."""
-        lost = [] if self.name in self.verdict.aside else self.addresses(self.verdict.aside)
+        lost = [] if self.name in self.verdict.aside else self.gone()
         steering.steer_monitor(self.memory, lost, abstains=self.verdict.abstains == self.name)
 
     def steer_osds(self) -> None:
@@ -229,13 +237,16 @@ class Lookout:
         storage, verdict, here = self.storage, self.verdict, self.addresses([self.name])
         if self.name in verdict.aside:
             return
-        away = self.addresses(verdict.aside)
+        away = self.gone()
         storage.mark_down([osd["osd"] for osd in osds.at(storage.map, away)], away)
         # If OSDs of several nodes stall, the cause is a common one, and each would take the others for the last copies.
         if all(report.sound for name, report in self.reports.items() if name != self.name):
             storage.mark_down(list(self.own.dead), here)
         storage.refresh()
-        storage.avoid_as_primaries(osds.at(storage.map, here), avoid=self.name in verdict.detour)
+        if self.name in verdict.detour:
+            storage.avoid_as_primaries(here)
+        else:
+            storage.restore_primaries()
 
     def count_guests(self) -> None:
         """Count what this node has to lose."""

@@ -84,7 +84,9 @@ def cover(pairs: set[Pair], reports: Mapping[str, Report], monitors: int) -> fro
 
     def worth(name: str) -> tuple[int | str, ...]:
         one, needed = reports[name], not has_quorum(reports, frozenset({name}), monitors)
-        state = not one.aside, needed, one.sound, not one.dropped
+        # Its copies may be the last good ones if an OSD of another node has failed.
+        copies = one.osds > 0 and not all(other.sound for other in reports.values() if other is not one)
+        state = not one.aside, needed, copies, not one.dropped
         return -links[name], *state, one.guests > 0, one.osds > 0, one.guests, name
 
     first = min(links, key=worth)

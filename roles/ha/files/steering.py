@@ -125,9 +125,11 @@ class Storage:
         return answer
 
     def refresh(self, seconds: float = FRESH) -> None:
-        """Read the map, unless it is younger than that."""
+        """Read the map, unless it is younger than that or unchanged. It has a kilobyte for each OSD."""
         if time.monotonic() - self._read >= seconds:
-            self.map, self._read = self._ask(prefix="osd dump"), time.monotonic()
+            if self._ask(prefix="osd stat")["epoch"] != self.map.get("epoch"):
+                self.map = self._ask(prefix="osd dump")
+            self._read = time.monotonic()
 
     def mark_down(self, ids: Collection[int], addresses: Collection[str]) -> None:
         """Mark OSDs at these addresses down, unless they have last copies. They come back by themselves.
@@ -142,16 +144,22 @@ class Storage:
             print(f"Marked down: {', '.join(f'osd.{osd}' for osd in up)}.", flush=True)
             self.refresh(0)
 
-    def avoid_as_primaries(self, own: list[osds.Map], *, avoid: bool) -> None:
-        """Keep this node's OSDs from being primaries, or give them back the affinity that they had."""
-        before: dict[str, float] = self._memory.values.get("affinity", {})
-        wanted = {osd["uuid"]: osd["primary_affinity"] for osd in own if osd["primary_affinity"]} if avoid else {}
-        if wanted:
-            self._memory.keep(affinity=wanted | before)
-        changes = dict.fromkeys(wanted, 0.0) if avoid else before
-        for osd in self.map["osds"]:
-            if osd["uuid"] in changes:
-                self._ask(prefix="osd primary-affinity", id=osd["osd"], weight=float(changes[osd["uuid"]]))
-        if changes:
-            self._memory.keep(affinity=wanted | before if avoid else {})
+    def avoid_as_primaries(self, addresses: Collection[str]) -> None:
+        """Keep the OSDs at these addresses from being primaries, and remember the last affinity that they had."""
+        if own := [osd for osd in osds.at(self.map, addresses) if osd["primary_affinity"]]:
+            now = {osd["uuid"]: osd["primary_affinity"] for osd in own}
+            self._memory.keep(affinity=self._memory.values.get("affinity", {}) | now)
+            for osd in own:
+                self._ask(prefix="osd primary-affinity", id=osd["osd"], weight=0.0)
+            self.refresh(0)
+
+    def restore_primaries(self) -> None:
+        """Give the OSDs back their affinity, unless the administrator has given them another one."""
+        if before := self._memory.values.get("affinity"):
+            self.refresh(0)
+            for osd in self.map["osds"]:
+                # Also if it still has the old one, because a command that has timed out may yet take effect.
+                if osd["uuid"] in before and osd["primary_affinity"] in {0, before[osd["uuid"]]}:
+                    self._ask(prefix="osd primary-affinity", id=osd["osd"], weight=float(before[osd["uuid"]]))
+            self._memory.keep(affinity={})
             self.refresh(0)

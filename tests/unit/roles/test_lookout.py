@@ -7,6 +7,7 @@ import json
 import os
 import socket
 import sys
+import threading
 from itertools import permutations
 from pathlib import Path
 from types import SimpleNamespace
@@ -44,6 +45,7 @@ def code(tmp_path, monkeypatch):
     monkeypatch.setattr(found.steering, "MEMORY", tmp_path / "memory.json")
     monkeypatch.setattr(found.steering, "filter_packets", lambda _rules: True)
     monkeypatch.setattr(found.lookout, "interface", lambda _address: "eth")
+    found.watch = found.daemons.Daemon.watch
     monkeypatch.setattr(found.lookout.Daemon, "watch", lambda _daemon: None)
     return found
 
@@ -64,6 +66,7 @@ class Nodes:
             storage, other = f"{NET}.{number + 1}", f"{NET}.{number + 1 + 100 * (networks - 1)}"
             self.settings["nodes"][name] = {"osds": [storage], "address": other, "monitor": number < 3, "member": True}
         self.map = {
+            "epoch": 1,
             "osds": [osd(number, f"{NET}.{number + 1}") for number in range(len(names))],
             "pools": [{"pool": 1, "size": size, "min_size": size - 1}],
             "pg_temp": [],
@@ -230,6 +233,71 @@ def test_packets_without_the_key_are_ignored(cluster):
     assert len(nodes.run()) == 1
 
 
+def test_a_flood_is_no_broken_link(cluster, code):
+    nodes = cluster()
+    nodes.nodes["a"].links._sockets["storage"].setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as stranger:
+        for _round in range(25):
+            nodes.run(1, held="bc")
+            for _packet in range(20):
+                stranger.sendto(b"x", (f"{NET}.1", 5413))
+            assert nodes.run(1, held="a") == {code.partition.Verdict()}
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root may have such buffers")
+def test_a_round_of_100_nodes_with_jumbo_frames_fits_into_the_socket(code):
+    with code.links.bound(f"{NET}.1", 0) as receiver, code.links.bound(f"{NET}.2", 0) as sender:
+        for _node in range(100):
+            sender.sendto(bytes(8972), receiver.getsockname())
+        assert len(list(code.links.waiting(receiver))) == 100
+
+
+def test_a_node_that_cannot_step_aside_is_not_marked_down(cluster, code, monkeypatch):
+    nodes = cluster(size=2)
+    monkeypatch.setattr(code.steering, "filter_packets", lambda _rules: False)
+    nodes.cut("ab", "ba")
+    nodes.run()
+    assert nodes.down() == []
+
+
+def test_a_node_that_is_aside_renews_its_rules(cluster, code, monkeypatch):
+    nodes, installed = cluster(), []
+    nodes.cut(*around("a"))
+    nodes.run()
+    monkeypatch.setattr(code.steering, "filter_packets", installed.append)
+    nodes.run(8)
+    assert len(installed) == 1
+
+
+def test_the_witness_steps_aside_rather_than_a_server_with_a_failed_disk(code):
+    report = code.partition.Report
+    reports = {
+        "a": report("a", missing={"storage": ["w"]}, osds=8, sound=False, guests=9, monitor=True, needed=1),
+        "b": report("b", osds=8, monitor=True, needed=1),
+        "w": report("w", monitor=True, needed=1),
+    }
+    assert code.partition.decide(reports, 3).aside == {"w"}
+
+
+def test_the_map_is_only_read_when_it_has_changed(code):
+    storage, asked = code.steering.Storage(code.steering.Memory()), []
+    for epoch in (1, 1, 2):
+        storage._ask = lambda prefix, epoch=epoch: asked.append(prefix) or {"epoch": epoch}
+        storage.refresh(0)
+    assert (asked.count("osd dump"), storage.map) == (2, {"epoch": 2})
+
+
+@pytest.mark.parametrize("rounds", [0, 1])
+def test_an_affinity_that_is_set_during_a_detour_stays(cluster, rounds):
+    nodes = cluster()
+    nodes.cut("ab", "ba")
+    nodes.run()
+    nodes.map["osds"][0]["primary_affinity"] = 0.25
+    nodes.run(rounds)
+    nodes.nodes["a"].storage.restore_primaries()
+    assert nodes.map["osds"][0]["primary_affinity"] == 0.25
+
+
 def test_a_detour_gives_the_osds_their_affinity_back(cluster):
     nodes = cluster()
     nodes.map["osds"][0]["primary_affinity"] = 0.5
@@ -343,6 +411,17 @@ def test_a_daemon_that_does_not_greet_is_silent_and_one_that_is_gone_is_not(code
         assert (daemon.runs, daemon.silent()) == (True, 1)
     daemon.greet()
     assert (daemon.runs, daemon.silent()) == (False, 0)
+
+
+def test_an_osd_that_freezes_during_a_look_at_its_disks_is_still_greeted(code, monkeypatch):
+    monkeypatch.setattr(code.daemons, "LOOK", 0.001)
+    daemon, greeted = code.daemons.Daemon(("", 0), 3, lambda: 0), threading.Semaphore(0)
+    daemon.greet, daemon.look_at_disks = greeted.release, lambda _osd: daemon.ended.wait()
+    code.watch(daemon)
+    try:
+        assert all(greeted.acquire(timeout=5) for _look in range(3))
+    finally:
+        daemon.ended.set()
 
 
 @pytest.mark.parametrize(
