@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import time
@@ -40,7 +41,7 @@ CASES = {
     **{
         f"pair_{links}_{one}_{other}": Case(
             (step(partial.pair_cut, storage_only=links == "storage"), one, other),
-            r"storage network loses all packets between \w+ \(eno2\) and \w+ \(eno2\)",
+            rf"storage network loses all packets between(?:(?: and)? (?:{{{one}}}|{{{other}}}) \(eno2\))+\.",
             waits=30,
             hold=45,
             guests=guests,
@@ -66,12 +67,14 @@ def test_a_partial_fault_ends_by_itself(cluster, play, name, record_property):
     assert re.search(case.says.format(**{word: names[0] for word, names in trial.targets.items()}), play("status"))
     assert stall <= case.waits
     assert len({trial.places[guest] for guest in restarted}) <= 1, "the VMs of two nodes were restarted"
-    assert "primary_affinity" not in cluster.ask("timeout 25 ceph osd dump")
+    osds = json.loads(cluster.ask("timeout 25 ceph osd dump -f json"))["osds"]
+    assert {osd["primary_affinity"] for osd in osds} == {1}
 
 
 def test_the_last_copies_stay_up(cluster):
     """With one OSD stopped, a second one that hangs for a while is waited for."""
     first, second, _third = cluster.nodes
+    cluster.install_witness()
     wait(cluster.ill, HEALTHY_SECONDS)
     cluster.repairs.callback(cluster.run, first, "systemctl start --all 'ceph-osd@*'")
     cluster.run(first, "systemctl stop 'ceph-osd@*'")
@@ -90,6 +93,7 @@ def test_ceph_starts_again_however_often_it_has_found_no_monitor(cluster):
     name, units = list(cluster.nodes)[-1], "'ceph-osd@*' 'ceph-mgr@*'"
     drop_ins = " ".join(f"/run/systemd/system/ceph-{daemon}@.service.d/impatient.conf" for daemon in ("osd", "mgr"))
     text = b'[Service]\nRestartSec=1\nEnvironment="CEPH_ARGS=--client-mount-timeout=1"\n'
+    cluster.install_witness()
     wait(cluster.ill, HEALTHY_SECONDS)
     cluster.repairs.callback(cluster.run, name, f"rm {drop_ins} && systemctl daemon-reload")
     cluster.run(name, f"mkdir -p $(dirname {drop_ins}) && tee {drop_ins} && systemctl daemon-reload", stdin=text)

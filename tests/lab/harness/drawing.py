@@ -9,11 +9,15 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 # The seconds of a fault that passes by itself, and of one that lasts.
-SHORT, LONG = (1.0, 6.0), (20.0, 45.0)
+SHORT, LONG = (1.0, 7.0), (20.0, 45.0)
 # The faults of an episode, and how often each number is drawn.
 TOGETHER = {1: 4, 2: 4, 3: 2}
 # Faults that are closer than these seconds count as one, because the cluster hasn't recovered in between.
 RECOVERY = 10.0
+# ha_silence_seconds. A node that has stepped aside, or has had several faults, needs a second of it to come back.
+PAUSE = 8
+# The seconds before a fault in which the migration and the backup are requested, so that it hits each of their phases.
+LEAD = 5.0
 
 
 class Kind(NamedTuple):
@@ -29,13 +33,13 @@ class Kind(NamedTuple):
 
 KINDS = {
     "power": Kind(1, 0, 0),
-    "silent": Kind(1, 7, 7),
-    "storage_link": Kind(1, 7, 7),
-    "deaf": Kind(1, 7, 7),
-    "mtu": Kind(1, 7, 7),
-    "pair": Kind(2, 7, 7),
-    "pair_storage": Kind(2, combined=7),
-    "one_way": Kind(2, combined=7),
+    "silent": Kind(1, PAUSE, PAUSE - 1),
+    "storage_link": Kind(1, PAUSE, PAUSE - 1),
+    "deaf": Kind(1, PAUSE, PAUSE - 1),
+    "mtu": Kind(1, PAUSE, PAUSE - 1),
+    "pair": Kind(2, PAUSE - 1, PAUSE - 1),
+    "pair_storage": Kind(2, combined=PAUSE - 1),
+    "one_way": Kind(2, combined=PAUSE - 1),
     "management_link": Kind(1),
     "switch": Kind(0),
     "frozen_osd": Kind(1),
@@ -72,10 +76,14 @@ class Episode:
     faults: tuple[Fault, ...]
     migrates: str
     backs_up: str
+    # The node that requests both, and when.
+    asks: str
+    at: float
 
     def __str__(self) -> str:
         """Describe it."""
-        return f"{'; '.join(map(str, self.faults))}; {self.migrates} migrates, {self.backs_up} is backed up"
+        work = f"at {self.at:.1f}, {self.asks} has {self.migrates} migrated and {self.backs_up} backed up"
+        return "; ".join([*map(str, self.faults), work])
 
 
 def draw(seed: int, count: int, nodes: Sequence[str], guests: Sequence[str]) -> list[Episode]:
@@ -87,10 +95,13 @@ def draw(seed: int, count: int, nodes: Sequence[str], guests: Sequence[str]) -> 
         for _number in range(together):
             kind = dice.choice(list(KINDS))
             # The next one begins during the last, or just after it.
-            start = dice.uniform(faults[-1].start, faults[-1].end + 3) if faults else dice.uniform(0, 15)
+            start = dice.uniform(faults[-1].start, faults[-1].end + 3) if faults else dice.uniform(0, LEAD)
             seconds = dice.uniform(*dice.choice((SHORT, LONG)))
             faults.append(Fault(kind, tuple(dice.sample(nodes, KINDS[kind].nodes)), round(start, 1), round(seconds, 1)))
-        episodes.append(Episode(tuple(faults[:count]), dice.choice(guests), dice.choice(guests)))
+        at = round(max(0.0, dice.choice(faults).start - dice.uniform(0, LEAD)), 1)
+        episodes.append(
+            Episode(tuple(faults[:count]), dice.choice(guests), dice.choice(guests), dice.choice(nodes), at)
+        )
         count -= together
     return episodes
 

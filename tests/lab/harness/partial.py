@@ -13,11 +13,18 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
-from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.cluster import SSH_FAILED, Cluster
 
 HOLD_THREAD = Path(__file__).parent / "files/hold_thread.py"
 Fault = Callable[..., AbstractContextManager[None]]
 NUMBERS = itertools.count()
+
+
+def repair(cluster: Cluster, name: str, command: str) -> None:
+    """End a fault, also if SSH is too slow at first. A node that is off or reboots has lost the fault anyway."""
+    for _attempt in range(3):
+        if name in cluster.off() or cluster.on(name, command).returncode != SSH_FAILED:
+            return
 
 
 def addresses(cluster: Cluster, name: str, *, storage_only: bool) -> list[str]:
@@ -48,7 +55,7 @@ def dropped(cluster: Cluster, ways: list[tuple[str, str]], only: str = "", *, st
         yield
     finally:
         with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda name: cluster.on(name, f"nft delete table {table}"), receivers))
+            list(pool.map(lambda name: repair(cluster, name, f"nft delete table {table}"), receivers))
 
 
 def pair_cut(cluster: Cluster, one: str, other: str, *, storage_only: bool = False) -> AbstractContextManager[None]:
@@ -84,7 +91,7 @@ def frozen(cluster: Cluster, name: str, daemon: str) -> Iterator[None]:
         cluster.on(name, f"systemctl kill --signal=STOP 'ceph-{daemon}@*'")
         yield
     finally:
-        cluster.on(name, f"systemctl kill --signal=CONT 'ceph-{daemon}@*'")
+        repair(cluster, name, f"systemctl kill --signal=CONT 'ceph-{daemon}@*'")
 
 
 @contextmanager
@@ -95,7 +102,7 @@ def running(cluster: Cluster, name: str, command: str) -> Iterator[None]:
         cluster.on(name, f"systemd-run --collect --slice=machine --unit={unit} -p TimeoutStopSec=5 {command}")
         yield
     finally:
-        cluster.on(name, f"systemctl stop {unit}")
+        repair(cluster, name, f"systemctl stop {unit}")
 
 
 def hanging_disk(cluster: Cluster, name: str) -> AbstractContextManager[None]:

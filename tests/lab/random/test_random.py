@@ -13,19 +13,27 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial as bind
+from pathlib import Path
 
 import pytest
 
 from tests.lab.harness import partial
-from tests.lab.harness.basics import play, wait
+from tests.lab.harness.basics import wait
 from tests.lab.harness.drawing import draw, excused
 from tests.lab.harness.locks import returned
+from tests.lab.harness.migrations import unfinished
 from tests.lab.harness.repository import FOLDER, PORT, Repository
-from tests.lab.harness.sampler import ran_twice
+from tests.lab.harness.sampler import overlaps
 
 SEED = int(os.environ.get("SEED") or secrets.randbelow(10**6))
 FAULTS, FIRST = int(os.environ.get("FAULTS") or 100), int(os.environ.get("EPISODE") or 1)
 HEAL_SECONDS = 300
+# Seconds between two looks at the health, each of which takes processor time from the nodes.
+LOOK = 2.0
+# Seconds after a guest's last record in which a migration may still have handed it over.
+HAND_OVER = 1.0
+# The playbooks would take more processor time than the faults, and begin too late for a short one.
+REQUEST = Path(partial.__file__).parent / "files/request.py"
 # Unlike the server of the other suites, it outlasts the reboots of its node.
 SERVER = f"""[Service]
 ExecStart=restic-rest-server --path {FOLDER}-kept --listen :{PORT} --no-auth
@@ -34,7 +42,7 @@ WantedBy=multi-user.target
 """
 INSTALL = """cat > /etc/systemd/system/cairn-backup-test.service
 command -v restic-rest-server || {
-    apt-get update -qq; apt-get install -y -qq --no-install-recommends restic-rest-server
+    apt-get update -qq; apt-get install -y -qq -o DPkg::Lock::Timeout=600 --no-install-recommends restic-rest-server
 }
 systemctl daemon-reload && systemctl enable --now cairn-backup-test && sync
 """
@@ -98,11 +106,13 @@ def inject(cluster, fault, start):
 
 
 def restarts(cluster, guest, start):
-    """Return the nodes that a guest was on, for each time that it has restarted."""
-    acks = cluster.acks.of[guest]
-    last = [old for old, new in itertools.pairwise(acks) if old.record.run != new.record.run and new.time > start]
-    seen = cluster.sampler.seen[guest]
-    return [[one.nodes for one in seen if one.time <= ack.time and one.nodes][-1] for ack in last]
+    """Return the nodes that a guest ran on, for each time that it has restarted. A waiting copy doesn't count."""
+    found, seen = [], [one for one in cluster.sampler.seen[guest] if one.running]
+    for old, new in itertools.pairwise(cluster.acks.of[guest]):
+        if old.record.run != new.record.run and new.time > start:
+            since = max(one.time for one in seen if one.time <= old.time)
+            found.append({node for one in seen if since <= one.time <= old.time + HAND_OVER for node in one.running})
+    return found
 
 
 def harm(cluster, start, nodes):
@@ -112,25 +122,35 @@ def harm(cluster, start, nodes):
         found = cluster.lost(guest) + cluster.acks.together(guest, start)
         found += returned(cluster.locks.of[guest], start)
         # The old copy on a node that is cut off may still use its processor, but neither writes nor is reached.
-        found += ran_twice([one._replace(running=one.running - nodes) for one in cluster.sampler.seen[guest]], start)
+        found += overlaps([one._replace(running=one.running - nodes) for one in cluster.sampler.seen[guest]], start)
         needless = [homes for homes in restarts(cluster, guest, start) if not homes & nodes]
         found += [f"was restarted on {' or '.join(homes)} without need" for homes in needless]
         wrong += [f"{guest} {problem}" for problem in found]
     return wrong
 
 
-def live_through(site, episode):
-    """Run an episode. Return its faults as they were, and which of the two playbooks have succeeded."""
-    cluster, start = site.cluster, time.monotonic()
-    # The playbooks may fail. They would wait for each other's lock, and a node that is cut off would keep it.
-    options = ("-e", "cluster_lock=false migrate_timeout=120 backup_timeout=120")
-    with ThreadPoolExecutor(len(episode.faults) + 2) as pool:
-        runs = {
-            verb: pool.submit(play, site.path, f"vm/{verb}", *options, "-e", f"vms={guest}")
-            for verb, guest in {"migrate": episode.migrates, "backup": episode.backs_up}.items()
-        }
+def request(cluster, episode, verb, guest):
+    """Request a migration or a backup, which the faults may prevent. Return why it has failed, if it has."""
+    time.sleep(episode.at)
+    command = f"PYTHONPATH=/usr/local/lib/cairn/python timeout 15 python3 -B - {verb} {guest}"
+    done = cluster.on(episode.asks, command, stdin=REQUEST.read_bytes(), seconds=20)
+    return f"no {verb}: {done.stderr.decode().strip()[-200:]}" if done.returncode else ""
+
+
+def live_through(cluster, episode):
+    """Run an episode. Return its faults as they were, and the requests that have failed."""
+    start, work = time.monotonic(), {"migrate": episode.migrates, "backup": episode.backs_up}
+    with ThreadPoolExecutor(len(episode.faults) + len(work)) as pool:
+        requests = [pool.submit(request, cluster, episode, *one) for one in work.items()]
         faults = list(pool.map(lambda fault: inject(cluster, fault, start), episode.faults))
-    return faults, [verb for verb, run in runs.items() if not run.result().status]
+    return faults, [one.result() for one in requests if one.result()]
+
+
+def unhealed(cluster):
+    """Return what is not healthy, and what migrations have left, such as a second process."""
+    if problems := cluster.ill() or unfinished(cluster):
+        time.sleep(LOOK)
+    return problems
 
 
 @pytest.fixture
@@ -142,21 +162,25 @@ def repository(site):
     site.cluster.on(first, f"systemctl disable --now cairn-backup-test; {remove}; systemctl daemon-reload")
 
 
-def test_faults_at_random(site, cluster, repository, record_property):
+def test_faults_at_random(site, cluster, repository, record_property, capsys):
     record_property("seed", SEED)
     cluster.install_witness()
-    wait(cluster.ill, HEAL_SECONDS)
-    site.save()
-    done = []
-    episodes = draw(SEED, FAULTS, list(cluster.nodes), list(cluster.guests))
-    for number, episode in list(enumerate(episodes, 1))[FIRST - 1 :]:
-        print(f"\nSEED={SEED} EPISODE={number} at {time.strftime('%T')}: {episode}", flush=True)
-        start, runs = time.monotonic(), cluster.runs()
-        faults, succeeded = live_through(site, episode)
-        healed = wait(lambda: cluster.ill() or cluster.failures(), HEAL_SECONDS)
-        assert harm(cluster, start, excused(faults)) == [], f"SEED={SEED} EPISODE={number}: {episode}"
-        print(f"Passed; healthy after {healed:.0f} s, restarted: {cluster.restarted(runs)}, succeeded: {succeeded}")
-        done += succeeded
+    wait(lambda: unhealed(cluster), HEAL_SECONDS)
+    migrations, before = 0, len(repository.points())
+    episodes = list(enumerate(draw(SEED, FAULTS, list(cluster.nodes), list(cluster.guests)), 1))[FIRST - 1 :]
+    for number, episode in episodes:
+        with capsys.disabled():
+            print(f"\nSEED={SEED} EPISODE={number} at {time.strftime('%T')}: {episode}", flush=True)
+        start, runs, places = time.monotonic(), cluster.runs(), cluster.places()
+        faults, failed = live_through(cluster, episode)
+        healed = wait(lambda: unhealed(cluster), HEAL_SECONDS)
+        assert harm(cluster, start, excused(faults)) == [], f"SEED={SEED} EPISODE={number}: {list(map(str, faults))}"
+        restarted, guest = cluster.restarted(runs), episode.migrates
+        migrations += guest not in restarted and cluster.places()[guest] != places[guest]
+        with capsys.disabled():
+            print(f"Passed; healthy after {healed:.0f} s, restarted: {restarted}", *failed, sep="; ", flush=True)
+    backups = len(repository.points()) - before
     site.succeed("vm/backup", vms=",".join(cluster.guests))
     repository.restic("check", "--no-lock", "--read-data")
-    record_property("faults", f"{FAULTS}, with {done.count('migrate')} migrations and {done.count('backup')} backups")
+    record_property("faults", f"{FAULTS}, with {migrations} migrations and {backups} backups")
+    assert len(episodes) < 10 or (migrations and backups), "the faults were not beside migrations and backups"

@@ -30,7 +30,7 @@ def test_all_kinds_lengths_and_overlaps_are_drawn():
     ("given", "nodes"),
     [
         ([("power", "a", 0, 1)], "a"),
-        ([("silent", "a", 0, 7)], ""),
+        ([("silent", "a", 0, 8)], ""),
         ([("silent", "a", 0, 20)], "a"),
         ([("silent", "a", 0, 5), ("deaf", "a", 6, 5)], "a"),
         ([("silent", "a", 0, 5), ("deaf", "a", 16, 5)], ""),

@@ -1,0 +1,29 @@
+"""Request what vm/migrate.yml or vm/backup.yml would, and don't wait for it. Runs on a node.
+
+request.py migrate|backup VM
+"""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
+from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
+
+
+def main(verb: str, name: str) -> None:
+    """Write the request."""
+    if verb == "migrate":
+        converge(Migrations({"timeout": 5}), [{"name": name, "to": None, "state": "present"}], check_mode=False)
+        return
+    with Cluster(CONNECTION) as cluster, cluster.ioctx("vms") as ioctx:
+        records.request_backups(ioctx, [name])
+    subprocess.run(("systemctl", "start", "--no-block", "cairn-backup.service"), check=True)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
