@@ -52,11 +52,14 @@ class Disk(SimpleNamespace):
     def __init__(self, folder: Path, count: int, costs: Counter[str]) -> None:
         """It has `count` chunks, all with data."""
         super().__init__(size=lambda: count * CHUNK, id=lambda: folder.name, features=lambda: 16, flags=lambda: 0)
-        # It is no clone.
-        self.set_snap, self.metadata_list, self.parent_info = lambda _name: None, list, [].pop
+        self.set_snap, self.metadata_list = lambda _name: None, list
         self.folder, self.costs = folder, costs
         self.snapshots: list[dict[str, Any]] = []
         self.write(range(count))
+
+    def parent_info(self) -> None:
+        """It is no clone."""
+        raise IndexError
 
     def write(self, changed: range) -> None:
         """Change chunks."""
