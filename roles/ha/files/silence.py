@@ -63,6 +63,13 @@ def unexpected(lost: Collection[int]) -> list[str]:
     return [one["name"] for one in shown if one["id"] in map(str, lost)]
 
 
+def ordered(node: str) -> bool:
+    """Whether an administrator has asked for the fence that is under way, and Pacemaker has not."""
+    pending = f"fence_history/fence_event[@target='{node}'][@status='pending']"
+    clients = [one.get("client", "") for one in find(pending, "crm_mon", "--one-shot", "--output-as=xml")]
+    return bool(clients) and all(client.startswith("stonith_admin") for client in clients)
+
+
 class Power:
     """What the BMC of a node says, if it has one. It is asked again and again, in the background."""
 
@@ -130,8 +137,8 @@ class Suspect:
         if not shown and member and moved > self._begun - OUTDATED:
             raise OSError(errno.EAGAIN, "the node is back in Corosync, and Pacemaker does not say more")
         if shown and shown[0].get("online") == "true":
-            if not self._away and seen.changed < self._begun - OUTDATED - self._patience:
-                # An administrator wants it, or the node has failed to stop a VM.
+            if (not self._away and seen.changed < self._begun - OUTDATED - self._patience) or ordered(self.name):
+                # No pause explains it: the node has failed to stop a VM, or an administrator wants it.
                 return NEVER
             if shown[0].get("unclean") != "true":
                 raise OSError(errno.EAGAIN, "the node has come back by itself")

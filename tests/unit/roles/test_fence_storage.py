@@ -81,10 +81,12 @@ def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable
     time = SimpleNamespace(monotonic=lambda: clock[-1], sleep=lambda seconds: clock.append(clock[-1] + seconds))
     monkeypatch.setattr(silence, "time", time)
 
-    def run(node: str, state: str | None, slowness: float = 0) -> int | None:
+    def run(node: str, state: str | None, slowness: float = 0, history: str = "") -> int | None:
         def output(*command: str) -> str:
             time.sleep(slowness * (command[0] == "crm_mon"))
-            return f'<r><nodes><node name="{node}" {STATES[state]}/></nodes></r>' if state else ""
+            if not state:
+                return ""
+            return f'<r><nodes><node name="{node}" {STATES[state]}/></nodes><fence_history>{history}</fence_history></r>'
 
         monkeypatch.setattr(silence, "output", output)
         try:
@@ -108,6 +110,8 @@ def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable
         # An administrator wants it fenced, or it has failed to stop a VM.
         ({900: "123"}, "node3", "fine", 0),
         ({900: "123"}, "node3", "failed", 0),
+        # It has failed to stop a VM just after another node has returned.
+        ({900: "123", 9: "13", 1: "123"}, "node3", "failed", 4),
         # It is a member again, but its Pacemaker stays away.
         ({900: "123", 9: "12", 2: "123"}, "node3", "failed", 18),
         # Pacemaker is too busy to answer.
@@ -126,6 +130,28 @@ def test_when_a_node_is_fenced(fenced_after: Any, notices: dict, node: str, stat
     for age, members in notices.items():
         membership.save(membership.load().then(age, set(map(int, members)), NOW - age, quorate=len(members) > 1))
     assert fenced_after(node, state) == seconds
+
+
+@pytest.mark.parametrize(
+    ("requests", "seconds"),
+    [
+        (["node3 pending stonith_admin.7"], 0),
+        (["node3 failed pacemaker-controld.5", "node3 pending stonith_admin.7"], 0),
+        (["node3 pending pacemaker-controld.5"], None),
+        (["node3 success stonith_admin.7"], None),
+        (["node2 pending stonith_admin.7"], None),
+        # A request stays pending in the history if the node that has made it dies.
+        (["node3 pending stonith_admin.7", "node3 pending pacemaker-controld.5"], None),
+    ],
+)
+def test_an_administrator_can_fence_a_node_that_has_just_returned(
+    fenced_after: Any, requests: list[str], seconds: int | None
+) -> None:
+    membership = sys.modules["membership"]
+    for age, members in {900: {1, 2, 3}, 9: {1, 2}, 2: {1, 2, 3}}.items():
+        membership.save(membership.load().then(age, members, NOW - age, quorate=True))
+    history = "".join('<fence_event target="{}" status="{}" client="{}"/>'.format(*one.split()) for one in requests)
+    assert fenced_after("node3", "fine", history=history) == seconds
 
 
 def test_a_slow_pacemaker_does_not_multiply_the_wait(fenced_after: Any) -> None:
