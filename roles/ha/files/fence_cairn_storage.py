@@ -22,7 +22,6 @@ import json
 import sys
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
 from typing import Any
 
 import rados
@@ -115,7 +114,7 @@ def fence(node: str, patience: float, *, alone: bool) -> None:
     """Cut a node off, unless it comes back in time. `alone` says that no other device follows in this level."""
     own = json.loads(SETTINGS.read_text(encoding="utf-8"))["nodes"][node]
     osds, suspect = [] if EXTERNAL.exists() else own["osds"], Suspect(node, patience)
-    with closing(suspect.power), connect() as ceph:
+    with connect() as ceph:
         # Otherwise an earlier attempt has decided, and the node's guests are lost anyway.
         if not blocked(ask(ceph, prefix="osd dump"), own["storage"]):
             # The level without the BMC leaves the waiting to the next attempt, which can also switch the node off.

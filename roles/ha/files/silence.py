@@ -13,9 +13,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import math
-import os
 import re
-import signal
 import subprocess
 import time
 from collections.abc import Collection
@@ -71,7 +69,10 @@ def ordered(node: str) -> bool:
 
 
 class Power:
-    """What the BMC of a node says, if it has one. It is asked again and again, in the background."""
+    """What the BMC of a node says, if it has one. It is asked again and again, in the background.
+
+    The last question is left to end by itself. If it were killed, it would keep one of the BMC's few sessions.
+    """
 
     def __init__(self, node: str) -> None:
         """Ask for the first time."""
@@ -102,12 +103,6 @@ class Power:
     def dead(self) -> bool:
         """Whether it has had time to answer, and never did."""
         return self.known and not self.answered and time.monotonic() - self._first > DEAD
-
-    def close(self) -> None:
-        """Stop asking."""
-        if self._agent and self._agent.poll() is None:
-            os.killpg(self._agent.pid, signal.SIGKILL)
-            self._agent.wait()
 
 
 class Suspect:
@@ -159,7 +154,7 @@ class Suspect:
             seen, now = membership.load(), time.monotonic()
             if self.power.off() and self._id not in seen.members:
                 return
-            if now >= min(due, max(end, fresh)):
+            if now >= (due if now < end else fresh):
                 end, due = self._deadline(seen, now), time.monotonic() + ASK
                 if now >= max(end, fresh):
                     return

@@ -11,7 +11,7 @@ import re
 import subprocess
 import sys
 from contextlib import nullcontext
-from functools import partial
+from functools import lru_cache, partial
 from types import ModuleType
 from types import SimpleNamespace as Names
 from unittest.mock import patch
@@ -113,12 +113,10 @@ class Popen:
     def __init__(self, _program, **_options):
         lines, node = [], here()
         self.task = kernel().spawn(node, node.cluster.programs["fence_cairn_bmc"].main, 0.2, lines)
-        self.pid, self.stdin = self.task.pid, nullcontext(Names(write=lambda data: lines.extend(data.decode().split())))
+        self.stdin = nullcontext(Names(write=lambda data: lines.extend(data.decode().split())))
 
     def poll(self):
         return None if self.task.alive else self.task.result
-
-    wait = nothing
 
 
 class Record:
@@ -173,13 +171,14 @@ SURROUNDINGS = {
     "ThreadPoolExecutor": lambda: nullcontext(Names(submit=submit)),
     "os": Names(
         kill=lambda guest, _signal: here().guests.discard(guest),
-        killpg=lambda pid, _signal: kernel().end(kernel().tasks[pid]),
         getpid=lambda: getcurrent().pid,
         getppid=lambda: getcurrent().creator.pid if getcurrent().creator.alive else 1,
         waitpid=lambda pid, _options: (pid, kernel().join(kernel().tasks[pid])),
         waitstatus_to_exitcode=lambda status: status,
     ),
     "sys": System(),
+    # The programs read the same few texts again and again, and never change the result.
+    "json": Names(dumps=json.dumps, loads=lru_cache(json.loads)),
     "socket": Names(gethostname=lambda: here().name),
     "syslog": Names(openlog=nothing, syslog=nothing, LOG_ERR=3),
     "RECORD": Record(),
