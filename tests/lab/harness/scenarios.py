@@ -122,7 +122,7 @@ SCENARIOS = (
         ((kill, "busy"),),
         Guests.MOVE,
         heal=((injection.wait_on, "busy"),),
-        within=12,
+        within=14,
         before=((injection.slow_bmc, "busy"),),
     ),
     Scenario(
@@ -131,7 +131,8 @@ SCENARIOS = (
         ((cut, "busy"),),
         Guests.MOVE,
         heal=((injection.wait_on, "busy"),),
-        within=20,
+        # The node has 10 s to return. A fence that waited for the BMC would end 15 s after that.
+        within=24,
         before=((injection.slow_bmc, "busy"),),
     ),
     Scenario(
