@@ -86,7 +86,9 @@ def fenced_after(agent: ModuleType, monkeypatch: pytest.MonkeyPatch) -> Callable
             time.sleep(slowness * (command[0] == "crm_mon"))
             if not state:
                 return ""
-            return f'<r><nodes><node name="{node}" {STATES[state]}/></nodes><fence_history>{history}</fence_history></r>'
+            return (
+                f'<r><nodes><node name="{node}" {STATES[state]}/></nodes><fence_history>{history}</fence_history></r>'
+            )
 
         monkeypatch.setattr(silence, "output", output)
         try:

@@ -86,6 +86,9 @@ class Node:
         self.on = self.corosync = self.pacemaker = self.closed = False
         self.guests, self.record, self.apart_at, self.quorum = set(), "", None, None
         self.cluster.ceph.changed()
+        # An administrator powers on those that this node has left off.
+        for bmc in (bmc for bmc in self.cluster.bmcs.values() if bmc.switcher is self):
+            self.cluster.kernel.spawn(None, bmc.node.boot, 30)
 
     def switch_off(self):
         if self.on:
@@ -189,9 +192,10 @@ class Cluster:
             self.kernel.thaw()
         elif kind == "power":
             (node.lose_power if step > 0 else node.boot)()
-        elif kind in ("dead BMC", "slow BMC"):
+        elif kind.endswith("BMC"):
+            delay = {"dead BMC": math.inf, "lying BMC": 0}.get(kind, self.draw(2, 15)) if step > 0 else 0
             for bmc in (bmc for bmc in self.bmcs.values() if bmc.node is node):
-                bmc.delay = 0 if step < 0 else math.inf if kind == "dead BMC" else self.draw(2, 15)
+                bmc.delay, bmc.sluggish, bmc.lies = delay, kind == "sluggish BMC", kind == "lying BMC" and step > 0
         elif kind in ("guard", "pacemaker"):
             if step > 0 and node.corosync:
                 node.start_guard(1) if kind == "guard" else node.restart_pacemaker()

@@ -108,10 +108,12 @@ class Ceph:
 
 
 class Bmc:
-    """It obeys after `delay` seconds, or never."""
+    """It obeys after `delay` seconds, or never. If it is `sluggish`, it reports as late; if it `lies`, always on."""
 
     def __init__(self, node):
-        self.node, self.delay = node, 0.0
+        self.node, self.delay, self.sluggish, self.lies = node, 0.0, False, False
+        # The node that has asked for `off`, and not yet for `on`.
+        self.switcher = None
 
     def ask(self, asker, action, seconds):
         kernel = asker.cluster.kernel
@@ -119,9 +121,12 @@ class Bmc:
             kernel.sleep(min(seconds, 10))
             return ""
         if action != "status":
+            self.switcher = asker if action == "off" else None
             kernel.spawn(None, self.node.boot if action == "on" else self.node.switch_off, self.delay)
-        kernel.sleep(0.15 if action == "status" else min(0.15 + self.delay, seconds))
-        return "on" if self.node.on else "off"
+        state = "on" if self.node.on or self.lies else "off"
+        takes = 0.15 + (self.delay if self.sluggish or action != "status" else 0)
+        kernel.sleep(min(takes, seconds))
+        return state if takes <= seconds else ""
 
 
 class Pacemaker:

@@ -18,7 +18,7 @@ from tests.unit.roles.fencing.cluster import Cluster
 
 SCALE = int(os.environ.get("HISTORIES", "1"))
 PAUSES = ("silence", "silence", "freeze", "storage", "management", "corosync")
-FAULTS = (*PAUSES, "power", "power", "dead BMC", "slow BMC", "guard", "pacemaker")
+FAULTS = (*PAUSES, "power", "power", "dead BMC", "slow BMC", "sluggish BMC", "lying BMC", "guard", "pacemaker")
 # Nodes, whether they have BMCs, and variables. `with` gives them a watchdog.
 CLUSTERS = {
     "usual": (3, True, {}),
@@ -52,8 +52,10 @@ def pauses(cluster):
         # A watchdog counts from the loss of the quorum, whoever has caused it.
         now = max(now, *(free[node] for node in (cluster.nodes if cluster.ha["watchdog_timeout"] else nodes)))
         seconds = min(random.uniform(0.5, 1.5 * limit), limit)
-        faults.append((now, random.choice(PAUSES), nodes, seconds))
-        free |= dict.fromkeys(nodes, now + seconds + 4)
+        kind = random.choice(PAUSES)
+        faults.append((now, kind, nodes, seconds))
+        # The guard counts from the last answer of the monitors, so a pause of theirs adds to that of any node.
+        free |= dict.fromkeys(cluster.nodes if kind == "storage" and len(nodes) > 1 else nodes, now + seconds + 4)
         now += random.uniform(0, 12)
     cluster.play(faults)
     cluster.require(cluster.happened.keys() <= {"down"}, f"after a pause: {', '.join(cluster.happened)}")
@@ -67,6 +69,12 @@ def anything(cluster):
         seconds = random.choice((random.uniform(0, 25), limit + random.uniform(0, 6)))
         faults.append((random.uniform(1, 15), random.choice(FAULTS), nodes, seconds))
     cluster.play(faults)
+
+
+def unguarded(cluster):
+    """A node that was fenced returns just while its guard restarts, and its Pacemaker waits for the storage."""
+    node = [cluster.random.choice(cluster.nodes)]
+    cluster.play([(1, "silence", node, 18), (15, "pacemaker", node, 0), (cluster.draw(18, 21), "guard", node, 0)])
 
 
 def loss(cluster):
@@ -90,8 +98,9 @@ def power_cut(cluster):
 
 # How many histories of each kind, on each of these clusters.
 HISTORIES = {
-    pauses: (150, list(CLUSTERS)),
-    anything: (170, list(CLUSTERS)),
+    pauses: (200, list(CLUSTERS)),
+    anything: (120, list(CLUSTERS)),
+    unguarded: (20, ["no BMC"]),
     loss: (30, ["usual", "no BMC"]),
     power_cut: (10, ["usual", "five"]),
 }
@@ -108,7 +117,7 @@ def test_histories(history, kind):
 
 
 MUTATIONS = [
-    ("unfence", "                end_guests()\n", "", anything, "no BMC", "can write"),
+    ("unfence", "                end_guests()\n", "", unguarded, "no BMC", "can write"),
     ("fence_cairn_storage", "pool.submit(ask, ceph, **block)", "pool.submit(int)", anything, "no BMC", "can write"),
     ("guard", "and fenced is not False and", "and False and", anything, "no BMC", "can be reached"),
     ("guard", "lost = -math.inf if quorum.held else quorum.seen.since", "lost = 0", pauses, "usual", "after a pause"),
