@@ -163,7 +163,8 @@ class Transfer:
         flags |= libvirt.VIR_MIGRATE_AUTO_CONVERGE | libvirt.VIR_MIGRATE_PAUSED
         if self._domain.isPersistent():
             flags |= libvirt.VIR_MIGRATE_UNDEFINE_SOURCE
-        parameters = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}", libvirt.VIR_MIGRATE_PARAM_DEST_XML: xml}
+        parameters: Object = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}"}
+        parameters[libvirt.VIR_MIGRATE_PARAM_DEST_XML] = xml
         if streams:
             flags |= libvirt.VIR_MIGRATE_PARALLEL
             parameters[libvirt.VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS] = streams
