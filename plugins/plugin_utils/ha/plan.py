@@ -321,24 +321,12 @@ def shutdown_minutes(memory: float, vms: int, migrations: int) -> int:
     return 60 * max(1, math.ceil((memory / MIGRATION_SPEED + MIGRATION_START * vms / migrations) / 3600))
 
 
-def plan(
-    inventory: Inventory, addresses: dict[str, list[str]], room: list[NodeRoom], protected_vms: int
-) -> Object | None:
-    """The plan of high availability; None if it is disabled. `room` is what each node has left for the VMs."""
-    if not inventory.cluster("ha_enabled"):
-        return None
-    nodes, ids = inventory.nodes, node_ids(inventory)
+def fencing(inventory: Inventory, ids: dict[str, int], token_ms: int) -> Object:
+    """The part of the plan that says when a node is lost, and how it is fenced. `ids` has the full members."""
+    nodes, silence = inventory.nodes, inventory.cluster("ha_silence_seconds")
     chains = {name: levels(node, inventory, name not in ids) for name, node in nodes.items()}
-    # Corosync also counts members that the inventory leaves out.
-    votes = len(ids) + sum(1 for one in inventory.absent.values() if one["id"])
-    everyone, migrations = len(inventory.everyone()), inventory.cluster("ha_migrations")
-    own = list(members(inventory, addresses))
-    check_rings(own)
-    silence, token_ms = inventory.cluster("ha_silence_seconds"), token(inventory.cluster("ha_token_ms"), votes)
     waits = patience(silence, token_ms) if inventory.cluster("ha_fencing") else 0
     return {
-        "members": own,
-        "remotes": [name for name in nodes if name not in ids],
         "remote_timeout": remote_timeout(inventory),
         "token": token_ms,
         "silence": silence,
@@ -350,6 +338,25 @@ def plan(
         "watchdog": {name: watchdog(node) for name, node in nodes.items()},
         "watchdog_seconds": watchdog_seconds(inventory),
         "watchdog_timeout": watchdog_timeout(inventory) if any(map(feeds, nodes.values())) else None,
+    }
+
+
+def plan(
+    inventory: Inventory, addresses: dict[str, list[str]], room: list[NodeRoom], protected_vms: int
+) -> Object | None:
+    """The plan of high availability; None if it is disabled. `room` is what each node has left for the VMs."""
+    if not inventory.cluster("ha_enabled"):
+        return None
+    nodes, ids = inventory.nodes, node_ids(inventory)
+    # Corosync also counts members that the inventory leaves out.
+    votes = len(ids) + sum(1 for one in inventory.absent.values() if one["id"])
+    everyone, migrations = len(inventory.everyone()), inventory.cluster("ha_migrations")
+    own = list(members(inventory, addresses))
+    check_rings(own)
+    return {
+        "members": own,
+        "remotes": [name for name in nodes if name not in ids],
+        **fencing(inventory, ids, token(inventory.cluster("ha_token_ms"), votes)),
         "capacity": {
             one.name: {"memory": max(int(one.memory // MIB), 0), "vcpus": max(int(one.vcpus), 0)} for one in room
         },

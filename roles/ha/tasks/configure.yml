@@ -10,6 +10,9 @@
   register: _ha_key
   when: not cairn_external
 
+- name: Set up live migration
+  ansible.builtin.import_tasks: migration.yml
+
 # Corosync can't change the address of a node that it knows, so it must forget the node first. The node itself is stopped.
 - name: Let Corosync forget the nodes whose address changes
   ansible.builtin.include_tasks: forget.yml

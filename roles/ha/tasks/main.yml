@@ -1,7 +1,4 @@
 ---
-- name: Set up live migration
-  ansible.builtin.import_tasks: migration.yml
-
 - name: Install the keys, settings and programs
   ansible.builtin.import_tasks: configure.yml
 

@@ -67,3 +67,7 @@
     ansible_pipelining: true
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
+
+- name: Give VMs with Secure Boot the certificates of 2023
+  ansible.builtin.include_tasks: secure_boot.yml
+  when: cairn_plan.secure_boot is not none

@@ -6,10 +6,6 @@
   ansible.builtin.include_tasks: addresses.yml
   when: cairn_plan.leases | default(none) is not none or '/etc/cairn/addresses.json' in cairn_node.files | default({}, true)
 
-- name: Give VMs with Secure Boot the certificates of 2023
-  ansible.builtin.include_tasks: secure_boot.yml
-  when: cairn_plan.secure_boot is not none
-
 - name: Configure the isolated networks
   ansible.builtin.include_tasks: networks.yml
   when: cairn_plan.ovn is not none

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import owner
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
+from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve
 
 from ...plugin_utils.conftest import GIB, World
 
@@ -267,7 +268,7 @@ def simulated(
     for name, rack in (racks or {}).items():
         world.hosts[name]["ha_failure_domain"] = rack
     for one in world.facts.values():
-        one |= {"memory": (room + 2) * GIB, "cpus": 64}
+        one |= {"memory": room * GIB + advised_reserve(world.nodes, 1, 0, monitor=True), "cpus": 64}
     world.groups["vms"] = list(vms)
     world.vms = {"vm_nics": [{"network": "lan"}], "vm_wait": 0, "vm_memory": gib(1)}
     world.hosts |= vms
