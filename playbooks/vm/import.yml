@@ -35,7 +35,9 @@
         import_from: "{{ source | cairn.hci.import_source(groups['nodes']) }}"
 
     - name: Read the old machine
-      ansible.builtin.include_tasks: "foreign/read_{{ {'libvirt': 'host', 'proxmox': 'host', 'xcpng': 'pool'}.get(import_from.kind, 'file') }}.yml"
+      ansible.builtin.include_tasks: "{{ import_readers[import_from.kind] | default('foreign/read_file.yml') }}"
+      vars:
+        import_readers: {libvirt: foreign/read_host.yml, proxmox: foreign/read_host.yml, xcpng: foreign/read_pool.yml}
 
     - name: Choose the variables of the VM
       ansible.builtin.set_fact:

@@ -152,18 +152,19 @@ class Archive:
         yield from self.blocks(description, sizes)
 
 
+def unpacked(file: io.BufferedReader) -> io.BufferedIOBase:
+    """Return the content of a file that may be compressed."""
+    head = file.peek(4)
+    if head.startswith(GZIP):
+        return gzip.GzipFile(fileobj=file)
+    return io.BufferedReader(Zstd(file)) if head.startswith(ZSTD) else file
+
+
 @contextmanager
 def open_xva(path: str) -> Iterator[Archive]:
     """Open a file that may be compressed."""
-    with open(path, "rb") as file:
-        head = file.peek(4)
-        if head.startswith(GZIP):
-            yield Archive(gzip.GzipFile(fileobj=file))
-        elif head.startswith(ZSTD):
-            with io.BufferedReader(Zstd(file)) as content:
-                yield Archive(content)
-        else:
-            yield Archive(file)
+    with open(path, "rb") as file, unpacked(file) as content:
+        yield Archive(content)
 
 
 def is_xva(path: str) -> bool:

@@ -140,7 +140,7 @@ class Lookout:
         self._rules: str | None = None
         # The nodes to which Ceph's connections have stalled.
         self._stalled: set[str] = set()
-        links.worked |= {(probe, peer) for probe, peer in self.memory.values.get("worked", ())}
+        links.worked |= set(map(tuple, self.memory.values.get("worked", ())))
 
     def addresses(self, names: Collection[str]) -> list[str]:
         """The addresses of some nodes and their storage VMs."""

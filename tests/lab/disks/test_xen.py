@@ -21,7 +21,7 @@ PROGRAM = ["tests/lab/disks/xen_source.py", f"{HELPERS}/pool.py", f"{HELPERS}/xv
 @pytest.fixture
 def old(site, cluster):
     """The first node, which has the file and the pool, and what these are like."""
-    node = next(iter(site.hosts))
+    node, *_others = site.hosts
     program = subprocess.run(["tar", "-cC", ROOT, *PROGRAM], check=True, capture_output=True).stdout
     cluster.run(node, f"mkdir -p {FOLDER} && tar -xC {FOLDER}", stdin=program)
     cluster.run(node, f"cat > {FOLDER}/tiny.img", stdin=(ROOT / "build/lab/guest-tiny.img").read_bytes(), seconds=300)

@@ -155,7 +155,7 @@ def unhealed(cluster):
 
 @pytest.fixture
 def repository(site):
-    first = next(iter(site.hosts))
+    first, *_others = site.hosts
     site.cluster.run(first, INSTALL, stdin=SERVER.encode(), seconds=600)
     yield Repository(site)
     remove = f"rm -r /etc/systemd/system/cairn-backup-test.service {FOLDER}-kept"

@@ -112,7 +112,8 @@ def test_an_empty_disk_and_a_cd_for_windows(desk: Desk) -> None:
     change = desk.change("/new", {"name": "win1", "vm_image": "", "vm_cdroms": "installer", "vm_os": "windows"})
     plan = desk.plan(change)
     vm = vm_in(plan, "win1")
-    assert {"name": "win1.disk0", "pool": "vms", "size": "20GiB"} in plan["disks"]
+    (disk,) = (one for one in plan["disks"] if one["name"] == "win1.disk0")
+    assert (disk["pool"], disk["size"], disk.get("parent"), disk.get("source")) == ("vms", "20GiB", None, None)
     assert (vm["firmware"], len(vm["cdroms"]), vm.get("cloud_init")) == ("uefi", 1, None)
     assert "ansible_host" not in desk.settings(change, "win1")
 

@@ -31,7 +31,7 @@ def lock_holder(site: Site) -> Iterator[subprocess.Popen[str]]:
         try:
             assert process.stdout
             # It has locked the repository by then.
-            next(line for line in process.stdout if "index" in line)
+            assert any("index" in line for line in process.stdout)
             yield process
         finally:
             restic.interrupt(process)
