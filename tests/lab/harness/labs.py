@@ -20,6 +20,7 @@ from tests.lab.harness.machines import Machines
 
 SNAPSHOT = "converged"
 READY_SECONDS = 600
+JOURNALS = "journalctl -o short-precise --since=-1h; tail -n 60 /var/log/libvirt/qemu/*.log; virsh domstats --nowait"
 
 
 @dataclass(frozen=True)
@@ -101,11 +102,11 @@ class Lab:
             succeed(edited if edited.exists() else self.inventory, "cluster_start", "-e", f"wait={READY_SECONDS}")
 
     def save_journals(self, folder: Path) -> None:
-        """Save the journals of the nodes that answer."""
+        """Save the journals of the nodes that answer, with the logs, consoles and counters of their guests."""
         machines = Machines(self.inventory)
         for node in machines.nodes:
             with (folder / f"{node}.log").open("wb") as file:
-                command = ["timeout", "60", *machines.login(node), "journalctl -o short-precise --since=-1h"]
+                command = ["timeout", "60", *machines.login(node), JOURNALS]
                 subprocess.run(command, stdin=subprocess.DEVNULL, stdout=file, stderr=file, check=False)
 
 
