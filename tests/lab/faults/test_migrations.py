@@ -18,6 +18,7 @@ from tests.lab.harness.migrations import (
     SlowCopy,
     block,
     refuse_migrations,
+    starve,
     unfinished,
     unharmed,
 )
@@ -29,8 +30,6 @@ GUEST = "web1"
 # Far less than the slow copy takes.
 FAILOVER_SECONDS = 20
 SETTINGS = "/usr/local/lib/cairn/migration.json"
-STARVE = """group=/sys/fs/cgroup/starved; mkdir -p $group; echo 0 > $group/memory.swap.max
-echo 1M > $group/memory.max && cat /run/libvirt/qemu/{guest}.pid > $group/cgroup.procs"""
 
 
 @pytest.fixture(autouse=True)
@@ -100,8 +99,7 @@ def link_cut(copy):
 
 
 def no_memory(copy):
-    copy.cluster.run(copy.target, STARVE.format(guest=copy.guest))
-    copy.cluster.repairs.callback(copy.cluster.on, copy.target, "rmdir /sys/fs/cgroup/starved")
+    starve(copy.cluster, copy.target, copy.guest)
 
 
 def answer_lost(copy):

@@ -6,6 +6,7 @@ import re
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from tests.lab.harness.basics import expect, wait
 from tests.lab.harness.cluster import Cluster
@@ -16,6 +17,7 @@ TABLE = "inet lab_migration"
 # libvirt's value for no limit, in MiB/s.
 UNLIMITED = 2**43 - 1
 SECONDS = 120.0
+CGROUPS, STARVED = Path("/sys/fs/cgroup"), "cairn-lab-starved"
 
 
 def block(cluster: Cluster, node: str, *rules: str, hook: str = "input") -> None:
@@ -34,6 +36,35 @@ def refuse_migrations(cluster: Cluster, *nodes: str) -> None:
 def process(cluster: Cluster, node: str, guest: str) -> str:
     """Return the ID of a guest's QEMU on a node; empty if there is none."""
     return str(cluster.on(node, f"cat /run/libvirt/qemu/{guest}.pid").stdout.decode().strip())
+
+
+def starve(cluster: Cluster, node: str, guest: str) -> None:
+    """Leave a guest's QEMU on a node no more memory. That takes a cgroup outside, because nodes can't limit memory."""
+    scopes = (cluster.lab.driver.cgroup / node).rglob("cgroup.procs")
+    commands = {pid: Path(f"/proc/{pid}/cmdline") for scope in scopes for pid in _text(scope).split()}
+    (pid,) = (pid for pid, command in commands.items() if f"\0guest={guest}," in _text(command))
+    if own := re.search(r":memory:/(.*)", _text(Path("/proc/self/cgroup"))):
+        group, limits = CGROUPS / "memory" / own[1] / STARVED, {"swappiness": "0", "limit_in_bytes": "1M"}
+    else:
+        group, limits = CGROUPS / STARVED, {"swap.max": "0", "max": "1M"}
+    group.mkdir(exist_ok=True)
+    cluster.repairs.callback(_remove, group)
+    for name, value in limits.items():
+        (group / f"memory.{name}").write_text(value)
+    (group / "cgroup.procs").write_text(pid)
+
+
+def _text(path: Path) -> str:
+    """Return a file of a process, which may have ended."""
+    try:
+        return path.read_text(errors="replace")
+    except OSError:
+        return ""
+
+
+def _remove(group: Path) -> None:
+    wait(lambda: (group / "cgroup.procs").read_text().split(), SECONDS)
+    group.rmdir()
 
 
 def unfinished(cluster: Cluster) -> list[str]:
