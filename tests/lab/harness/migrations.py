@@ -10,7 +10,7 @@ from pathlib import Path
 
 from tests.lab.harness.basics import expect, wait
 from tests.lab.harness.cluster import Cluster
-from tests.lab.harness.sampler import ran_twice
+from tests.lab.harness.sampler import overlaps
 
 PORTS, LIBVIRT = "49152-49215", "16514"
 TABLE = "inet lab_migration"
@@ -89,7 +89,7 @@ def unharmed(cluster: Cluster, *lost: str) -> Iterator[set[str]]:
     wait(cluster.ill, 5 * SECONDS)
     wait(lambda: unfinished(cluster), SECONDS)
     wrong = [one for one in cluster.harmed(runs) if one.removesuffix(" was restarted") not in expected]
-    wrong += [f"{guest} {one}" for guest in runs for one in ran_twice(cluster.sampler.seen[guest], start)]
+    wrong += [f"{guest} {one}" for guest in runs for one in overlaps(cluster.sampler.seen[guest], start)]
     expect(not wrong, "; ".join(wrong))
 
 
