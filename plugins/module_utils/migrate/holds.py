@@ -73,15 +73,17 @@ def refresh(name: str, node: str) -> None:
     cli.ask_pacemaker("crm_resource", "--refresh", "--resource", resource_id(name), "--node", node)
 
 
-def arrivals_path(node: str, condition: str) -> str:
-    """Return the XPath of the migrations to a node that meet a condition."""
-    return f"/cib/status/node_state[@uname='{node}']/lrm/*/*/lrm_rsc_op[@operation='migrate_from'][{condition}]"
+def migrations_path(node: str, condition: str) -> str:
+    """Return the XPath of the migrations to and from a node that meet a condition."""
+    return (
+        f"/cib/status/node_state[@uname='{node}']/lrm/*/*/lrm_rsc_op[starts-with(@operation, 'migrate_')][{condition}]"
+    )
 
 
-def forget_arrivals(view: View, node: str) -> bool:
-    """Remove the old arrivals from a node's history, as an election of the DC does. Return whether there were any."""
-    if (calls := cib_migrations.old_arrivals(view.cib, node)) and view.idle:
-        path = arrivals_path(node, " or ".join(f"@call-id='{call}'" for call in calls))
+def forget_migrations(view: View, node: str) -> bool:
+    """Remove old migrations from a node's history, as an election of the DC does. Return whether there were any."""
+    if (calls := cib_migrations.old_migrations(view.cib, node)) and view.idle:
+        path = migrations_path(node, " or ".join(f"@call-id='{call}'" for call in calls))
         cli.ask_pacemaker("cibadmin", "--delete-all", "--force", "--xpath", path)
     return bool(calls)
 

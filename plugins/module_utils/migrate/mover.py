@@ -15,7 +15,7 @@ from collections.abc import Callable, Set
 from threading import Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import NOTICE, Holds, forget_arrivals, refresh
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import NOTICE, Holds, forget_migrations, refresh
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import COPYING, SWITCHED, Record, waiting_copies
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer, discard_own_copy
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
@@ -71,7 +71,7 @@ class Mover:
         busy = bool(self.transfers or self.asked or self.node in view.held.values())
         if busy or reports.get(self.node, {}).get("moving"):
             self.report(view)
-        busy |= forget_arrivals(view, self.node)
+        busy |= forget_migrations(view, self.node)
         return busy or bool(self.finished(view) or self.holds.spent(view)) or self.node in view.requests.values()
 
     def report(self, view: View) -> None:

@@ -19,7 +19,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import arrivals_path
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import migrations_path
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.mover import Mover
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, underway
@@ -55,13 +55,13 @@ def changed_at(path: Path) -> int:
 
 
 def has_work(node: str) -> bool:
-    """Whether there is a request, drain, override, hold or old arrival. That costs little, even in a large cluster."""
+    """Whether there is a request, drain, override, hold or old move. That costs little, even in a large cluster."""
     paths = (
         f"/cib/configuration/constraints/rsc_location[starts-with(@id, '{moves.MOVED}')]",
         f"/cib/configuration/nodes/node[@uname='{node}']/instance_attributes/nvpair[@name='{DRAINING}']",
         f"/cib/configuration/resources/*/*/nvpair[@name='{cib_migrations.SOURCE}']",
         f"/cib/status/node_state[@uname='{node}']/lrm/*/*/lrm_rsc_op[@operation='migrate_to' and @rc-code!='0']",
-        arrivals_path(node, "../lrm_rsc_op[@operation='stop']"),
+        migrations_path(node, "../lrm_rsc_op[@operation='stop']"),
     )
     return bool(cli.ask_pacemaker("cibadmin", "--query", "--xpath", "|".join(paths), expected=(0, underway.NO_SUCH)))
 

@@ -97,19 +97,25 @@ def hold_targets(cib: Element, node: str) -> dict[str, str]:
     return {vm_of(history.get("id", "")) or "": one.get("migrate_target", "") for history, one in declined(cib, node)}
 
 
-def old_arrivals(cib: Element, node: str) -> list[str]:
-    """Return the call IDs of the migrations to a node whose VMs have been stopped there since.
+def old_migrations(cib: Element, node: str) -> list[str]:
+    """Return the call IDs of the migrations to and from a node whose VMs have been stopped there since.
 
-    With one in its history, Pacemaker takes the next declined move to that node for complete and undone, and counts the
-    VM only on its source (unpack_migrate_to_failure). It would give its room away, and stop a strict partner.
+    Pacemaker would take each for a half of a later move:
+
+    * With an arrival, the next declined move to that node seems complete and undone (unpack_migrate_to_failure). The VM
+      would only count on its source, so its room would be given away, and a strict partner stopped.
+    * A departure seems unfinished when the target's history is refreshed (unpack_migrate_to_success). The VM would be
+      restarted for its next move.
     """
+    # Pacemaker compares the operations of two nodes by their seconds.
+    order = {"migrate_from": ("call-id", "last-rc-change"), "migrate_to": ("call-id",)}
     return [
-        arrival.get("call-id", "")
+        move.get("call-id", "")
         for history in cib.iterfind(f"status/node_state[@uname='{node}']/lrm/lrm_resources/lrm_resource")
-        for arrival in history.iterfind("lrm_rsc_op[@operation='migrate_from'][@rc-code='0']")
+        for operation, keys in order.items()
+        for move in history.iterfind(f"lrm_rsc_op[@operation='{operation}'][@rc-code='0']")
         for stop in history.iterfind("lrm_rsc_op[@operation='stop'][@rc-code='0']")
-        # Pacemaker compares the operations of two nodes by their seconds.
-        if all(int(stop.get(key, "0")) > int(arrival.get(key, "0")) for key in ("call-id", "last-rc-change"))
+        if all(int(stop.get(key, "0")) > int(move.get(key, "0")) for key in keys)
     ]
 
 

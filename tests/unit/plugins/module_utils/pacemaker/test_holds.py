@@ -58,6 +58,18 @@ def shut_down(cluster, node):
     ET.SubElement(attributes, "nvpair", id="shutdown", name="shutdown", value="1790000000")
 
 
+def tidy(cluster, node, monkeypatch):
+    """Let the service of a node clean its history."""
+    ET.ElementTree(cluster.cib).write(cluster.file)
+    ask = cli.ask_pacemaker
+    monkeypatch.setenv("CIB_file", str(cluster.file))
+    monkeypatch.setattr(cli, "ask_pacemaker", lambda name, *words, **options: ask(tool(name), *words, **options))
+    assert service.has_work(node)
+    assert holds.forget_migrations(SimpleNamespace(cib=cluster.cib, idle=True), node)
+    cluster.cib = ET.parse(cluster.file).getroot()
+    assert not service.has_work(node)
+
+
 def test_a_request_moves_nothing_until_it_is_binding(cluster):
     cluster.cib = cib_migrations.requested(cluster.cib, {"web1": "node2"})
     assert cluster.decide() == {}
@@ -95,15 +107,25 @@ def test_a_held_vm_counts_on_a_target_that_it_has_been_on_before(held, monkeypat
     arrival = {"id": "vm-web1_migrate_from_0", "operation": "migrate_from", "migrate_source": "node1"}
     arrival |= {"migrate_target": "node2", "call-id": "50", "last-rc-change": f"{time.time() - 90:.0f}"}
     ET.SubElement(history, "lrm_rsc_op", history[0].attrib | arrival)
-    ET.ElementTree(held.cib).write(held.file)
-    ask = cli.ask_pacemaker
-    monkeypatch.setenv("CIB_file", str(held.file))
-    monkeypatch.setattr(cli, "ask_pacemaker", lambda name, *words, **options: ask(tool(name), *words, **options))
-    assert service.has_work("node2")
-    assert holds.forget_arrivals(SimpleNamespace(cib=held.cib, idle=True), "node2")
-    held.cib = ET.parse(held.file).getroot()
-    assert not service.has_work("node2")
+    tidy(held, "node2", monkeypatch)
     assert held.ask("--run", "--show-utilization").find(".//utilization[@resource='vm-web1']").get("node") == "node2"
+
+
+def test_a_vm_that_has_once_migrated_is_not_restarted_after_its_hold(cluster, monkeypatch):
+    """Since the hold was released, node1 only has a probe that found the VM."""
+    moves.set_attribute(cluster.cib, "node1", "standby", "on")
+    path, key = "lrm/lrm_resources/lrm_resource[@id='vm-web1']", "1:1:{}:7a0035c6-aefc-46ce-973b-b54d4d7289c7"
+    here, there = cluster.state("node1").find(path), cluster.state("node2").find(path)
+    for history, operation, expected, age in ((here, "monitor", 7, 1), (there, "stop", 0, 60)):
+        del history[1:]
+        history[0].attrib |= {"operation": operation, "operation_key": f"vm-web1_{operation}_0", "call-id": "51"}
+        history[0].attrib |= {"transition-key": key.format(expected), "transition-magic": f"0:0;{key.format(expected)}"}
+        history[0].attrib |= {"rc-code": "0", "last-rc-change": f"{time.time() - age:.0f}"}
+    departure = {"id": "vm-web1_migrate_to_0", "operation": "migrate_to", "call-id": "50"}
+    ET.SubElement(there, "lrm_rsc_op", there[0].attrib | departure, migrate_source="node2", migrate_target="node1")
+    assert ("web1", "start", "node2") in actions(cluster)
+    tidy(cluster, "node2", monkeypatch)
+    assert cluster.decide() == MIGRATES
 
 
 @pytest.mark.parametrize(("last", "call", "second"), [("start", 6, 20), ("stop", 4, 5), ("stop", 6, 10)])
@@ -114,7 +136,7 @@ def test_an_arrival_stays_in_the_history_while_pacemaker_needs_it(last, call, se
         <lrm_rsc_op operation="{last}" rc-code="0" call-id="{call}" last-rc-change="{second}"/>
         </lrm_resource></lrm_resources></lrm></node_state></status></cib>"""
     )
-    assert cib_migrations.old_arrivals(cib, "node2") == []
+    assert cib_migrations.old_migrations(cib, "node2") == []
 
 
 def test_a_held_vm_outlives_its_target(held):
