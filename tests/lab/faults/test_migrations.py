@@ -262,8 +262,9 @@ def test_a_vm_whose_node_dies_during_the_copy_is_failed_over(cluster, site, back
         copy.await_begin()
         runs, begin = cluster.runs(), time.monotonic()
         cluster.kill(copy.source)
-        wait(lambda: [f"{GUEST} has not restarted"] * (GUEST not in cluster.restarted(runs)), 2 * FAILOVER_SECONDS)
-        print(f"{GUEST} answers again after {time.monotonic() - begin:.1f} s.")
+        wait(lambda: [f"{GUEST} has not restarted"] * (GUEST not in cluster.restarted(runs)), SECONDS)
+        moved = first_elsewhere(cluster.sampler.seen[GUEST], begin, frozenset([copy.source]))
+        assert moved - begin <= FAILOVER_SECONDS
         if run:
             cluster.heal()
             assert run.result().status
