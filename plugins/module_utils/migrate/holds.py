@@ -48,9 +48,10 @@ def rest_after(earlier: Rest | None, cib: ET.Element) -> Rest:
 
 
 def fingerprint(cib: ET.Element) -> str:
-    """Return a digest of the configuration without its requests. Pure."""
+    """Return a digest of the configuration without its requests, and without the time that `refresh` sets. Pure."""
     parts = (one for one in cib.iterfind("configuration/*/*") if not one.get("id", "").startswith(moves.MOVED))
-    return hashlib.sha256(b"".join(ET.tostring(one).strip() for one in parts)).hexdigest()
+    found = [(one.tag, one.attrib) for part in parts for one in part.iter() if one.get("name") != "last-lrm-refresh"]
+    return hashlib.sha256(repr(found).encode()).hexdigest()
 
 
 def is_alive(cib: ET.Element, name: str) -> bool:

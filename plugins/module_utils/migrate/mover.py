@@ -164,7 +164,9 @@ class Mover:
         restart = bool(state.get("shutdown") or allowed) and not needless
         for name, to in () if needless else failed.items():
             self.note(name, to, why, restart=restart)
-            if not restart:
+            if restart:
+                self.holds.rests.pop(name, None)
+            else:
                 self.holds.rest(view, name)
         # Before the requests go, so that nobody takes their end for success.
         self.report(view)

@@ -90,6 +90,13 @@ class World:
         else:
             self.refreshed.append((words[2], words[4]))
             self.held.pop(words[2].removeprefix("vm-"), None)
+            self.note_refresh()
+
+    def note_refresh(self):
+        """Pacemaker writes the time into the configuration, so that its DC decides again."""
+        if (pair := self.cib.find(".//nvpair[@name='last-lrm-refresh']")) is None:
+            pair = ET.SubElement(self.cib.find(".//cluster_property_set"), "nvpair", name="last-lrm-refresh")
+        pair.set("value", str(len(self.refreshed)))
 
     def ask(self, **targets):
         self.cib = cib_migrations.requested(self.cib, targets)
@@ -167,6 +174,13 @@ def test_a_drain_that_may_restart_does_so_after_a_second_failure(world):
     world.step(2)
     world.end("a", "refused")
     assert (cib_migrations.overrides(world.cib)["a"]["allow-migrate"], world.problems()) == ("false", [])
+
+
+def test_an_earlier_failure_does_not_hold_up_a_drain_that_may_restart(world):
+    world.settings["restart"] = True
+    world.ask(a="node2")
+    world.end("a", "refused")
+    test_a_drain_that_may_restart_does_so_after_a_second_failure(world)
 
 
 @pytest.mark.parametrize(
