@@ -199,9 +199,8 @@ class Lookout:
         rules = ""
         if self.name in self.verdict.aside:
             others = self.addresses(self.links.peers)
-            rules = steering.aside_rules(
-                self.addresses([self.name]), others, corosync=self.name in self.verdict.outside
-            )
+            outside, narrow = self.name in self.verdict.outside, self.name in self.verdict.narrow
+            rules = steering.aside_rules(self.addresses([self.name]), others, corosync=outside, narrow=narrow)
         due = rules != self._rules or (rules and not self.links.round % RENEW)
         if due and steering.filter_packets(rules):
             self._rules = rules

@@ -59,6 +59,8 @@ class Verdict:
     detour: frozenset[str] = frozenset()
     aside: frozenset[str] = frozenset()
     outside: frozenset[str] = frozenset()
+    # Those that keep Corosync off their storage link. Its pings cross, so it would resend large messages for ever.
+    narrow: frozenset[str] = frozenset()
     # The node of a detour whose monitor leaves the quorum, because it would call one election after another.
     abstains: str = ""
 
@@ -139,4 +141,5 @@ def decide(reports: Mapping[str, Report], monitors: int) -> Verdict:
     aside = cover(pairs, reports, monitors)
     if not aside or not dispensable(reports, aside, monitors):
         return Verdict()
-    return Verdict(aside=aside, outside=aside & frozenset().union(*cut))
+    narrow = frozenset().union(*broken(reports, LARGE) - broken(reports, STORAGE))
+    return Verdict(aside=aside, outside=aside & frozenset().union(*cut), narrow=aside & narrow)

@@ -52,11 +52,13 @@ class Memory:
             MEMORY.with_suffix(".new").replace(MEMORY)
 
 
-def aside_rules(own: list[str], others: Collection[str], *, corosync: bool) -> str:
+def aside_rules(own: list[str], others: Collection[str], *, corosync: bool, narrow: bool = False) -> str:
     """Firewall rules that cut Ceph on this node off from all others. `own` has its address, then its storage VM's."""
     ip = "ip6" if ":" in own[0] else "ip"
     here, there, ceph = ", ".join(own), ", ".join(others), f"tcp dport {CEPH_PORTS} drop;"
     both = f"udp dport {COROSYNC_PORTS} drop;" if corosync else ""
+    if narrow and not corosync:
+        both = " ".join(f"{ip} {side} {own[0]} udp dport {COROSYNC_PORTS} drop;" for side in ("saddr", "daddr"))
     rules = f"""table inet cairn_lookout {{
   chain in {{ type filter hook input priority -300; {both} {ip} saddr != {{ {here} }} {ip} daddr {own[0]} {ceph} }}
   chain out {{ type filter hook output priority -300; {both} {ip} daddr {{ {there} }} {ceph} }}

@@ -155,7 +155,7 @@ def around(name, names="abc"):
         (around("c"), {}, {"aside": "c"}, "The storage link of c (eth) loses all packets. Check cables"),
         (["ab", "cb"], {}, {"aside": "b"}, "link of b (eth) loses all packets, in what it receives."),
         (["ba", "bc"], {}, {"aside": "b"}, "link of b (eth) loses all packets, in what it sends."),
-        (around("a"), {"above": 1200}, {"aside": "a"}, "link of a (eth) loses packets as large as the MTU"),
+        (around("a"), {"above": 1200}, {"aside": "a", "narrow": "a"}, "a (eth) loses packets as large as the MTU"),
         (["ba", "bc"], {"networks": BOTH}, {}, "management link of b (eth) loses all packets, in what it sends."),
         (around("a") + around("b"), {}, {}, "The storage network loses all packets between all nodes."),
     ],
