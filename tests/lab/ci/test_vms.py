@@ -87,7 +87,7 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     site.adopt()
     assert note(site, "arrived") == "cloned"
     # Ceph's trash only takes a disk that is complete.
-    wait(lambda: machines.run("alpha", RESTORES.format("listomapkeys")).split(), 300)
+    wait(lambda: [one for one in machines.run("alpha", RESTORES.format("listomapkeys")).split() if "again" in one], 300)
     hosts["again"] |= GONE
     hosts["arrived"] |= GONE
     play("site", "--tags", "vm")
