@@ -22,7 +22,7 @@ extends_documentation_fragment: cairn.hci._attributes.info
 options:
   timeout:
     description:
-      - Maximum time to wait, in seconds. It starts anew while a VM is being copied.
+      - Maximum time to wait, in seconds. It starts again while a VM is being copied.
       - With V(0), the module only returns the current state.
     type: int
     default: 3600

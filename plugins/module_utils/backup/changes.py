@@ -46,9 +46,9 @@ def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None
         disk = disk | {"id": image.id(), "size": size, "snapshot": there[snapshot]}
         disk["rolled_back"] = dict(image.metadata_list()).get(ROLLED_BACK)
         older = [identity for identity in there.values() if identity < disk["snapshot"]]
-        anew = {"full": True, "older": {str(identity): number for identity in older}}
+        fresh = {"full": True, "older": {str(identity): number for identity in older}}
         if not has_map(image, pools.rbd):
-            return disk | anew | {"chunks": [(0, chunks.count(size), number)]}
+            return disk | fresh | {"chunks": [(0, chunks.count(size), number)]}
         since = None
         if old is not None and same_disk(old, disk):
             since = next((name for name, identity in there.items() if identity == old["snapshot"]), None)
@@ -58,7 +58,7 @@ def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None
             image.set_snap(snapshot)
         difference = Difference(image, number, cloned=has_parent(image, pools.rbd))
         if old is None or since is None:
-            return disk | anew | {"chunks": chunks.to_runs(difference.whole())}
+            return disk | fresh | {"chunks": chunks.to_runs(difference.whole())}
         numbers = difference.since(since, old, first_in_doubt(old, disk, number))
         if disk["full"]:
             numbers = chunks.inherit(difference.whole(), numbers)

@@ -89,6 +89,6 @@ def expire(restic: Restic, ioctx: Any) -> None:
         old += [one for one in expired(restic, "vm", *rules, *hosts) if one["short_id"] in free]
     gone = remove(restic, ioctx, old)
     for name in points.keys() & {one["hostname"] for one in old}:
-        # A backup that holds the lock lists them anew when it is next made.
+        # A backup that holds the lock lists them again when it is next made.
         with suppress(Taken), exclusive(ioctx, f"backup/{name}"):
             records.drop_points(ioctx, name, gone)

@@ -75,7 +75,7 @@ def properties(ha: Object) -> dict[str, object]:
         wait = 2 * (ha["watchdog_timeout"] or 0)
         found |= {"concurrent-fencing": "true", "stonith-timeout": f"{FENCING_TIMEOUT + wait}s"}
         # Each pause of a node is a failed attempt, and only a success resets the count. After ten, Pacemaker would no
-        # longer plan anew (too_many_st_failures in its controld_fencing.c).
+        # longer plan again (too_many_st_failures in its controld_fencing.c).
         found["stonith-max-attempts"] = "1000000"
         # Twice the watchdog's timeout: more would waste time, less could run a VM twice (man 8 sbd).
         found |= {"stonith-watchdog-timeout": f"{wait}s"} if wait else {}

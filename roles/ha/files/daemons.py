@@ -20,7 +20,7 @@ from pathlib import Path
 from elections import ADMIN_SOCKETS, ask_own
 
 OSDS, DEVICES = Path("/var/lib/ceph/osd"), Path("/sys/dev/block")
-# Seconds between two looks, and after which a connection is tried anew.
+# Seconds between two looks, and after which a connection is tried again.
 LOOK, CONNECTION = 0.5, 10.0
 # The fields of a device's file `stat` that count finished reads, writes, discards and flushes, and waiting requests.
 FINISHED, IN_FLIGHT = (0, 4, 11, 15), 8

@@ -5,7 +5,7 @@
 
 A pause and a death look alike to Corosync, but not to the BMC. A node without power is fenced at once. Any other gets
 until ha_silence_seconds are over. Pacemaker can't withdraw a fence, so for a node that is back the agent fails.
-Pacemaker then plans anew, and finds nothing to do (tengine_stonith_callback in its controld_fencing.c).
+Pacemaker then plans again, and finds nothing to do (tengine_stonith_callback in its controld_fencing.c).
 """
 
 from __future__ import annotations
