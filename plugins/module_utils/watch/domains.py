@@ -13,6 +13,7 @@ from contextlib import suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import prepare
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 FIGURES = ("state.state", "state.reason", "cpu.time", "balloon.current", "balloon.available", "balloon.usable")
@@ -23,15 +24,7 @@ REREAD = 20
 
 def domains(watcher: Watcher, bell: threading.Event) -> None:
     """Report the VMs at once when something happens to one, and now and then."""
-    # Otherwise, the library also writes every error to stderr.
-    libvirt.registerErrorHandler(lambda *_other: None, None)
-    libvirt.virEventRegisterDefaultImpl()
-
-    def loop() -> None:
-        while True:
-            libvirt.virEventRunDefaultImpl()
-
-    threading.Thread(target=loop, daemon=True).start()
+    prepare(libvirt)
     while True:
         with suppress(libvirt.libvirtError):
             Connection(watcher, bell).watch()
