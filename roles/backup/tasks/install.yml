@@ -21,9 +21,10 @@
     name: "{{ item }}"
     state: restarted
     enabled: true
-    daemon_reload: true
+    daemon_reload: "{{ backup_units_are_due }}"
   loop: "{{ backup_timers }}"
   register: _backup_started
   # In check mode, the units may not be installed yet.
   failed_when: _backup_started is failed and not ansible_check_mode
-  when: _backup_files is changed or not backup_timers | map('extract', cairn_node.services, 'ready') is all
+  # What a timer starts reads the settings each time. The service behind the socket keeps running.
+  when: backup_units_are_due or (_backup_files is changed and item.endswith('.socket'))

@@ -65,6 +65,9 @@ backup_secret_files: >-
 backup_unit_files: >-
   {% set files = [] %}{% for name in backup_timers + backup_services %}{{
     files.append({'path': '/etc/systemd/system/' ~ name, 'content': lookup('ansible.builtin.file', name, rstrip=false)}) }}{% endfor %}{{ files }}
+backup_units_are_due: >-
+  {{ _backup_files.files | selectattr('changed') | map(attribute='path') | select('match', '/etc/systemd/') | length > 0
+     or not backup_timers | map('extract', cairn_node.services, 'ready') is all }}
 # Those of an inventory that once declared more.
 backup_unwanted: >-
   {{ cairn_node.files | select('match', '/etc/systemd/system/cairn-(backup|snapshots|restore)[^/]*$') | map('basename')
