@@ -2,7 +2,8 @@
 
 So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs (or
 VMS, of which all others are off) have no operating system. Only five nodes (or MEMBERS) are full members, because each
-of those processes every change of the CIB. The lab stays, with the inventory build/lab-growth/hosts.
+of those processes every change of the CIB. The manager's machine also holds the backups. The lab stays, with the
+inventory build/lab-growth/hosts.
 """
 
 from __future__ import annotations
@@ -18,6 +19,9 @@ from itertools import pairwise
 import yaml
 from _bench import ROOT, Bench, Object
 
+from tests.lab.harness.machines import Machines
+from tests.lab.harness.repository import FOLDER, SERVER
+
 SOURCE = ROOT / "tests/lab/inventories/growth.yml"
 HOSTS = ROOT / "build/lab-growth/hosts"
 MEMBERS = int(os.environ.get("MEMBERS", "5"))
@@ -25,6 +29,8 @@ VMS = int(os.environ.get("VMS", "10"))
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 WITH_DISKS = 3
+# No backup begins during the benchmark.
+WINDOW = "{0:02}:00-{0:02}:59".format((time.gmtime().tm_hour + 12) % 24)
 
 
 def node(number: int) -> Object:
@@ -40,7 +46,7 @@ def lab(verb: str, count: int) -> None:
     """Write the inventory, and run a command of lab.py."""
     tree = yaml.safe_load(SOURCE.read_text())
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
-    tree["nodes"]["vars"]["ha_members_max"] = MEMBERS
+    tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW}
     tree["vms"]["hosts"] |= {f"vm{number}": {"vm_power": "stopped"} for number in range(11, VMS + 1)}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
@@ -66,6 +72,8 @@ def grow(bench: Bench, before: int, count: int) -> None:
         # Members boot apart from remote nodes, which have other packages.
         if size in (MEMBERS, count) or size % BATCH == 0:
             lab("up", size)
+    if not before:
+        Machines(HOSTS).run("console", f"mkdir -p {FOLDER}\n{SERVER}")
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")

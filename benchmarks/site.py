@@ -11,6 +11,7 @@ import os
 import subprocess
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 
 from _bench import INVENTORY, ROOT, Bench, Object, ansible
 
@@ -72,9 +73,12 @@ def main() -> None:
     bench = Bench("site")
     if not os.environ.get("AS_IS"):
         first_run(bench)
-    with Cluster(INVENTORY) as cluster:
-        site = Site(INVENTORY, lambda: cluster)
-        Repository(site)
+    with ExitStack() as stack:
+        site = Site(INVENTORY, lambda: stack.enter_context(Cluster(INVENTORY)))
+        if "backup_repository" in site.tree["nodes"]["vars"]:
+            site.succeed("site")  # The manager and the backups get the copy of the inventory that is edited here.
+        else:
+            Repository(site)
     site.unchanged()
     in_pings(bench, site, "site", "unchanged run")
     in_pings(bench, site, "status", "status.yml")

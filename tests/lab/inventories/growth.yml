@@ -1,6 +1,6 @@
 # benchmarks/growth.py writes the nodes into its copy of this. The VMs have no operating system.
 lab:
-  children: {nodes: {}, vms: {}}
+  children: {nodes: {}, vms: {}, manager: {}}
   vars:
     lab_name: growth
     lab_environment: {LAB_SSH_TIMEOUT: 60}
@@ -15,6 +15,8 @@ nodes:
     network_storage: {interface: eno2, cidr: 10.116.1.0/24}
     ceph_monitors: [node1, node2, node3]
     ceph_osd_memory: 1GiB
+    backup_repository: rest:http://10.116.0.10:8000/lab/
+    backup_password: only-for-the-lab
     # All nodes share a few processors.
     ansible_ssh_args: -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
     ansible_ssh_timeout: 60
@@ -28,3 +30,6 @@ vms:
   hosts:
     vm[1:10]:
   vars: {vm_memory: 64MiB, vm_disks: [{size: 16MiB}], vm_wait: 0}
+manager:
+  hosts:
+    console: {ansible_host: 10.116.0.10, ansible_user: root}
