@@ -7,17 +7,18 @@ import re
 
 import pytest
 from cairn.models import ChangeState, Edit, RunState
-from login import find_manager
 
+from tests.lab.day.day import SMALL, Day
 from tests.lab.harness.changes import of_vms, predicted
 
-pytestmark = [pytest.mark.lab("manager"), pytest.mark.long, pytest.mark.timeout(5 * 3600)]
-SEED, EDITS, APPLIED = 66, 200, 20
-NEW = {"vm_power": "stopped", "vm_memory": "256MiB"}
+pytestmark = [pytest.mark.lab("default"), pytest.mark.long, pytest.mark.timeout(3 * 3600)]
+SEED, ROUNDS = 66, 20
+RUNNING, STOPPED = ["web1", "web2", "db1", "on1", "on2", "on3"], ["off1", "off2", "off3", "off4"]
+NEW = SMALL | {"vm_power": "stopped", "ansible_user": "root", "vm_wait": 0}
 # An edit of a node, which changes nothing in the cluster, makes the manager run all of site.yml.
-WHOLE = Edit(host="node1", settings={"verify_timeout": 121})
+WHOLE = Edit(host="alpha", settings={"verify_timeout": 121})
 HARMLESS = {
-    "vm_memory": ["384MiB", "512MiB", "640MiB"],
+    "vm_memory": ["256MiB", "384MiB", "512MiB"],
     "vm_vcpus": [1, 2],
     "vm_priority": [0, 1, 2, 3],
     "vm_rng": [True, False],
@@ -26,7 +27,7 @@ HARMLESS = {
 }
 # Only predicted: these stop a VM, can't be undone, or are refused.
 OTHERS = {
-    "vm_memory": ["256MiB", "900GiB"],
+    "vm_memory": ["96MiB", "900GiB"],
     "vm_firmware": ["bios", "uefi"],
     "vm_restart": ["allowed"],
     "vm_vcpus_max": [4, 8],
@@ -34,49 +35,76 @@ OTHERS = {
 }
 
 
-def draw(dice: random.Random, cairn, vms: list[str], number: int, *, applied: bool) -> Edit:
+def draw(dice: random.Random, cairn, host: str, number: int, *, applied: bool) -> Edit:
     """Return an edit that differs from the inventory."""
-    kind, host = dice.choice(["settings"] * 5 + ["new", "grow", "disk"] + ["remove"] * (not applied)), dice.choice(vms)
+    kind = dice.choice(["settings"] * 5 + ["new", "grow", "disk"] + ["remove"] * (not applied))
     now = {one.name: one.value for one in cairn.settings(host)}
     if kind == "new":
-        return Edit(host=f"new{number}", new=True, settings=NEW)
+        return Edit(host=f"{host}-{number}", new=True, settings=NEW)
     if kind == "remove":
         return Edit(host=host, remove=True)
     if kind != "settings":
         first, *others = now["vm_disks"] or [{}]
-        more = [first | {"size": f"{5 * 1024 + number}MiB"}, *others] if kind == "grow" else [first, *others]
+        more = [first | {"size": f"{1024 + number}MiB"}, *others] if kind == "grow" else [first, *others]
         return Edit(host=host, settings={"vm_disks": more + [{"size": "64MiB"}] * (kind == "disk")})
     tables = [HARMLESS] if applied else [HARMLESS, OTHERS]
     choices = [(name, one) for table in tables for name, values in table.items() for one in values if one != now[name]]
     return Edit(host=host, settings=dict(dice.sample(choices, dice.randint(1, 3))))
 
 
-def opinion(cairn, vms, *edits):
-    """Return a change, and what its check says."""
+@pytest.fixture
+def day(lab):
+    found = Day(lab.inventory)
+    found.settle()
+    found.apply(found.cairn.propose(*(Edit(host=vm, new=True, settings=NEW) for vm in STOPPED)))
+    for vm in RUNNING:
+        found.provide(vm, NEW | {"vm_power": "running"})
+    yield found
+    found.tidy()
+
+
+def check(cairn, *edits):
+    """Return a change as its check has left it."""
     change = predicted(cairn, cairn.propose(*edits))
-    return change, (change.state, of_vms(change, vms), [one.text for one in change.problems])
+    cairn.discard(change.id)
+    return change
 
 
-def test_random_edits_are_predicted_and_applied_as_by_site_yml(lab, record_property):
-    dice, direct, due = random.Random(SEED), 0, 0
-    with find_manager(lab.inventory).log_in() as cairn:
-        vms = ["web1", "web2"]
-        for number in range(EDITS):
-            due += number % (EDITS // APPLIED) == 0
-            edit = draw(dice, cairn, vms, number, applied=bool(due))
-            change, own = opinion(cairn, [*vms, edit.host], edit)
-            other, of_site = opinion(cairn, [*vms, edit.host], edit, WHOLE)
-            assert not (other.run and cairn.run(other.run).direct)
-            assert own == of_site, f"edit {number}: {edit}"
-            cairn.discard(other.id)
-            direct += bool(change.run) and cairn.run(change.run).direct
-            if not due or change.state != ChangeState.READY:
-                cairn.discard(change.id)
-                continue
-            run = cairn.wait(cairn.apply(change.id))
-            assert (run.state, run.direct) == (RunState.DONE, True), f"edit {number}: {run.problems}"
-            site = cairn.wait(cairn.start("site", {}))
-            assert set(re.findall(r"\bchanged=(\d+)", cairn.output(site.id))) == {"0"}, f"edit {number}: {edit}"
-            vms, due = vms + [edit.host] * edit.new, due - 1
-    record_property("predictions without a playbook", f"{direct} of {EDITS}")
-    assert (due, direct > 0.9 * EDITS) == (0, True)
+def opinion(changes, edits):
+    """Return what changes say, together."""
+    effects = {edit.host: [one for change in changes for one in of_vms(change, [edit.host])] for edit in edits}
+    return {one.state for one in changes}, effects, {one.text for change in changes for one in change.problems}
+
+
+def compare(cairn, edits):
+    """Compare the prediction of each edit with site.yml's. Return the predictions.
+
+    One run of site.yml checks all edits that are accepted, because each is of another VM. A refusal has its own.
+    """
+    own = [(edit, check(cairn, edit)) for edit in edits]
+    accepted = [(edit, change) for edit, change in own if change.state == ChangeState.READY]
+    for group in [accepted, *([one] for one in own if one not in accepted)]:
+        some, changes = zip(*group, strict=True)
+        of_site = check(cairn, *some, WHOLE)
+        assert not (of_site.run and cairn.run(of_site.run).direct)
+        assert opinion(changes, some) == opinion([of_site], some), some
+    return [change for _edit, change in own]
+
+
+def test_random_edits_are_predicted_and_applied_as_by_site_yml(day, record_property):
+    dice, cairn, changes = random.Random(SEED), day.cairn, []
+    for number in range(ROUNDS):
+        hosts = dice.sample(RUNNING + STOPPED, len(RUNNING + STOPPED))
+        edits = [draw(dice, cairn, host, number, applied=host == hosts[0]) for host in hosts]
+        changes += compare(cairn, edits)
+        run = cairn.wait(cairn.apply(predicted(cairn, cairn.propose(edits[0])).id))
+        assert (run.state, run.direct) == (RunState.DONE, True), f"{edits[0]}: {run.problems}"
+        site = cairn.wait(cairn.start("site", {}))
+        assert set(re.findall(r"\bchanged=(\d+)", cairn.output(site.id))) == {"0"}, edits[0]
+        print(f"round {number}: {edits[0]}")
+    direct = sum(not one.run or cairn.run(one.run).direct for one in changes)
+    record_property("edits that are predicted as by site.yml", len(changes))
+    record_property("of them refused", sum(one.state == ChangeState.REFUSED for one in changes))
+    record_property("of them without a playbook", direct)
+    record_property("edits that are applied, and leave site.yml nothing to do", ROUNDS)
+    assert direct > 0.9 * len(changes)
