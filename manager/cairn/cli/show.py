@@ -104,10 +104,9 @@ def problems(found: list[Problem]) -> Group:
 
 def vms(found: list[Vm]) -> Table:
     """Show VMs."""
-    rows = sorted(found, key=lambda vm: words.natural(vm.name))
     return table(
         "VM,State,Node,>CPUs,>Load,>Memory,Address",
-        [(vm.name, vm.state, vm.node, vm.vcpus, percent(vm.cpu), words.size(vm.memory), vm.address) for vm in rows],
+        [(vm.name, vm.state, vm.node, vm.vcpus, percent(vm.cpu), words.size(vm.memory), vm.address) for vm in found],
     )
 
 
@@ -302,6 +301,8 @@ LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Run: lambda found: history("Run", found),
     Setting: settings,
     Token: _tokens,
-    Upload: lambda found: table("ID,File,>Size,State", [(x.id, x.name, words.size(x.size), x.state) for x in found]),
+    Upload: lambda found: table(
+        "ID,File,>Size,State,Problem", [(x.id, x.name, words.size(x.size), x.state, x.problem) for x in found]
+    ),
     Vm: vms,
 }

@@ -14,6 +14,8 @@ from cairn.cli.names import VmName, VmNames, node_names, setting_names
 from cairn.cli.settings import read
 from cairn.cli.show import say
 from cairn.models import Edit, Run, RunState, Setting, Vm, VmDetails, VmState
+from cairn.sorting import KEYS, ordered
+from cairn.words import hint
 
 app = typer.Typer(help="Virtual machines.", no_args_is_help=True)
 Settings = Annotated[
@@ -27,13 +29,20 @@ DeleteDisks = Annotated[bool, typer.Option("--delete-disks", help="Move its disk
 FromCd = Annotated[bool, typer.Option("--from-cd", help="From the first CD, this time only.", show_default=False)]
 OnNode = Annotated[str, typer.Option("--node", help="Only those on this node.", autocompletion=node_names)]
 InState = Annotated[VmState | None, typer.Option("--state", help="Only those in this state.")]
+Sort = Annotated[
+    str,
+    typer.Option(help=f"By {', '.join(KEYS)}. A minus reverses it: -cpu.", autocompletion=lambda: list(KEYS)),
+]
 Node = Annotated[str, typer.Option("--to", help="The default is Pacemaker's choice.", autocompletion=node_names)]
 
 
 @command(app, "list")
-def list_all(*, node: OnNode = "", state: InState = None) -> list[Vm]:
+def list_all(*, node: OnNode = "", state: InState = None, sort: Sort = "name") -> list[Vm]:
     """List the VMs."""
-    return [vm for vm in connect().vms() if node in ("", vm.node) and state in (None, vm.state)]
+    if (key := sort.removeprefix("-")) not in KEYS:
+        advice = hint(key, KEYS) or f"; choose one of {', '.join(KEYS)}."
+        raise typer.BadParameter(f"VMs can't be sorted by {key}{advice}", param_hint="--sort")
+    return ordered((vm for vm in connect().vms() if node in ("", vm.node) and state in (None, vm.state)), sort)
 
 
 @command(app, "show")

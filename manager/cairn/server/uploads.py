@@ -14,6 +14,7 @@ import re
 import secrets
 import shutil
 from collections.abc import AsyncIterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path, PurePosixPath
 from typing import Any, BinaryIO
@@ -77,6 +78,26 @@ def examine(file: Path) -> tuple[str, dict[str, Any]]:
     return "cd" if mark in (ISO, UDF) and machine["disks"][0]["format"] == "raw" else "disk", machine
 
 
+def recorded(record: Path) -> Upload:
+    """Return the upload of a record. If that is damaged, it is a failed one, which still has its file."""
+    try:
+        return Upload.model_validate_json(record.read_bytes())
+    except (OSError, ValueError):
+        folder = record.parent
+        file = next((one for one in folder.iterdir() if not one.name.startswith(".")), record)
+        status = file.stat()
+    return Upload(
+        id=folder.name,
+        name=file.name,
+        author="unknown",
+        at=datetime.fromtimestamp(status.st_mtime, UTC),
+        state=UploadState.FAILED,
+        size=status.st_size,
+        path=str(file),
+        problem=f"The record {record} is damaged, so this file can't be used. Discard it, and upload it again.",
+    )
+
+
 class Uploads:
     """Receives and keeps the files. Tests pass a `transport` in place of the network."""
 
@@ -96,10 +117,8 @@ class Uploads:
         """Return all uploads, the last one first."""
         found = dict(self._open)
         for record in self.folder.glob("*/.upload"):
-            try:
-                found[record.parent.name] = Upload.model_validate_json(record.read_bytes())
-            except (FileNotFoundError, ValueError):  # It is being deleted.
-                continue
+            with suppress(FileNotFoundError):  # It is being deleted.
+                found[record.parent.name] = recorded(record)
         return sorted(found.values(), key=lambda one: one.at, reverse=True)
 
     def get(self, identity: str) -> Upload:
@@ -141,7 +160,7 @@ class Uploads:
         """Delete an upload. One that is arriving ends with its next block."""
         found = self.get(identity)
         self._open.pop(found.id, None)
-        if found.state == UploadState.READY:
+        if found.path:
             # At once, so that nobody finds half of it.
             (self.folder / found.id).rename(self._arriving / found.id)
             shutil.rmtree(self._arriving / found.id, ignore_errors=True)

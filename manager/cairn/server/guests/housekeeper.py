@@ -54,7 +54,9 @@ class Housekeeper(Background):
     def look(self) -> None:
         """Look at each upload once."""
         for upload in self.parts.uploads.list():
-            if upload.state != UploadState.ARRIVING and self._is_over(upload):
+            # Without its record, nobody knows whether the cluster has it.
+            damaged = upload.state == UploadState.FAILED and upload.path
+            if upload.state != UploadState.ARRIVING and not damaged and self._is_over(upload):
                 self.parts.uploads.remove(upload.id)
 
     def _is_over(self, upload: Upload) -> bool:

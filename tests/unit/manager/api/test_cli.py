@@ -47,6 +47,16 @@ def test_tables_for_people(cairn: Run) -> None:
     assert "\x1b" not in output
 
 
+def test_vms_are_sorted_as_in_the_console(cairn: Run) -> None:
+    vms = json.loads(cairn("vm", "list", "--sort", "-memory", "--json")[1])
+    used = [vm["memory_used"] or 0 for vm in vms]
+    assert used == sorted(used, reverse=True) != sorted(used)
+    rows = cairn("vm", "list", "--sort", "-memory")[1].splitlines()[1:]
+    assert [row.split()[0] for row in rows] == [vm["name"] for vm in vms]
+    code, _output, said = cairn("vm", "list", "--sort", "memroy")
+    assert (code, "memory?" in said) == (2, True)
+
+
 def test_a_receiver_that_refuses_the_test_fails_the_command(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     assert cairn("alerts", "test")[0] == 0
     monkeypatch.setattr("cairn.server.cluster.receivers.is_taken", lambda _counts, setting: "slack" not in setting)

@@ -82,6 +82,20 @@ def test_an_iso_becomes_an_image_that_needs_no_file(desk: Desk) -> None:
     assert desk.change("/images/my_cd/remove").title == "vms: image my_cd removed"
 
 
+@pytest.mark.parametrize("record", [b"", b"{}", b"\xff"])
+def test_a_damaged_record_is_named_and_its_file_is_kept(desk: Desk, monkeypatch, record: bytes) -> None:
+    upload = send(desk, "a.iso", ISO)
+    Path(upload.path).with_name(".upload").write_bytes(record)
+    monkeypatch.setattr("cairn.server.guests.housekeeper.KEPT", timedelta(days=-1))
+    Housekeeper(desk.parts).look()
+    [found] = desk.client.get("/api/v1/uploads").json()
+    assert (found["id"], found["name"], found["state"], found["size"]) == (upload.id, "a.iso", "failed", len(ISO))
+    assert "a.iso" in desk.client.get("/images").text
+    assert f"{upload.id}/.upload is damaged" in desk.client.get(f"/uploads/{upload.id}").text
+    assert desk.client.delete(f"/api/v1/uploads/{upload.id}").is_success
+    assert files(desk.parts.uploads) == []
+
+
 def test_two_images_at_once_are_both_kept(desk: Desk) -> None:
     upload, changes = send(desk, "a.iso", ISO), desk.parts.changes
     first, second = (changes.propose(images.addition(desk.parts, name, upload.id), OPS1) for name in ("one", "two"))

@@ -46,7 +46,7 @@ def waiting(view: View) -> dict[str, Any]:
     """Show the files that are neither an image nor a VM yet."""
     view.check_whole()
     used = {image.get("path") for image in images.entries(view.parts).values()}
-    return {"uploads": [one for one in view.parts.uploads.list() if one.path not in used]}
+    return {"uploads": [one for one in view.parts.uploads.list() if one.problem or one.path not in used]}
 
 
 def _form(view: View, title: str, fields: list[Field], values: dict[str, Any], **more: Any) -> Response:

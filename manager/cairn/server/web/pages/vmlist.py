@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Annotated, Any
 from urllib.parse import urlencode
 
@@ -16,24 +15,12 @@ from cairn.server.web.entries import under_way
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
-from cairn.words import matches, natural
+from cairn.sorting import KEYS, OFF, WELL, ordered
+from cairn.words import matches
 
 PAGE = 50  # VMs on a page
-OFF = {VmState.STOPPED, VmState.PAUSED}
-WELL = {*OFF, VmState.RUNNING, VmState.STARTING, VmState.STOPPING, VmState.MIGRATING}
 # What the list can be limited to: address -> title.
 CHOICES = {"running": "Running", "off": "Off", "trouble": "In trouble", "waits": "Waits for a restart"}
-# What it can be sorted by, with a minus in front for the reverse.
-KEYS: dict[str, Callable[[Vm], Any]] = {
-    "name": lambda vm: natural(vm.name),
-    "state": lambda vm: (vm.state in WELL, vm.state in OFF, vm.state),
-    "node": lambda vm: (not vm.node, natural(vm.node)),
-    "cpu": lambda vm: (vm.cpu or 0) * vm.vcpus,
-    "memory": lambda vm: (vm.memory_used or 0, vm.memory),
-    "disks": lambda vm: sum((disk.read or 0) + (disk.written or 0) for disk in vm.disks),
-    "network": lambda vm: sum((nic.received or 0) + (nic.sent or 0) for nic in vm.nics),
-    "address": lambda vm: (not vm.address, natural(vm.address)),
-}
 # The columns, and how a first click sorts them.
 COLUMNS = {
     "name": "VM",
@@ -56,12 +43,7 @@ def known(view: View) -> list[Vm]:
     """Return all VMs, also those that are declared but were never created."""
     there = {vm.name for vm in view.state.vms}
     new = [name for name in view.parts.inventory.declared().vms if name not in there and view.sees(name)]
-    return sorted([*view.state.vms, *(Vm(name=name, state=VmState.UNKNOWN) for name in new)], key=order)
-
-
-def order(vm: Vm) -> Any:
-    """Sort by name, as people do."""
-    return natural(vm.name)
+    return ordered([*view.state.vms, *(Vm(name=name, state=VmState.UNKNOWN) for name in new)])
 
 
 def chosen(vm: Vm, choice: str) -> bool:
@@ -114,7 +96,7 @@ class Shown(BaseModel):
         """Return the VMs of all pages."""
         found = [vm for vm in vms if chosen(vm, self.state) and self.node in ("", vm.node)]
         found = [vm for vm in found if matches(self.text, vm.name, vm.address, vm.node, *vm.groups)]
-        return sorted(found, key=KEYS.get(self.sort.removeprefix("-"), order), reverse=self.sort.startswith("-"))
+        return ordered(found, self.sort)
 
 
 @router.get("/vms")
