@@ -70,6 +70,7 @@ from cairn.models import (
     Role,
     Run,
     Setting,
+    Shell,
     State,
     Storage,
     Token,
@@ -204,7 +205,18 @@ class Cairn:
 
     def serial(self, vm: str) -> Connection:
         """Connect with a VM's serial console. The connection sends and receives bytes."""
-        url = self.http.base_url.join(f"vms/{quote(vm)}/serial")
+        return self._socket(f"vms/{quote(vm)}/serial")
+
+    def shell(self, node: str) -> Connection:
+        """Open a root shell on a node. The connection sends and receives bytes; a `Window` as JSON sets its size."""
+        return self._socket(f"nodes/{quote(node)}/shell")
+
+    def shells(self, limit: int = 100) -> list[Shell]:
+        """Return who has opened a shell on which node; the last one first."""
+        return self._get(list[Shell], "shells", limit=limit)
+
+    def _socket(self, path: str) -> Connection:
+        url = self.http.base_url.join(path)
         secure = self._ssl if url.scheme == "https" else None
         address = str(url.copy_with(scheme="wss" if secure else "ws"))
         try:

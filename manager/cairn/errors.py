@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from cairn.models import Problem
 
+CLOSED_BY_REFUSAL = 4000  # plus the status of a refusal: the code with which that closes a WebSocket
+
 
 class Refused(Exception):
     """A request that can't be fulfilled. The API answers with the problems, and a form shows each at its field."""

@@ -511,6 +511,24 @@ class Incident(BaseModel):
         return f"{self.node}: {what}" + (f" by {self.by}" if self.by else "")
 
 
+class Shell(BaseModel):
+    """A root shell that somebody has opened on a node."""
+
+    id: str
+    node: str
+    author: str
+    opened: datetime
+    closed: datetime | None = None  # also None if the manager was killed meanwhile
+    ending: str = ""  # why it has ended; empty while it is open
+
+
+class Window(BaseModel, extra="forbid", strict=True):
+    """The size of a terminal, in characters."""
+
+    columns: int = Field(ge=1, le=65535)
+    rows: int = Field(ge=1, le=65535)
+
+
 class Occupant(BaseModel):
     """What takes room in the pools: one copy, without snapshots."""
 

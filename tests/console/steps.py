@@ -200,6 +200,15 @@ class Console:
         return goal
 
 
+def terminal_text(console: Console) -> str:
+    """Return the lines of the page's terminal, which draws them on a canvas."""
+    script = """
+        import("/static/terminal.js").then(({ terminal: { buffer: { active } } }) => arguments[0](
+          Array.from({ length: active.length }, (_, row) => active.getLine(row).translateToString(true))));
+    """
+    return "\n".join(console.browser.execute_async_script(script))
+
+
 def journey(console: Console, vm: Wanted, lose: Callable[[str], None]) -> None:
     """Create a VM, see its screen, give it memory, move it, lose its node, and take a change back."""
     console.create(vm)

@@ -6,12 +6,12 @@ from typing import Annotated
 
 import typer
 
-from cairn.cli import show_nodes
+from cairn.cli import console, show_nodes
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
 from cairn.cli.follow import consent, follow
 from cairn.cli.names import NodeName
-from cairn.models import Hardware, Incident, Journal, Loss, Newcomer, Node, Occupant, Run, Updates
+from cairn.models import Hardware, Incident, Journal, Loss, Newcomer, Node, Occupant, Run, Shell, Updates
 
 app = typer.Typer(help="Servers of the cluster.", no_args_is_help=True)
 show_nodes.register()
@@ -60,6 +60,18 @@ def journal(
 ) -> Journal:
     """Show the newest lines of a node's journal."""
     return connect().journal(node, source=source, priority=priority, text=text, lines=lines)
+
+
+@command(app, "shell")
+def shell(node: NodeName) -> None:
+    """Open a root shell on a node. Ctrl+] ends it."""
+    console.shell(connect(), node)
+
+
+@command(app, "shells")
+def shells() -> list[Shell]:
+    """List who has opened a shell on which node."""
+    return connect().shells()
 
 
 @command(app, "waiting")

@@ -8,7 +8,7 @@ from rich.text import Text
 
 from cairn import hardware, words
 from cairn.cli.show import LISTS, VIEWS, moment, percent, table
-from cairn.models import Hardware, Incident, Journal, Occupant, Updates
+from cairn.models import Hardware, Incident, Journal, Occupant, Shell, Updates
 
 
 def machine(found: Hardware) -> Group:
@@ -63,6 +63,12 @@ def incidents(found: list[Incident]) -> Table:
     return table("When,What", [(moment(one.at), one.title) for one in found])
 
 
+def shells(found: list[Shell]) -> Table:
+    """Show who had a shell."""
+    rows = [(moment(one.opened), one.author, one.node, moment(one.closed), one.ending or "open") for one in found]
+    return table("Opened,Who,Node,Closed,End", rows)
+
+
 def occupants(found: list[Occupant]) -> Table:
     """Show what fills the pools."""
     kinds = {"vm": "VM", "image": "image", "left": "disks without a VM"}
@@ -77,4 +83,4 @@ def occupants(found: list[Occupant]) -> Table:
 def register() -> None:
     """Let `show` know these."""
     VIEWS.update({Hardware: machine, Journal: journal, Updates: updates})
-    LISTS.update({Incident: incidents, Occupant: occupants})
+    LISTS.update({Incident: incidents, Occupant: occupants, Shell: shells})

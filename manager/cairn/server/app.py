@@ -24,6 +24,7 @@ from cairn.server.newcomers import Newcomers
 from cairn.server.people import Users
 from cairn.server.runs import DIRECT, Catalogue, Runs
 from cairn.server.settings import Settings
+from cairn.server.shells import Shells
 from cairn.server.uploads import Uploads
 
 AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.ASLEEP)
@@ -41,7 +42,8 @@ def assemble(settings: Settings) -> Manager:
     cluster = Cluster(settings, inventory)
     runs.silent, runs.login = partial(silent_nodes, cluster), cluster.login
     users, newcomers = Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
-    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, Uploads(settings))
+    uploads, shells = Uploads(settings), Shells(settings)
+    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)
 
 
 def silent_nodes(cluster: Cluster) -> list[str]:

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from cairn.server.people import Users
     from cairn.server.runs import Catalogue, Runs
     from cairn.server.settings import Settings
+    from cairn.server.shells import Shells
     from cairn.server.uploads import Uploads
 
 
@@ -32,6 +33,7 @@ class Manager:
     users: Users
     newcomers: Newcomers
     uploads: Uploads
+    shells: Shells
 
 
 def manager(connection: HTTPConnection) -> Manager:

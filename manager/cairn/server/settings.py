@@ -32,6 +32,7 @@ class Settings(BaseModel):
     alertmanager: str = "http://127.0.0.1:9093"
     grafana_socket: Path = Path("/run/cairn-grafana/socket")
     grafana_port: int | None = None  # where browsers reach Grafana, if it runs
+    shell: bool = True  # whether administrators may open a root shell on a node
     listen: str = "0.0.0.0"
     port: int = 443
     certificate: Path | None = None

@@ -1,4 +1,5 @@
 ---
 manager_users: []
 manager_port: 443
+manager_shell: true
 manager_pxe: false

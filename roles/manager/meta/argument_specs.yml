@@ -182,6 +182,13 @@ argument_specs:
         description:
           - The password with which parts of the inventory are encrypted. The manager needs it to run playbooks.
           - Pass it with C(-e), or encrypt it with itself. It never leaves the manager.
+      manager_shell:
+        type: bool
+        default: true
+        version_added: 1.1.0
+        description:
+          - Whether users with the role V(change) for the whole cluster may open a root shell on a node, in the console and by the API.
+          - That role can become root on the nodes in other ways, too, so V(false) is a rule for your team and no barrier.
       manager_pxe:
         type: bool
         default: false

@@ -17,6 +17,7 @@ from cairn.server.access.rights import (
     check_power,
     check_role,
     check_run,
+    check_shell,
     check_start,
     check_vm,
 )
@@ -34,6 +35,7 @@ __all__ = [
     "check_power",
     "check_role",
     "check_run",
+    "check_shell",
     "check_start",
     "check_vm",
     "csrf_token",

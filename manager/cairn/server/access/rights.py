@@ -65,6 +65,13 @@ def check_console(parts: Manager, user: User, vm: str) -> None:
     check_role(parts.users, user, Role.CHANGE if is_vital(parts, vm) else Role.OPERATE, [vm])
 
 
+def check_shell(parts: Manager, user: User) -> None:
+    """Refuse a root shell on a node to all but administrators, and to them if it is switched off."""
+    check_role(parts.users, user, Role.CHANGE)
+    if not parts.settings.shell:
+        raise Forbidden("Shells on nodes are switched off. Use SSH, or set manager_shell: true and run site.yml.")
+
+
 def is_vital(parts: Manager, name: str) -> bool:
     """Whether a VM, or one of a group, is a part of the cluster. One that the inventory doesn't have may be a copy."""
     groups = parts.inventory.declared().groups

@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from asyncio import StreamReader, StreamWriter
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import suppress
+from collections.abc import AsyncIterator, Callable
+from functools import partial
 from typing import Any
 
 import anyio
-from fastapi import APIRouter, Request, Response, WebSocket, WebSocketDisconnect
+from fastapi import APIRouter, Request, Response, WebSocket
 from fastapi.concurrency import run_in_threadpool
 from sse_starlette import EventSourceResponse, ServerSentEvent
-from starlette.websockets import WebSocketState
 
 from cairn.errors import Refused
 from cairn.models import Run, State, User
 from cairn.server.access import CurrentUser, check_console, run_for, state_for
 from cairn.server.api.common import media
+from cairn.server.api.relay import Relay, close
 from cairn.server.manager import Manager, Parts
 
 LOOK = 10  # seconds after which a console finds out that its user has lost the right to it
@@ -61,31 +61,15 @@ async def serial(vm: str, websocket: WebSocket, parts: Parts, user: CurrentUser)
 async def _connect(vm: str, websocket: WebSocket, parts: Manager, reader: StreamReader, writer: StreamWriter) -> None:
     """Pass bytes on until one side ends, or the user loses the right to it."""
 
-    async def show() -> None:
-        while shown := await reader.read(1 << 16):
-            await websocket.send_bytes(shown)
+    async def write(typed: bytes | str) -> None:
+        if isinstance(typed, str):
+            raise Refused("Send keys as binary messages.")
+        writer.write(typed)
+        await writer.drain()
 
-    async def type_in() -> None:
-        while True:
-            writer.write(await websocket.receive_bytes())
-            await writer.drain()
-
-    async def watch() -> None:
-        while user := await run_in_threadpool(parts.users.token, websocket.state.secret):
-            await run_in_threadpool(check_console, parts, user, vm)
-            await anyio.sleep(LOOK)
-
-    async def end_with(work: Callable[[], Awaitable[None]]) -> None:
-        with suppress(WebSocketDisconnect, OSError, Refused):
-            await work()
-        tasks.cancel_scope.cancel()
-
-    await websocket.accept("binary" if "binary" in websocket.scope["subprotocols"] else None)
     try:
-        async with anyio.create_task_group() as tasks:
-            for work in (show, type_in, watch):
-                tasks.start_soon(end_with, work)
+        check = partial(check_console, parts, vm=vm)
+        why = await Relay(websocket, partial(reader.read, 1 << 16), write, check, LOOK).run()
     finally:
         writer.close()
-    if WebSocketState.DISCONNECTED not in (websocket.client_state, websocket.application_state):
-        await websocket.close()
+    await close(websocket, why)

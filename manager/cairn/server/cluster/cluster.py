@@ -54,6 +54,7 @@ from cairn.server.cluster.receivers import Receivers
 from cairn.server.cluster.screens import Screens, Stream
 from cairn.server.cluster.ssh import Ssh
 from cairn.server.cluster.tail import tail
+from cairn.server.cluster.terminal import Terminal, open_terminal
 
 if TYPE_CHECKING:
     from cairn.server.inventory import Inventory
@@ -323,6 +324,14 @@ class Cluster:
     async def serial(self, vm: str) -> Stream:
         """Join a VM's serial console, which all its viewers share."""
         return await self._screens.serial(self._find(vm)[1], vm)
+
+    async def shell(self, name: str) -> Terminal:
+        """Open a root shell on a node; also on one that the cluster has lost, which is when people need it."""
+        nodes = (await asyncio.to_thread(self.state, watching=False)).nodes
+        found = next((one for one in nodes if one.name == name), None)
+        if not found:
+            raise Missing(f"There is no node {name}.")
+        return await open_terminal(self._ssh, name, found.address or name)
 
     def tail(self, vm: str) -> str:
         """Return the last lines of a VM's serial console."""

@@ -66,13 +66,13 @@ class Ssh:
         chosen = ["-F", str(self.configuration)] if self.configuration else []
         return ["ssh", "-T", *chosen, *(f"-o{name}={value}" for name, value in options.items()), f"root@{address}"]
 
-    async def start(self, address: str, program: str, *arguments: str, master: bool = False) -> Process:
+    async def start(
+        self, address: str, program: str, *arguments: str, master: bool = False, limit: int = LONGEST_LINE
+    ) -> Process:
         """Start one of the programs in module_utils/watch on a node, with pipes to and from it."""
         words = shlex.join(["python3", "-uc", START, f"{PACKAGE}.watch.{program}", *arguments])
         command = [*self.command(address, master=master), words]
-        process = await asyncio.create_subprocess_exec(
-            *command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, limit=LONGEST_LINE
-        )
+        process = await asyncio.create_subprocess_exec(*command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, limit=limit)
         assert process.stdin
         process.stdin.write(packed(program))
         return process

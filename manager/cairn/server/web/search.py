@@ -14,6 +14,7 @@ from cairn.server.access import change_for, run_for
 from cairn.server.access.scope import incidents_for
 from cairn.server.web.entry import FILTERS, UNDECIDED, Entry
 from cairn.server.web.happening import AUTHOR, FILTER, Happening
+from cairn.server.web.shell_entry import SHELLS, ShellEntry
 from cairn.words import matches
 
 if TYPE_CHECKING:
@@ -50,18 +51,30 @@ def limited(user: User, entry: Entry) -> Entry | None:
 
 def entries(parts: Manager, user: User, search: Search = EVERYTHING) -> Iterator[Entry]:
     """Return the lines of the history, the last one first."""
-    done: Iterable[Entry] = () if search.result == FILTER else deeds(parts, user, search)
-    return iter(merge(done, happenings(parts, user, search), key=lambda one: one.at, reverse=True))
+    done: Iterable[Entry] = () if search.result in (FILTER, SHELLS) else deeds(parts, user, search)
+    others = happenings(parts, user, search), shells(parts, user, search)
+    return iter(merge(done, *others, key=lambda one: one.at, reverse=True))
 
 
 def happenings(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
     """Yield what has happened by itself, the last one first."""
-    if search.who not in ("", AUTHOR) or search.result in FILTERS:
+    if search.who not in ("", AUTHOR) or search.result in (*FILTERS, SHELLS):
         return
     for incident in incidents_for(user, parts.cluster.incidents())[: LATEST if search == EVERYTHING else ALL]:
         entry = Happening(None, None, incident)
         early = not search.before or entry.at < search.before
         if early and matches(search.text, entry.title, entry.result, *entry.about):
+            yield entry
+
+
+def shells(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
+    """Yield the shells on nodes, the last one first. A tenant sees none."""
+    if user.vms is not None or search.result in (*FILTERS, FILTER):
+        return
+    for shell in parts.shells.all[: LATEST if search == EVERYTHING else ALL]:
+        entry = ShellEntry(None, None, shell)
+        early = not search.before or entry.at < search.before
+        if early and search.who in ("", entry.author) and matches(search.text, entry.title, entry.result):
             yield entry
 
 

@@ -22,6 +22,7 @@ from cairn.server.people.person import DeclaredToken, People, Person
 from cairn.server.people.sessions import fingerprint
 from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
+from cairn.server.shells import Shells
 from cairn.server.uploads import Uploads
 
 from . import story
@@ -61,8 +62,8 @@ def assemble(inventory: Inventory, runs: Any, cluster: Any) -> Manager:
     users, newcomers = Users(settings, inventory, cluster), DemoNewcomers(settings, inventory, cluster)
     # Whatever URL a test makes up, the demo asks no server.
     uploads = Uploads(settings, httpx.MockTransport(lambda _request: httpx.Response(404)))
-    changes = Changes(inventory, runs)
-    return Manager(settings, runs.catalogue, inventory, runs, changes, cluster, users, newcomers, uploads)
+    changes, shells = Changes(inventory, runs), Shells(settings)
+    return Manager(settings, runs.catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)
 
 
 def demo_manager(home: Path, reader: Reader | None = None) -> Manager:

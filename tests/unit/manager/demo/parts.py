@@ -7,11 +7,12 @@ from collections.abc import AsyncIterator
 from datetime import timedelta
 from typing import Any, Self
 
-from cairn.errors import Conflict, Missing
+from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import (
     Capacity,
     Load,
     Loss,
+    NodeState,
     Place,
     Run,
     RunState,
@@ -19,6 +20,7 @@ from cairn.models import (
     State,
     Step,
     User,
+    Window,
 )
 from cairn.server.newcomers import Newcomers
 from cairn.server.runs import Catalogue
@@ -121,6 +123,36 @@ class DemoCluster(_Part, DemoServers):
         return await asyncio.open_connection(*server.sockets[0].getsockname())
 
     screen = serial
+
+    async def shell(self, name: str) -> DemoTerminal:
+        if self._server(name).state in (NodeState.LOST, NodeState.SILENT):
+            raise Unavailable(f"{name} does not answer over SSH. Check that it is on, or use its BMC.")
+        return DemoTerminal(f"root@{name}:~# ".encode())
+
+
+class DemoTerminal:
+    """A shell that runs nothing. It repeats what it hears, and knows `stty size` and `exit`."""
+
+    def __init__(self, prompt: bytes) -> None:
+        self.prompt, self.line, self.size = prompt, b"", Window(columns=80, rows=24)
+        self.shown: asyncio.Queue[bytes] = asyncio.Queue()
+        self.shown.put_nowait(prompt)
+
+    async def read(self) -> bytes:
+        return await self.shown.get()
+
+    async def write(self, said: bytes | Window) -> None:
+        if isinstance(said, Window):
+            self.size = said
+        elif said:
+            self.shown.put_nowait(said)
+            *lines, self.line = (self.line + said).split(b"\r")
+            for line in lines:
+                answer = b"%d %d\r\n" % (self.size.rows, self.size.columns) if line == b"stty size" else b""
+                self.shown.put_nowait(b"" if line == b"exit" else b"\n" + answer + self.prompt)
+
+    async def close(self) -> None:
+        self.shown.put_nowait(b"")
 
 
 class DemoNewcomers(Newcomers):

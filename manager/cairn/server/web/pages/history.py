@@ -14,6 +14,7 @@ from cairn.server.web.entry import FILTERS, Entry
 from cairn.server.web.happening import FILTER, Happening
 from cairn.server.web.live import part
 from cairn.server.web.search import Search, entries
+from cairn.server.web.shell_entry import SHELLS, ShellEntry
 from cairn.server.web.view import Look, View
 
 PAGE = 40  # lines
@@ -36,7 +37,9 @@ def one(view: Look, identity: str, search: Searched) -> Response:
 
 
 def line(view: View, identity: str) -> Entry:
-    """Return an incident, a change or a run by its ID."""
+    """Return a shell, an incident, a change or a run by its ID."""
+    if view.whole and (shell := next((one for one in view.parts.shells.all if one.id == identity), None)):
+        return ShellEntry(None, None, shell)
     found = [one for one in incidents_for(view.user, view.parts.cluster.incidents()) if one.id == identity]
     return Happening(None, None, found[0]) if found else find(view, identity)
 
@@ -48,7 +51,7 @@ def _page(view: View, search: Search, entry: Entry | None) -> Response:
         "search": search,
         "address": f"jobs/{entry.id if entry else '-'}{search.address()}",
         "people": sorted({each.author for each in view.history}),
-        "results": [*FILTERS, FILTER],
+        "results": [*FILTERS, FILTER, *([SHELLS] if view.whole else [])],
     }
     return view.page("pages/history.html", **context)
 

@@ -11,7 +11,7 @@ from fastapi.responses import Response
 from cairn import hardware
 from cairn.errors import Unavailable
 from cairn.models import JournalSearch, NodeState, Role
-from cairn.server.access import verbs_for
+from cairn.server.access import check_shell, verbs_for
 from cairn.server.web.live import part
 from cairn.server.web.pages.vm import drawn
 from cairn.server.web.view import Look, View
@@ -57,6 +57,7 @@ def lead(view: View, name: str) -> dict[str, Any]:
         "verbs": {
             one.name: BUTTONS.get(one.name, one.title) for one in verbs if one.name not in HIDDEN.get(found.state, ())
         },
+        "shell": view.parts.settings.shell and view.may(Role.CHANGE),
         "vms": [vm for vm in view.state.vms if vm.node == name],
         "problems": [one for one in view.state.problems if one.about == name],
     }
@@ -94,6 +95,13 @@ def journal(view: Look, name: str, search: Annotated[JournalSearch, Query()]) ->
     if found.lines and (len(found.lines) == search.lines or not found.complete):
         older = urlencode(search.model_dump(exclude_defaults=True) | {"before": found.lines[-1].at.timestamp()})
     return view.page("pages/journal.html", found=found, older=older, **context)
+
+
+@router.get("/nodes/{name}/shell")
+def shell(view: Look, name: str) -> Response:
+    """Show a terminal with a root shell."""
+    check_shell(view.parts, view.user)
+    return view.page("pages/shell.html", node=view.node(name))
 
 
 @router.get("/nodes/{name}/{topic}")

@@ -1,8 +1,8 @@
-// What screen and serial console have in common: where to connect, and what to do when the connection ends.
+// What screen, serial console and shell have in common: where to connect, and what to do when the connection ends.
 export const place = document.getElementById("console");
 export const address = `${location.protocol === "https:" ? "wss" : "ws"}://${location.host}${place.dataset.socket}`;
 
-const state = document.getElementById("state");
+export const state = document.getElementById("state");
 const RETRY = 2000;
 
 export function connected(hint) {
