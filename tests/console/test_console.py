@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+from selenium.webdriver import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -25,6 +26,7 @@ PAGES = [
     "/vms/erp1/settings",
     "/vms/erp1/console/serial",
     "/vms/erp1/saved",
+    "/vms/erp1/remove",
     "/vms/erp1/settings/vm_backup,vm_backup_keep,vm_backup_test",
     "/vms/web1,db1/power/powered_off",
     "/nodes/node1",
@@ -66,6 +68,8 @@ def test_everybody_can_use_it(console: Console, resize: Callable[..., None]) -> 
         console.open(path)
         console.browser.execute_script(AXE.read_text(encoding="utf-8"))
         found += [f"{path}: {text}" for text in console.browser.execute_async_script(check, [])]
+        ids = console.browser.execute_script("return [...document.querySelectorAll('[id]')].map(({ id }) => id)")
+        found += [f"{path}: the ID {one} is there twice" for one in set(ids) if ids.count(one) > 1]
         resize(390, "dark")
         found += [f"{path}, dark: {text}" for text in console.browser.execute_async_script(check, ["color-contrast"])]
         wide = console.browser.execute_script("return document.documentElement.scrollWidth - innerWidth")
@@ -140,6 +144,24 @@ def test_a_snapshot_is_checked_while_its_name_is_typed(console: Console) -> None
     console.press("More", ".actions")
     console.press("Reset", ".menu")
     console.see(".drawer .warn", "is lost")
+
+
+def test_a_typed_size_replaces_the_present_one(console: Console) -> None:
+    """The drawer gives the field the focus, whether a click has opened it or its address."""
+    for path, link in (("/vms/erp1", "Enlarge"), ("/vms/erp1/items/vm_disks/0", "")):
+        console.open(path)
+        if link:
+            console.press(link, "main")
+        console.wait(lambda: console.browser.switch_to.active_element == console.one("#size"), "the focus")
+        ActionChains(console.browser).send_keys("50").perform()
+        assert console.one("#size").get_attribute("value") == "50"
+
+
+def test_a_phone_shows_the_chosen_line_of_the_history_first(console: Console, resize: Callable[..., None]) -> None:
+    resize(390)
+    for path, first in (("/history", False), ("/history/failover-1", True)):
+        console.open(path)
+        assert (console.one("aside.job").rect["y"] < console.one(".jobs").rect["y"]) == first
 
 
 def test_two_people_change_the_same(console: Console) -> None:

@@ -147,6 +147,8 @@ class Field:
         """Return the number and the unit of a size, and the units to choose from."""
         text = self.text(value)
         number, unit = (text[:-1].strip(), "B") if re.fullmatch(r"\d+\s*B", text) else size_parts(text)
+        if self.name == "bandwidth" and not text:
+            unit = "MiB"
         return number, unit, [*([] if unit in UNITS else [unit]), *UNITS]
 
     def offered(self, value: Any) -> list[tuple[str, str, bool]]:

@@ -89,6 +89,11 @@ def test_diff() -> None:
     ]
 
 
+def test_a_limit_for_a_disk_is_asked_for_in_mib() -> None:
+    options = FIELDS["vm_disks"].options
+    assert [options[name].parts(None)[1] for name in ("size", "bandwidth")] == ["GiB", "MiB"]
+
+
 def test_charts() -> None:
     load = Load(start=NOW, step=60, values={"cpu": [0.5, None, 0.25], "memory": [1 << 30], "received": [5e6, 4e6]})
     cpu, memory, disks, network = charts.charts(load, 2 << 30)

@@ -29,7 +29,7 @@ PAGES = {
     "/nodes/node1/server": ("PowerEdge R660",),
     "/nodes/node1/updates": ("1 for security", "3.5.1-1+deb13u1"),
     "/nodes/node1/journal?priority=3&lines=2": ("&lt;b&gt;since back", "priority=3&amp;lines=2&amp;before="),
-    "/storage": ('href="/vms/db1"', "disks without a VM", "/storage?show=all"),
+    "/storage": ('href="/vms/db1"', "disks without a VM", "/storage?show=all", 'href="/images"'),
     "/storage?show=all": ("debian-13",),
     "/history?result=Failures+of+nodes": ("node2: lost", "node2: back in the cluster"),
     "/history/failover-1": ("db1, erp1 and web1: restarted on node1 and node3", "/nodes/node2/journal?before="),

@@ -128,6 +128,13 @@ def test_a_run_shows_its_table(visit: Visit, manager: Manager, page: str) -> Non
     assert "node1  online" in visit("ops1").get(f"/{page}/{run.id}").text
 
 
+@pytest.mark.parametrize("state", [RunState.FAILED, RunState.REFUSED])
+def test_a_refused_run_has_no_work_to_finish(visit: Visit, manager: Manager, state: RunState) -> None:
+    run = manager.runs.start("report", {}, OPS1)
+    manager.runs.get(run.id).state = state
+    assert ("finishes the work" in visit("ops1").get(f"/runs/{run.id}").text) == (state == RunState.FAILED)
+
+
 def test_a_failed_run_is_offered_again_with_its_answers(visit: Visit, manager: Manager) -> None:
     answers = {"vms": "web1,web2", "cluster_lock": False}
     run = manager.runs.start("migrate", answers, OPS1)

@@ -27,7 +27,7 @@ from cairn.words import size
 
 # What the form of a disk or network shows first; the rest is one click away.
 FIRST = {"vm_disks": ["size"], "vm_nics": ["network", "address", "vlan"]}
-ITEMS = {"vm_disks": "disk", "vm_nics": "network"}
+ITEMS = {"vm_disks": "disk", "vm_nics": "network card"}
 FATES = {"keep": "Keep them in the pool", "delete": "Move them to the trash"}
 DISKS = Field("disks", "choice", "Its disks", default="keep", choices=list(FATES), titles=FATES)
 DETACHED = {

@@ -108,7 +108,12 @@ function opened(address) {
   else history.pushState(state, "", address);
   $$("header.bar, main").forEach((each) => { each.inert = true; });
   ($("#drawer [autofocus]") || $("#drawer .drawer"))?.focus();
+  selectSize();
 }
+
+// What is typed replaces the present size. In front of it, 500 would turn 400 GiB into 500400.
+const selectSize = () => $("#drawer .unit [autofocus]")?.select();
+selectSize();
 
 function close(event) {
   const way = $("#drawer [data-close]");
