@@ -162,9 +162,9 @@ sanity: artifact ## run ansible-test sanity on the built artifact
 # Whether a host exists or a value makes sense is more than a schema can say, and answers to a verb's questions may also be texts.
 test-api: venv ## send thousands of generated requests to the manager's API
 	PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo 8099 & trap "kill $$!" EXIT; \
-	$(RECORDED) st run http://127.0.0.1:8099/api/v1/openapi.json --wait-for-schema 60 -H 'Authorization: Bearer cairn' \
+	$(RECORDED) st run http://127.0.0.1:8099/api/v1/openapi.json --wait-for-schema 300 -H 'Authorization: Bearer cairn' \
 	  --exclude-path /api/v1/events --exclude-checks positive_data_acceptance,negative_data_rejection --max-examples 50 \
-	  --phases examples,coverage,fuzzing
+	  --phases examples,coverage,fuzzing --request-timeout 60
 
 # Only tests that run Ansible and don't need libvirt-python, which Debian packages for its own Python only.
 newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of modules and roles with the newest ansible-core
