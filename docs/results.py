@@ -100,7 +100,8 @@ def section(suite: str, record: Object) -> str:
     parts = [f"## {suite}\n", f"`make {suite}` {record['result']}{took}. Machine: {record['machine']}.\n"]
     if tests := record.get("tests"):
         others = [f"`{one['name']}` {one['result']}" for one in tests if one["result"] != "passed"]
-        parts.append("; ".join([f"{len(tests) - len(others)} of {len(tests)} tests on a lab passed", *others]) + ".\n")
+        kind = "tests" if suite == "test-servers" else "tests on a lab"
+        parts.append("; ".join([f"{len(tests) - len(others)} of {len(tests)} {kind} passed", *others]) + ".\n")
     if record["figures"]:
         rows = ["| figure | value | target | note |", "|---|---|---|---|", *map(row, record["figures"])]
         parts.append("\n".join(rows) + "\n")

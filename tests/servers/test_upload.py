@@ -1,4 +1,4 @@
-"""An upload of 2 GiB to the manager's own process, over TLS on loopback. With -s, it prints its figures."""
+"""An upload of 2 GiB to the manager's own process, over TLS on loopback."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from cairn.errors import TooLarge
 from cairn.server.settings import Settings
 from cairn.server.uploads import Uploads
 
+from tests.lab.harness.basics import record
 from tests.unit.manager.api.conftest import certify
 from tests.unit.manager.demo.manager import ROOT, TOKEN
 
@@ -107,9 +108,9 @@ def at(place: int, happens: Callable[[], None]) -> Callable[[int, int], None]:
 
 
 def test_memory_does_not_grow_with_the_file(served: Served, tmp_path: Path) -> None:
-    before, began = served.peak(), time.monotonic()
+    before = served.peak()
     upload = served.cairn.upload(iso(tmp_path, 2 * GIB))
-    print(f"\n2 GiB in {time.monotonic() - began:.0f} s; peak memory {before} MiB before, {served.peak()} MiB after")
+    record("the manager's peak memory after an upload of 2 GiB", served.peak(), "MiB", note=f"{before} MiB before")
     assert (upload.kind, Path(upload.path).stat().st_size) == ("cd", 2 * GIB)
     assert served.peak() < before + 64
     served.cairn.discard_upload(upload.id)
@@ -122,7 +123,7 @@ def test_nothing_is_left_after_a_cut_halfway(served: Served, tmp_path: Path) -> 
         served.cairn.upload(iso(tmp_path, 2 * GIB), at(GIB, lambda: there.append(len(served.kept()))))
     began = time.monotonic()
     assert wait(lambda: not served.kept() and not served.cairn.uploads(), 30, pause=0.02)
-    print(f"\ncut at 1 GiB: {there[0]} file before; none, and no upload, {time.monotonic() - began:.1f} s later")
+    record("until nothing is left of an upload that is cut at 1 GiB", round(time.monotonic() - began, 1), "s")
     assert there == [1]
 
 
