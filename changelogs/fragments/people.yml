@@ -2,6 +2,7 @@
 minor_changes:
   - manager - Console, API and ``cairn user`` add, change and remove users, and users change their own password. Each is a commit, and counts at once.
   - manager - Users can have a second factor (TOTP) with recovery codes, and tokens that expire and have a lower role.
+    The code is asked for after a password, and after the OpenID provider.
   - role manager - With ``manager_ldap``, users of an LDAP server or of Active Directory log in, and their groups are roles.
   - role manager - With ``manager_acme``, the console gets its certificate by ACME, and renews it.
 bugfixes:

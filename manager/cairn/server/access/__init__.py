@@ -55,7 +55,7 @@ def protect(app: FastAPI) -> None:
     """Add what protects all pages, and the login by an OpenID provider."""
     app.add_middleware(SmallRequests)
     app.add_middleware(SecureHeaders)
-    # This cookie only lasts from the question to the provider until its answer.
+    # This cookie only lasts from the question to the provider until its answer, or the code of a second factor.
     key = secrets.token_urlsafe(32)
     app.add_middleware(SessionMiddleware, key, "__Host-oidc", max_age=600, same_site="lax", https_only=True)
     app.include_router(openid.router)

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import base64
 import json
+import secrets
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from authlib.common.errors import AuthlibBaseError
@@ -14,13 +17,33 @@ from fastapi import APIRouter, Request
 from fastapi.responses import RedirectResponse, Response
 from httpx import HTTPError
 
-from cairn.errors import Forbidden, Missing, Unavailable
+from cairn.errors import Forbidden, Missing, NotLoggedIn, Unavailable
 from cairn.server.access.guard import inside, log_in
 from cairn.server.manager import Manager, Parts
 from cairn.server.people.person import RANK, OpenId, Person
 from cairn.server.people.users import Users
 
 router = APIRouter(prefix="/login/oidc", include_in_schema=False)
+CODE_PAGE = "/login/code"
+PATIENCE = timedelta(minutes=10)
+
+
+@dataclass(frozen=True)
+class Waiting:
+    """A login that the provider has accepted, and that still needs the code of a second factor."""
+
+    provider: OpenId
+    claims: Sequence[Mapping[str, Any]]
+    to: str
+    since: datetime
+
+    def holds(self) -> bool:
+        """Whether there is still time for the code."""
+        return datetime.now(UTC) < self.since + PATIENCE
+
+
+# By a secret in the browser's cookie.
+WAITING: dict[str, Waiting] = {}
 
 
 @router.get("")
@@ -49,8 +72,36 @@ async def answer(request: Request, parts: Parts) -> Response:
     except ValueError as error:
         hint = "It needs a signing key, whose public half it publishes."
         raise Unavailable(f"The answer of {provider.title} can't be checked. {hint}") from error
-    person = person_of(parts.users, provider, await _claims(client, provider, token))
-    response = RedirectResponse(inside(request.session.pop("to", "/")), 303)
+    claims = await _claims(client, provider, token)
+    person, to = person_of(parts.users, provider, claims), request.session.pop("to", "/")
+    if not parts.users.factors.has(person.name):
+        return _let_in(request, person, to)
+    for old in [key for key, one in WAITING.copy().items() if not one.holds()]:
+        WAITING.pop(old, None)
+    secret = request.session["waiting"] = secrets.token_urlsafe(32)
+    WAITING[secret] = Waiting(provider, claims, to, datetime.now(UTC))
+    return RedirectResponse(CODE_PAGE, 303)
+
+
+def waiting(request: Request, parts: Manager) -> Waiting | None:
+    """Return this browser's login, if it waits for a code."""
+    found = WAITING.get(request.session.get("waiting", ""))
+    return found if found and found.holds() and found.provider == parts.users.people.oidc else None
+
+
+def finish(request: Request, parts: Manager, code: str) -> Response:
+    """Check the code of a login that waits for it, and start the session."""
+    if not (login := waiting(request, parts)):
+        raise NotLoggedIn("This login has expired. Log in again.")
+    # The user's rights may have changed since the provider has answered.
+    person = person_of(parts.users, login.provider, login.claims)
+    parts.users.require_code(person.name, code, by_provider=True)
+    WAITING.pop(request.session.pop("waiting"), None)
+    return _let_in(request, person, login.to)
+
+
+def _let_in(request: Request, person: Person, to: str) -> Response:
+    response = RedirectResponse(inside(to), 303)
     log_in(request, response, person, by_provider=True)
     return response
 

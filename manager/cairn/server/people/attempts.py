@@ -13,7 +13,7 @@ from cairn.errors import TooMany
 WINDOW = 300  # seconds
 BY_ADDRESS = 10  # failures within the window
 BY_USER = 30  # from all addresses where the user never logged in
-CODES = 5  # wrong ones of a second factor; only who has the password gets that far
+CODES = 5  # wrong ones of a second factor; only who has passed the password or the provider gets that far
 
 
 class Attempts:

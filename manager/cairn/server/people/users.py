@@ -59,12 +59,16 @@ class Users:
     def login(self, name: str, password: str, address: str = "", code: str = "") -> Person:
         """Check a password, and the code of a user who has a second factor."""
         person = self._check_password(name, password, address)
-        if self.factors.has(person.name):
+        self.require_code(person.name, code)
+        return person
+
+    def require_code(self, name: str, code: str, *, by_provider: bool = False) -> None:
+        """Refuse the login of a user who has a second factor, unless the code is right."""
+        if self.factors.has(name):
             if not code.strip():
                 raise NotLoggedIn(Problem(text="Give the code of your second factor, too.", field="code"))
-            if not self._check_code(person.name, code):
+            if not self._check_code(name, code, by_provider=by_provider):
                 raise NotLoggedIn(Problem(text=WRONG, field="code"))
-        return person
 
     def confirm(self, name: str, password: str, address: str) -> None:
         """Check the password of a user who is logged in."""
@@ -187,10 +191,12 @@ class Users:
             raise Forbidden(f"{member.name} has no rights here, because none of their groups is in manager_ldap.roles.")
         return Person(name=member.name, role=max(member.roles, key=RANK.index))
 
-    def _check_code(self, name: str, code: str) -> bool:
-        self._attempts.take_code(name)
+    def _check_code(self, name: str, code: str, *, by_provider: bool = False) -> bool:
+        # A namesake at the provider must not use up the attempts of who has the password.
+        counted = f"{name.lower()} at the provider" if by_provider else name
+        self._attempts.take_code(counted)
         if right := self.factors.use(name, code):
-            self._attempts.code_was_right(name)
+            self._attempts.code_was_right(counted)
         return right
 
     def _holds(self, session: Session) -> bool:

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
+from datetime import timedelta
 from threading import Thread
 from typing import Any
 
 import httpx
 import pytest
 from cairn.models import Role
+from cairn.server.access import openid
 from cairn.server.manager import Manager
 from cairn.server.people.person import OpenId, People, Person
 from fastapi.testclient import TestClient
 
 from ..conftest import Visit
 from .provider import Provider
+from .test_people import code
 
 ME = "/api/v1/users/me"
 
@@ -120,4 +124,62 @@ def test_a_login_ends_with_the_provider_or_the_role(
     log_in(client)
     assert client.get(ME).json()["role"] == "change"
     manager.settings.users.write_text(manager.users.people.model_copy(update=edit).model_dump_json())
+    assert client.get(ME).status_code == 401
+
+
+def with_factor(manager, name):
+    """Give a user a second factor, and return its recovery codes."""
+    factors = manager.users.factors
+    return factors.confirm(name, code(factors.offer(name, "test").secret))
+
+
+@pytest.mark.parametrize(("there", "here"), [("ops1", "ops1"), ("Ops1", "ops1"), ("eve", "eve")])
+def test_a_second_factor_is_asked_for_after_the_provider(visit, provider, manager, there, here):
+    spare, client = with_factor(manager, here), visit()
+    provider.person = {"preferred_username": there, "groups": "admins"}
+    page = log_in(client).headers["location"]
+    assert client.get(ME).status_code == 401
+    assert 'name="code"' in client.get(page).text
+    assert [client.post(page, data={"code": one}).status_code for one in ("", "1")] == [401, 401]
+    assert visit().post(page, data={"code": spare[0]}).status_code == 401
+    assert client.get(ME).status_code == 401
+    cookies = dict(client.cookies)
+    assert client.post(page, data={"code": spare[0]}).headers["location"] == "/vms"
+    assert client.get(ME).json()["name"] == here
+    assert [bool(one.end) for one in manager.users.logins(here).values()] == [True]
+    again = visit()
+    again.cookies.update(cookies)
+    assert again.post(page, data={"code": spare[1]}).status_code == 401
+
+
+def test_who_is_logged_in_can_give_the_code_too(visit, provider, manager):
+    client, spare = visit(), with_factor(manager, "ops1")
+    assert client.post("/login", data={"name": "ops2", "password": "cairn"}).status_code == 303
+    provider.person = {"preferred_username": "ops1"}
+    page = log_in(client).headers["location"]
+    hidden = dict(re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', client.get(page).text))
+    client.post(page, data=hidden | {"code": spare[0]})
+    assert client.get(ME).json()["name"] == "ops1"
+
+
+def test_wrong_codes_after_the_provider_are_limited_and_leave_the_password_alone(visit, provider, manager):
+    spare, answers = with_factor(manager, "ops1"), []
+    provider.person = {"preferred_username": "ops1"}
+    for _other in range(6):
+        client = visit()
+        answers.append(client.post(log_in(client).headers["location"], data={"code": "1"}).status_code)
+    assert answers == [401] * 5 + [429]
+    assert manager.users.login("ops1", "cairn", code=spare[0]).name == "ops1"
+
+
+@pytest.mark.parametrize("edit", [{"oidc": None}, {"users": [Person(name="ops2")]}, None])
+def test_the_code_comes_too_late(visit, provider, manager, monkeypatch, edit):
+    spare, client = with_factor(manager, "ops1"), visit()
+    provider.person = {"preferred_username": "ops1", "groups": []}
+    page = log_in(client).headers["location"]
+    if edit:
+        manager.settings.users.write_text(manager.users.people.model_copy(update=edit).model_dump_json())
+    else:
+        monkeypatch.setattr(openid, "PATIENCE", timedelta(0))
+    assert client.post(page, data={"code": spare[0]}).status_code in {401, 403}
     assert client.get(ME).status_code == 401
