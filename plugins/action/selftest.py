@@ -29,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Req
 class ActionModule(ActionBase):
     """Plans, judges and reports on the controller; the other steps run in the module."""
 
-    _VALID_ARGS = frozenset(("step", "state", "answers", "only", "cut_power"))
+    _VALID_ARGS = frozenset(("step", "state", "answers", "listeners", "only", "cut_power"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> Object:
         """Return the new state."""
@@ -74,7 +74,7 @@ class ActionModule(ActionBase):
         """Return the results of a step, which may add to the plan."""
         answers = self._task.args.get("answers") or {}
         if step == "probes":
-            return list(judge.judge_probes(plan, answers))
+            return list(judge.judge_probes(plan, answers, self._task.args.get("listeners") or {}))
         if step == "tidying":
             return list(judge.judge_tidying(answers))
         if step == "benchmark":

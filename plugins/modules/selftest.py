@@ -32,6 +32,9 @@ options:
   answers:
     description: What other tasks have registered for the steps V(probes), V(benchmark), V(image) and V(tidying).
     type: dict
+  listeners:
+    description: What the listener on each node's ports for migration has registered, for the step V(probes).
+    type: dict
   only:
     description: The parts to try, for the step V(plan); all by default.
     type: list
@@ -87,6 +90,7 @@ OPTIONS = {
     "step": {"type": "str", "required": True, "choices": [*STEPS, *OTHERS]},
     "state": {"type": "dict"},
     "answers": {"type": "dict"},
+    "listeners": {"type": "dict"},
     "only": {"type": "list", "elements": "str"},
     "cut_power": {"type": "str"},
 }

@@ -13,7 +13,7 @@ version_added: 1.1.0
 author: The cairn.hci authors (@cairn-hci)
 description:
   - V(listen) starts a process of the user C(nobody) that holds the TCP ports 49152 to 49167 open. It ends with
-    V(tidy), or after five minutes.
+    V(tidy), or after five minutes. It leaves out ports that are in use, and fails if it gets none.
   - V(probe) asks a BMC, and sends pings and opens connections to other nodes.
   - V(tidy) removes the logs of the self-test's guests, and their image.
 extends_documentation_fragment: cairn.hci._attributes.info

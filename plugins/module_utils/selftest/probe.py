@@ -16,9 +16,10 @@ import struct
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
+from typing import NoReturn
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FIRST_SECONDS, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
@@ -66,16 +67,26 @@ def release_ports() -> None:
 def hold_ports(address: str) -> list[int]:
     """Listen on the first ports for migration, in a process without privileges that outlives the module."""
     release_ports()
-    listeners = {}
-    for port in PORTS:
-        with suppress(OSError):
-            listeners[port] = socket.create_server((address, port), family=family_of(address))
-    switch = socket.create_server(SWITCH, family=socket.AF_UNIX)
-    if child := os.fork():
-        os.waitpid(child, 0)
-        for one in (*listeners.values(), switch):
-            one.close()
-        return list(listeners)
+    listeners, errors = {}, []
+    with ExitStack() as own:
+        for port in PORTS:
+            try:
+                listeners[port] = own.enter_context(socket.create_server((address, port), family=family_of(address)))
+            except OSError as error:
+                errors.append(error)
+        if not listeners:
+            raise errors[0]
+        switch = own.enter_context(socket.create_server(SWITCH, family=socket.AF_UNIX))
+        if not (child := os.fork()):
+            linger(switch)
+        if status := os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]):
+            raise OSError(os.strerror(status) if status > 0 else f"The process got signal {-status}")
+    return list(listeners)
+
+
+def linger(switch: socket.socket) -> NoReturn:
+    """Leave a process behind that keeps this one's sockets, and exit; after an error, with its number."""
+    status = 0
     try:
         os.setsid()
         for stream in range(3):
@@ -84,8 +95,10 @@ def hold_ports(address: str) -> list[int]:
             os.setuid(NOBODY)
         if not os.fork():
             select.select([switch], [], [], LIFETIME)
+    except OSError as error:
+        status = error.errno or 1
     finally:
-        os._exit(0)
+        os._exit(status)
 
 
 def closed_ports(node: str, address: str, ports: list[int]) -> list[int]:

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text, slow_findings
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import bmc_result
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import packet_results, port_results
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import Path, packet_results, port_results
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
     PARTS,
     PLANNED,
@@ -35,8 +35,8 @@ def complaint(answer: Mapping[str, object]) -> str:
     return lines[-1] if lines else str(answer.get("msg") or "no answer")
 
 
-def judge_probes(plan: Object, answers: Mapping[str, Object]) -> Iterator[Object]:
-    """Yield the results of BMCs, packets and ports, from the answer of each node."""
+def judge_probes(plan: Object, answers: Mapping[str, Object], listeners: Mapping[str, Object]) -> Iterator[Object]:
+    """Yield the results of BMCs, packets and ports, from the answers of each node's probe and listener."""
     found = {node: answer["found"] for node, answer in answers.items() if "found" in answer}
     for node in sorted(answers.keys() - found.keys(), key=natural):
         if not answers[node].get("skipped"):
@@ -53,6 +53,19 @@ def judge_probes(plan: Object, answers: Mapping[str, Object]) -> Iterator[Object
     )
     yield from packet_results(plan["storage"], largest)
     if closed:
+        yield from judge_ports(plan, closed, listeners)
+
+
+def judge_ports(plan: Object, closed: Mapping[Path, list[int]], listeners: Mapping[str, Object]) -> Iterator[Object]:
+    """Yield the results of the ports. Of a node without a listener, only libvirt's port was tried."""
+    receivers = sorted({receiver for _sender, receiver in closed}, key=natural)
+    deaf = [node for node in receivers if not listeners.get(node, {}).get("ports")]
+    for node in deaf:
+        why = complaint(listeners.get(node, {})).rstrip(".")
+        cause = f"The ports of {node} could not be checked, because its listener did not start: {why}."
+        remedy = f"Check that {node} has the address {plan['probes'][node]['address']}, and run the self-test again."
+        yield failed("ports", node, "not_checked", cause, remedy)
+    if not deaf or any(closed.values()):
         yield from port_results(closed, {node: own["address"] for node, own in plan["probes"].items()})
 
 

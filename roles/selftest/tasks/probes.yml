@@ -34,5 +34,6 @@
     step: probes
     state: "{{ _selftest_run.state }}"
     answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_probed'))) }}"
+    listeners: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_held'))) }}"
   register: _selftest_run
   run_once: true

@@ -130,8 +130,39 @@ def test_no_check_of_the_plan_is_missing_from_the_report(running):
 
 
 def test_a_node_that_is_lost_during_the_probes_is_a_failure(running):
-    (found,) = judge.judge_probes(planned(running)[0], {"node1": {"unreachable": True, "msg": "no route"}})
+    (found,) = judge.judge_probes(planned(running)[0], {"node1": {"unreachable": True, "msg": "no route"}}, {})
     assert (found["state"], found["text"]) == ("failed", "node1 could not probe its neighbors: no route.")
+
+
+def ports_judged(running, listened, closed=()):
+    """Judge probes that have found these ports of node2 closed, after its listener has given this answer."""
+    plan = planned(running)[0]
+    ports = {
+        node: {other: list(closed) if other == "node2" else [] for other in NODES if other != node} for node in NODES
+    }
+    answers = {node: {"found": {"server": "", "bmc": None, "packets": {}, "ports": ports[node]}} for node in NODES}
+    listeners = {node: {"ports": [49152]} for node in NODES} | {"node2": listened}
+    return list(judge.judge_probes(plan, answers, listeners))
+
+
+@pytest.mark.parametrize(
+    ("listened", "why"),
+    [
+        ({"msg": "Address already in use."}, "Address already in use."),
+        ({"module_stderr": "Traceback\nMemoryError"}, "MemoryError."),
+        ({"unreachable": True, "msg": "no route"}, "no route."),
+        ({"ports": []}, "no answer."),
+    ],
+)
+def test_ports_without_a_listener_have_not_held(running, listened, why):
+    (found,) = ports_judged(running, listened)
+    assert (found["check"], found["subject"], found["state"], found["paths"]) == ("ports", "node2", "failed", [])
+    assert found["text"] == f"The ports of node2 could not be checked, because its listener did not start: {why}"
+
+
+def test_ports_hold_with_listeners_and_libvirts_port_needs_none(running):
+    assert [(one["state"], one["text"]) for one in ports_judged(running, {"ports": [49153]})] == [("held", "6 paths")]
+    assert [one["code"] for one in ports_judged(running, {}, [16514])] == ["not_checked", "port_blocked"]
 
 
 def test_what_is_slow_is_only_a_warning():

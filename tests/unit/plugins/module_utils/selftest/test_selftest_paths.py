@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import socket
 from itertools import permutations
+from uuid import uuid4
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import paths, probe
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.networks import link_local
 
@@ -117,6 +119,38 @@ def test_a_port_without_a_listener_counts_as_closed(monkeypatch):
         ports = [one.getsockname()[1] for one in (listening, deaf)]
         monkeypatch.setattr(probe, "LIBVIRT_PORT", ports[0])
         assert probe.closed_ports("127.0.0.1", "127.0.0.1", ports) == ports[1:]
+
+
+@pytest.fixture
+def taken(monkeypatch):
+    """The only port for migration, on which the test listens."""
+    monkeypatch.setattr(probe, "SWITCH", f"\0test-{uuid4()}")
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        monkeypatch.setattr(probe, "PORTS", [other.getsockname()[1]])
+        yield other
+    probe.release_ports()
+
+
+def listen():
+    return probe.run_probe({"step": "listen", "address": "127.0.0.1"}, False)["ports"]
+
+
+def test_a_listener_without_a_port_says_why(taken):
+    with pytest.raises(ResourceError, match="Address already in use"):
+        listen()
+    taken.close()
+    assert listen() == probe.PORTS
+    socket.create_connection(("127.0.0.1", *probe.PORTS)).close()
+
+
+def test_a_listener_whose_process_fails_says_why(taken, monkeypatch):
+    def refuse():
+        raise PermissionError(1, "Operation not permitted")
+
+    taken.close()
+    monkeypatch.setattr(probe.os, "setsid", refuse)
+    with pytest.raises(ResourceError, match="Operation not permitted"):
+        listen()
 
 
 def test_a_link_local_address():
