@@ -7,7 +7,7 @@
   hosts: localhost
   connection: local
   gather_facts: false
-  vars_files: [vars/verbs.yml]
+  vars_files: [vars/localhost.yml, vars/verbs.yml]
   vars:
     ansible_become: false
     awx_source: "{{ ansible_inventory_sources[0] | relpath(playbook_dir | dirname) }}"

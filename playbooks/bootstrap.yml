@@ -5,7 +5,7 @@
 - name: Log in to the servers
   hosts: localhost
   gather_facts: false
-  vars_files: [first/vars.yml]
+  vars_files: [vars/localhost.yml, first/vars.yml]
   tasks:
     - name: Log in to new servers
       ansible.builtin.include_tasks: first/login.yml
@@ -25,6 +25,7 @@
       ansible.builtin.add_host:
         name: "{{ item }}"
         ansible_python_interpreter: python3
+        inventory_dir: "{{ inventory_dir }}"
       loop: "{{ first_servers }}"
       changed_when: false
 
@@ -59,7 +60,7 @@
 - name: Propose a cluster
   hosts: localhost
   gather_facts: false
-  vars_files: [first/vars.yml]
+  vars_files: [vars/localhost.yml, first/vars.yml]
   tasks:
     - name: Propose an inventory, and ask for consent
       cairn.hci.proposal:
@@ -128,7 +129,7 @@
 - name: Install the cluster
   hosts: "{{ [] if ansible_check_mode else 'localhost' }}"
   gather_facts: false
-  vars_files: [first/vars.yml]
+  vars_files: [vars/localhost.yml, first/vars.yml]
   tasks:
     - name: Run site.yml
       cairn.hci.site_run:

@@ -4,6 +4,7 @@
 - name: Check the options
   hosts: &controller "{{ ['all', 'localhost'] if ansible_limit is defined else 'localhost' }}"
   gather_facts: false
+  vars_files: [vars/localhost.yml]
   vars: &options
     support_machines: "{{ (groups['nodes'] | default([]) + groups['storage_vms'] | default([]) + groups['manager'] | default([])) | unique }}"
     support_hours: "{{ journal_hours | default(24, true) | int(24) }}"
@@ -60,6 +61,7 @@
 - name: Write the archive
   hosts: *controller
   gather_facts: false
+  vars_files: [vars/localhost.yml]
   vars: *options
   tasks:
     - name: Describe the cluster

@@ -4,6 +4,7 @@
 - name: Check the inventory and the command line
   hosts: "{{ query('cairn.hci.decided', 'starting') }}"
   gather_facts: false
+  vars_files: [../vars/localhost.yml]
   tags: always
   tasks:
     - name: Check the inventory and the command line

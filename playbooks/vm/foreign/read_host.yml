@@ -6,6 +6,7 @@
     ansible_host: "{{ import_from.host }}"
     ansible_user: "{{ import_from.user }}"
     ansible_port: "{{ import_from.port }}"
+    inventory_dir: "{{ inventory_dir }}"
   changed_when: false
 
 - name: Read the settings of the old machine
