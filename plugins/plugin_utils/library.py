@@ -22,6 +22,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 MODULES = "ansible_collections.cairn.hci.plugins.modules"
+# Once, before Ansible forks for each task.
+DIGEST = library.digest()
 # The exit status of a node that doesn't have this version of the library. It has done nothing.
 MISSING = 97
 # With these keys, a node would give orders to Ansible.
@@ -88,7 +90,7 @@ def _needs_the_shell(options: Object, arguments: object) -> bool:
 
 def command() -> str:
     """The shell command that takes a request on a node."""
-    return shlex.join(["/usr/bin/python3", "-BI", "-c", PROGRAM, str(library.VERSIONS / library.digest())])
+    return shlex.join(["/usr/bin/python3", "-BI", "-c", PROGRAM, str(library.VERSIONS / DIGEST)])
 
 
 def request(wanted: Sequence[Call]) -> bytes:

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Sequence
 
 from ansible.plugins.action import ActionBase
@@ -27,6 +28,8 @@ class LibraryAction(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Return the module's result."""
+        # This process is a fork. A collection of what it has inherited would copy all that memory.
+        gc.freeze()
         result: Object = super().run(tmp, task_vars)
         return result | self.perform(task_vars or {})
 
