@@ -42,10 +42,12 @@ _raw:
   description:
     - For each folder the C(path) of the archive, its C(sha256), the hash by which git knows each of its
       C(files), and the files that are C(left_out) with O(for_git).
+    - With O(for_git), C(base64) is the archive itself.
   type: list
   elements: dict
 """
 
+import base64
 import hashlib
 from pathlib import Path
 from typing import Any
@@ -86,4 +88,4 @@ class LookupModule(LookupBase):
             "sha256": digest,
             "files": {name: archive.git_hash(content) for name, content in files.items()},
             "left_out": sorted(found.keys() - files.keys()),
-        }
+        } | ({"base64": base64.b64encode(packed).decode()} if for_git else {})

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import base64
 import grp
 import hashlib
 import os
@@ -24,6 +25,7 @@ OPTIONS: Object = {
     "path": {"type": "path", "required": True},
     "content": {"type": "str"},
     "secret": {"type": "str", "no_log": True},
+    "base64": {"type": "bool", "default": False},
     "mode": {"type": "str"},
     "owner": {"type": "str", "default": "root"},
     "group": {"type": "str", "default": "root"},
@@ -38,6 +40,15 @@ AS_GIVEN = "as given"
 def text_digest(text: str) -> str:
     """The SHA-256 of a text, in hexadecimal."""
     return hashlib.sha256(text.encode()).hexdigest()
+
+
+def data_of(wanted: Object) -> bytes:
+    """The bytes that a file should have."""
+    text: str = wanted["content"] if wanted.get("secret") is None else wanted["secret"]
+    try:
+        return base64.b64decode(text, validate=True) if wanted.get("base64") else text.encode()
+    except ValueError:
+        raise ResourceError(f"{wanted['path']}: the secret is not in Base64.") from None
 
 
 def owner_names(status: os.stat_result) -> Object:
@@ -60,8 +71,8 @@ def to_dict(path: str) -> Object | None:
         return None
     except OSError as error:
         raise ResourceError(f"{path} can't be read: {error.strerror}.") from error
-    text = data.decode(errors="replace")
-    found = {"path": path, "content": text, "sha256": text_digest(text), "mode": f"{status.st_mode & 0o7777:04o}"}
+    text, digest = data.decode(errors="replace"), hashlib.sha256(data).hexdigest()
+    found = {"path": path, "content": text, "sha256": digest, "mode": f"{status.st_mode & 0o7777:04o}"}
     return found | owner_names(status) | {"changed_at": int(status.st_mtime)}
 
 
@@ -83,11 +94,12 @@ def write_atomically(path: str | Path, data: bytes, mode: int = 0o600, owner: tu
         raise
 
 
-def write_file(wanted: Object, text: str) -> None:
+def write_file(wanted: Object, content: str | bytes) -> None:
     """Write a file with the options of the module, and create its folder."""
     os.makedirs(os.path.dirname(wanted["path"]), mode=0o755, exist_ok=True)
     owner = pwd.getpwnam(wanted["owner"]).pw_uid, grp.getgrnam(wanted["group"]).gr_gid
-    write_atomically(wanted["path"], text.encode(), int(wanted["mode"], 8), owner)
+    data = content.encode() if isinstance(content, str) else content
+    write_atomically(wanted["path"], data, int(wanted["mode"], 8), owner)
 
 
 class ConfigFile(Resource):
@@ -114,8 +126,8 @@ class ConfigFile(Resource):
         for item in wanted or []:
             if (file := self.look(item)) is not None:
                 if item.get("secret") is not None:
-                    file["secret"] = AS_GIVEN if file["sha256"] == text_digest(item["secret"]) else "another"
-                    del file["sha256"]
+                    same = file.pop("sha256") == hashlib.sha256(data_of(item)).hexdigest()
+                    file["secret"] = AS_GIVEN if same else "another"
                 if item.get("content") is None:
                     del file["content"]
                 file["unread"] = 0 < started.get(item.get("unit") or "", 0) < file.pop("changed_at")
@@ -127,6 +139,10 @@ class ConfigFile(Resource):
         secret = wanted.get("secret") is not None
         if secret == (wanted.get("content") is not None) and wanted["state"] == "present":
             raise ResourceError(f"{wanted['path']}: set either content or secret.")
+        if wanted.get("base64"):
+            if not secret:
+                raise ResourceError(f"{wanted['path']}: base64 needs secret.")
+            data_of(wanted)
         mode = wanted.get("mode") or ("0600" if secret else "0644")
         if not re.fullmatch("[0-7]{1,4}", mode):
             raise ResourceError(f"{wanted['path']}: mode {mode!r} is not an octal number such as '0644'.")
@@ -154,6 +170,6 @@ class ConfigFile(Resource):
             if wanted["state"] == "absent":
                 os.unlink(wanted["path"])
             elif changes[0].action != "read":
-                write_file(wanted, wanted["secret"] if wanted.get("secret") is not None else wanted["content"])
+                write_file(wanted, data_of(wanted))
         except (OSError, KeyError) as error:
             raise ResourceError(f"{wanted['path']} can't be written: {error}.") from error

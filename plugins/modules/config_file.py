@@ -29,6 +29,11 @@ options:
       - Content of the file, if it must not be shown. The diff only reports that it differs. Mutually exclusive with
         O(content).
     type: str
+  base64: &base64
+    description: Whether O(secret) is in Base64, for a file that is not text.
+    type: bool
+    default: false
+    version_added: 1.1.0
   mode: &mode
     description: Permissions of the file in octal notation. The default is V(0644), and V(0600) with O(secret).
     type: str
@@ -61,6 +66,7 @@ options:
         required: true
       content: *content
       secret: *secret
+      base64: *base64
       mode: *mode
       owner: *owner
       group: *group

@@ -26,5 +26,5 @@
   register: _backup_started
   # In check mode, the units may not be installed yet.
   failed_when: _backup_started is failed and not ansible_check_mode
-  # What a timer starts reads the settings each time. The service behind the socket keeps running.
-  when: backup_units_are_due or (_backup_files is changed and item.endswith('.socket'))
+  # What a timer starts reads the settings each time. The service behind the socket keeps the repository that it has opened.
+  when: backup_units_are_due or (item.endswith('.socket') and not backup_opened)

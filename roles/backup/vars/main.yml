@@ -28,8 +28,8 @@ backup_inventory_there: >-
 # What it takes to open the repository, and whether this node has done so.
 backup_access: >-
   {{ [lookup('cairn.hci.checked', 'backup_repository'), lookup('cairn.hci.checked', 'backup_password'), lookup('cairn.hci.checked', 'backup_environment'),
-      lookup('cairn.hci.checked', 'backup_ssh_key', default=''), lookup('cairn.hci.checked', 'backup_certificate', default='')] | to_json
-     | hash('sha256') }}
+      lookup('cairn.hci.checked', 'backup_ssh_key', default=''), lookup('cairn.hci.checked', 'backup_certificate', default=''),
+      lookup('cairn.hci.checked', 'backup_cache')] | to_json | hash('sha256') }}
 backup_opened: "{{ backup_digests['/etc/cairn/backup.opened'] | default('') == (backup_digest_key ~ backup_access) | hash('sha256') }}"
 backup_ids: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('_backup_opened.stdout', 'defined') | map(attribute='_backup_opened.stdout')

@@ -18,7 +18,7 @@
 
 - name: Find out whether the manager has work
   cairn.hci.work_info:
-    parts: [manager/work, monitoring/server]
+    parts: [manager/work, manager/start, monitoring/server]
   vars:
     ansible_pipelining: true # No key is written to a file on the controller.
   register: _manager_work
@@ -27,6 +27,16 @@
 - name: Install and configure the manager
   ansible.builtin.include_tasks: work.yml
   when: "'manager/work' in _manager_work.work"
+
+- name: Give the manager the inventory of this run
+  ansible.builtin.include_tasks: inventory.yml
+  when: >-
+    manager_compares and (not manager_is_ahead or manager_ignored | default(false) | bool) and manager_inventory.sha256 not in manager_last
+    and not ansible_check_mode
+
+- name: Start the manager
+  ansible.builtin.include_tasks: start.yml
+  when: "'manager/start' in _manager_work.work"
 
 # The callback cairn.hci.brief shows it at the end of a run that changed something.
 - name: Add the console's address to the state of the cluster

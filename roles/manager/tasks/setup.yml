@@ -29,21 +29,3 @@
 - name: Create the first user
   ansible.builtin.include_tasks: user.yml
   when: not manager_has_users and '/etc/cairn/first-password' not in cairn_node.files
-
-- name: Give the manager the inventory of this run
-  ansible.builtin.include_tasks: inventory.yml
-  when: >-
-    manager_compares and (not manager_is_ahead or manager_ignored | default(false) | bool) and manager_inventory.sha256 not in manager_last
-    and not ansible_check_mode
-
-- name: Restart the manager if its configuration has changed
-  ansible.builtin.meta: flush_handlers
-
-- name: Start the manager
-  ansible.builtin.systemd_service:
-    name: cairn-manager.service
-    state: started
-    enabled: true
-  when: not cairn_node.services['cairn-manager.service'].ready
-  # The first run may have been interrupted before its handlers.
-  notify: Reload SSH

@@ -23,13 +23,3 @@
 - name: Set up the manager
   ansible.builtin.include_tasks: setup.yml
   when: not (ansible_check_mode and cairn_node.missing_packages | length > 0)
-
-- name: Start or stop serving the installer by PXE
-  ansible.builtin.include_tasks: pxe.yml
-  when: lookup('cairn.hci.checked', 'manager_pxe') or manager_pxe_unit in cairn_node.files
-
-# For the modules of later runs.
-- name: Install the library
-  ansible.builtin.include_role:
-    name: cairn.hci.cairn
-    tasks_from: library

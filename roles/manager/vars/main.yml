@@ -80,6 +80,7 @@ manager_source: "{{ awx_inventory_source | default(inventory_dir ~ '/hosts' if a
 manager_person: "{{ awx_user_name | default('AWX', true) if awx_job_id is defined else lookup('ansible.builtin.env', 'USER') or 'somebody' }}"
 # Other files in the directory of an inventory file are only taken if it mentions them.
 manager_parts: "{{ ['.'] if manager_source is directory else [manager_source | basename, 'group_vars', 'host_vars'] }}"
+manager_incoming: /var/lib/cairn/incoming.tar
 manager_inventory: "{{ lookup('cairn.hci.archive', inventory_dir, parts=manager_parts, for_git=true) }}"
 # Without these files, the manager would run with a part of the inventory.
 manager_lacking: >-

@@ -5,10 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from ansible_collections.cairn.hci.plugins.plugin_utils.archive import pack
 from cairn.errors import Conflict
 from cairn.models import ChangeState, Edit, Role, User
 from cairn.server.changes.progress import describe
-from cairn.server.inventory import Inventory
+from cairn.server.inventory import Inventory, first
 from cairn.server.inventory.first import adopt
 
 
@@ -42,3 +43,20 @@ def test_what_a_whole_run_brings_is_applied(
     adopt(inventory.settings, hosts.parent, "alice", "digest", *flags)
     inventory.notice_pushes()
     assert [describe(one, None, None, reverted=False).state for one in inventory.history.list()] == [state]
+
+
+@pytest.mark.parametrize(
+    ("more", "refusal"),
+    [({"notes/\u00e4.txt": b"\xe4"}, ""), ({"../beside": b""}, "outside the inventory's folder")],
+)
+def test_an_archive_is_committed_or_refused_and_leaves_nothing(inventory, tmp_path, monkeypatch, more, refusal):
+    hosts = (tmp_path / "laptop/hosts").read_bytes().replace(b"vm_memory: 4GiB", b"vm_memory: 8GiB")
+    archive = tmp_path / "incoming/inventory.tar"
+    archive.parent.mkdir()
+    archive.write_bytes(pack({"hosts": hosts} | more))
+    monkeypatch.setattr(first, "load", lambda: inventory.settings)
+    monkeypatch.setattr("sys.argv", ["first", str(archive), "alice", "digest"])
+    said = first.main()
+    assert refusal in said if refusal else said is None
+    assert inventory.declared().vms["db1"]["vm_memory"] == ("4GiB" if refusal else "8GiB")
+    assert list(archive.parent.iterdir()) == []

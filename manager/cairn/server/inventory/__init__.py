@@ -2,7 +2,7 @@
 
 What the role `manager` sets up, as the user of the service and with its PYTHONPATH:
 
-- `python3 -m cairn.server.inventory.first FOLDER WHO DIGEST` makes `home/inventory.git` from a copy of an inventory,
+- `python3 -m cairn.server.inventory.first TAR WHO DIGEST` makes `home/inventory.git` from a copy of an inventory,
   and prints which files were left out. It refuses if people have changed the inventory here since the last such copy.
 - `home/inventory.git/hooks/pre-receive` runs `python3 -m cairn.server.inventory.receive`, which refuses bad pushes.
 - A push is in the history under the name in GIT_COMMITTER_NAME, so the command in `authorized_keys` sets it (and

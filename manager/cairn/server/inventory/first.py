@@ -1,4 +1,4 @@
-"""The inventory of a run of site.yml elsewhere: `python -m cairn.server.inventory.first FOLDER WHO DIGEST` commits it.
+"""The inventory of a run of site.yml elsewhere: `python -m cairn.server.inventory.first TAR WHO DIGEST` commits it.
 
 The first one makes the repository, and continues the history of an earlier manager if the nodes have that. Later ones
 follow, until somebody changes the inventory in the console or by a push: then it is up to people to clone it from here,
@@ -12,6 +12,8 @@ from __future__ import annotations
 
 import shutil
 import sys
+import tarfile
+import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
@@ -111,13 +113,29 @@ def adopt(
     return left_out
 
 
+def unpack(archive: Path, folder: Path) -> None:
+    """Write the files of an archive into a folder."""
+    with tarfile.open(archive) as tar:
+        for member in tar:
+            place = (folder / member.name).resolve()
+            if not place.is_relative_to(folder.resolve()):
+                raise Refused(f"{member.name} is outside the inventory's folder; move it there.")
+            if content := tar.extractfile(member):
+                place.parent.mkdir(parents=True, exist_ok=True)
+                place.write_bytes(content.read())
+
+
 def main() -> str | None:
-    """Adopt the folder that the arguments name. Return why not, if so."""
-    settings = load()
+    """Adopt the archive that the arguments name, and remove it. Return why not, if so."""
+    settings, archive = load(), Path(sys.argv[1])
     try:
-        left_out = adopt(settings, Path(sys.argv[1]), *sys.argv[2:], check=check_syntax)
+        with tempfile.TemporaryDirectory(dir=archive.parent) as folder:
+            unpack(archive, Path(folder))
+            left_out = adopt(settings, Path(folder), *sys.argv[2:], check=check_syntax)
     except Refused as error:
         return str(error)
+    finally:
+        archive.unlink()
     for file, what in left_out.items():
         print(f"{file} is a {what}, so it is not in git, but in {settings.home}/files.")
     return None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import getpass
 import grp
 import hashlib
@@ -54,6 +55,23 @@ def test_a_secret_is_private_and_never_shown(run_module: Run, tmp_path: Path) ->
     assert changed["changed"]
     assert "hush-hush" not in str(changed)
     assert not run_module("config_file", files=[{"path": str(path), "secret": "hush-hush-2", **OWNERS}])["changed"]
+
+
+def test_a_secret_in_base64_may_be_any_bytes(run_module, tmp_path):
+    path = tmp_path / "archive"
+    # As text, both would read the same.
+    for data in (b"\0\xff hush", b"\0\xfe hush"):
+        file = {"path": str(path), "secret": base64.b64encode(data).decode(), "base64": True, **OWNERS}
+        assert run_module("config_file", **file)["changed"]
+        assert path.read_bytes() == data
+        assert not run_module("config_file", **file)["changed"]
+
+
+@pytest.mark.parametrize(("given", "said"), [({"secret": "a b"}, "not in Base64"), ({"content": ""}, "needs secret")])
+def test_bad_base64_is_refused_before_any_file_is_written(run_module, tmp_path, given, said):
+    good, bad = {"path": str(tmp_path / "good"), "content": ""}, {"path": str(tmp_path / "bad"), "base64": True}
+    assert said in run_module("config_file", files=[good | OWNERS, bad | given | OWNERS])["msg"]
+    assert list(tmp_path.iterdir()) == []
 
 
 def test_a_password_can_not_be_guessed_from_the_answer(run_module: Run, tmp_path: Path) -> None:
