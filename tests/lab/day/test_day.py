@@ -455,7 +455,7 @@ def test_change_the_own_password(user, day):
 
 
 def test_see_the_updates_and_the_journal_of_a_node_and_reboot_it(user, day):
-    """The console has no shell on a node."""
+    """test_shell.py has the shell."""
     node = min(day.machines.nodes, key=list(day.machines.where().values()).count)
     boot, line = day.machines.boot(node), f"a line of {time.time():.0f}"
     day.machines.run(node, f"systemd-cat --identifier=day echo {line}")
