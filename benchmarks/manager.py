@@ -23,7 +23,7 @@ from tests.lab.harness.basics import command_line, extra_inventory, wait
 from tests.lab.harness.changes import predicted, reached
 from tests.lab.harness.machines import Machines
 
-VM, RUNS, REQUESTS = "web2", 3, 20
+VM, RUNS, REQUESTS = "web2", int(os.environ.get("RUNS", "3")), 20
 NODES, VMS = 20, 1000
 WATCHED_SECONDS = 60.0
 BOOT_SECONDS = 900.0
