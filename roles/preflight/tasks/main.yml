@@ -1,7 +1,7 @@
 ---
 - name: Create the key for this run's digests
   ansible.builtin.set_fact:
-    preflight_digest_key: "{{ 'key%x' % (2 ** 128) | random }}"
+    preflight_digest_key: "{{ 'key%x' % (2**128) | random }}"
   no_log: true
 
 # These tasks never fail: the validation reports all problems together.
