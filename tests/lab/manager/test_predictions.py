@@ -76,18 +76,24 @@ def opinion(changes, edits):
     return {one.state for one in changes}, effects, {one.text for change in changes for one in change.problems}
 
 
-def compare(cairn, edits):
-    """Compare the prediction of each edit with site.yml's. Return the predictions.
+def compare(cairn, own):
+    """Compare the predictions of edits of different VMs with one check by site.yml."""
+    edits, changes = zip(*own, strict=True)
+    of_site = check(cairn, *edits, WHOLE)
+    assert not (of_site.run and cairn.run(of_site.run).direct)
+    if of_site.state == ChangeState.REFUSED and len(own) > 1:  # There may be room for each, but not for all.
+        compare(cairn, own[::2])
+        compare(cairn, own[1::2])
+    else:
+        assert opinion(changes, edits) == opinion([of_site], edits), edits
 
-    One run of site.yml checks all edits that are accepted, because each is of another VM. A refusal has its own.
-    """
+
+def predict(cairn, edits):
+    """Return the prediction of each edit, which must be that of site.yml."""
     own = [(edit, check(cairn, edit)) for edit in edits]
     accepted = [(edit, change) for edit, change in own if change.state == ChangeState.READY]
     for group in [accepted, *([one] for one in own if one not in accepted)]:
-        some, changes = zip(*group, strict=True)
-        of_site = check(cairn, *some, WHOLE)
-        assert not (of_site.run and cairn.run(of_site.run).direct)
-        assert opinion(changes, some) == opinion([of_site], some), some
+        compare(cairn, group)
     return [change for _edit, change in own]
 
 
@@ -96,12 +102,11 @@ def test_random_edits_are_predicted_and_applied_as_by_site_yml(day, record_prope
     for number in range(ROUNDS):
         hosts = dice.sample(RUNNING + STOPPED, len(RUNNING + STOPPED))
         edits = [draw(dice, cairn, host, number, applied=host == hosts[0]) for host in hosts]
-        changes += compare(cairn, edits)
+        changes += predict(cairn, edits)
         run = cairn.wait(cairn.apply(predicted(cairn, cairn.propose(edits[0])).id))
         assert (run.state, run.direct) == (RunState.DONE, True), f"{edits[0]}: {run.problems}"
         site = cairn.wait(cairn.start("site", {}))
         assert set(re.findall(r"\bchanged=(\d+)", cairn.output(site.id))) == {"0"}, edits[0]
-        print(f"round {number}: {edits[0]}")
     direct = sum(not one.run or cairn.run(one.run).direct for one in changes)
     record_property("edits that are predicted as by site.yml", len(changes))
     record_property("of them refused", sum(one.state == ChangeState.REFUSED for one in changes))
