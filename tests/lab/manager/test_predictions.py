@@ -56,7 +56,9 @@ def draw(dice: random.Random, cairn, host: str, number: int, *, applied: bool) -
 def day(lab):
     found = Day(lab.inventory)
     found.settle()
-    found.apply(found.cairn.propose(*(Edit(host=vm, new=True, settings=NEW) for vm in STOPPED)))
+    # Otherwise, the lab's few processors would soon have no room for what is applied.
+    room = Edit(host="nodes", whole_group=True, settings={"libvirt_cpu_overcommit": 16})
+    found.apply(found.cairn.propose(room, *(Edit(host=vm, new=True, settings=NEW) for vm in STOPPED)))
     for vm in RUNNING:
         found.provide(vm, NEW | {"vm_power": "running"})
     yield found
