@@ -82,7 +82,7 @@ def main() -> None:
     site.unchanged()
     in_pings(bench, site, "site", "unchanged run")
     in_pings(bench, site, "status", "status.yml")
-    vm, priorities = site.tree["vms"]["hosts"]["web2"], itertools.cycle((1, 2))
+    vm, priorities = site.tree["vms"]["hosts"]["web2"], itertools.cycle((11, 12))
     in_pings(bench, site, "site", "run that changes one VM", lambda: vm.update(vm_priority=next(priorities)))
     site.path.unlink()
     bench.finish()
