@@ -1,5 +1,5 @@
 ---
-# One after the other, because the first one may have to create it.
+# One after the other, because the first one may have to create it. The next task reports a failure.
 - name: Open the repository
   ansible.builtin.command: /usr/local/sbin/cairn-backup repository
   register: _backup_opened

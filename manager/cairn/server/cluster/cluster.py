@@ -326,7 +326,7 @@ class Cluster:
         return await self._screens.serial(self._find(vm)[1], vm)
 
     async def shell(self, name: str) -> Terminal:
-        """Open a root shell on a node; also on one that the cluster has lost, which is when people need it."""
+        """Open a root shell on a node, even if the cluster has lost it."""
         nodes = (await asyncio.to_thread(self.state, watching=False)).nodes
         found = next((one for one in nodes if one.name == name), None)
         if not found:

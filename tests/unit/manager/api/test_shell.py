@@ -1,4 +1,4 @@
-"""Who gets a root shell on a node, how it ends, and what the history has of it."""
+"""Who gets a root shell on a node, how it ends, and what the history records."""
 
 from __future__ import annotations
 
