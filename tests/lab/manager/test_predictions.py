@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import re
 
@@ -12,7 +13,8 @@ from tests.lab.day.day import SMALL, Day
 from tests.lab.harness.changes import of_vms, predicted
 
 pytestmark = [pytest.mark.lab("default"), pytest.mark.long, pytest.mark.timeout(3 * 3600)]
-SEED, ROUNDS = 66, 20
+# Each round predicts ten edits, and applies one of them.
+SEED, ROUNDS = int(os.environ.get("SEED") or 66), int(os.environ.get("ROUNDS") or 20)
 RUNNING, STOPPED = ["web1", "web2", "db1", "on1", "on2", "on3"], ["off1", "off2", "off3", "off4"]
 NEW = SMALL | {"vm_power": "stopped", "ansible_user": "root", "vm_wait": 0}
 # An edit of a node, which changes nothing in the cluster, makes the manager run all of site.yml.
