@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-import pytest
+import json
 
-from tests.lab.harness.basics import succeed
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import is_healthy
+
+from tests.lab.harness.basics import succeed, wait
 from tests.lab.harness.machines import Machines
 
+HEALTHY_SECONDS = 600
 SERVICES = r"""
 set -e
 apt-get -o DPkg::Lock::Timeout=900 update -qq
@@ -41,6 +45,19 @@ def converge():
     return with_services
 
 
+def await_ceph(machines):
+    """Wait until Ceph is healthy. Its warnings about a slow moment stay for up to a day, and don't count."""
+
+    def unwell():
+        shown = machines.ask("node1", "timeout 30 ceph health -f json")
+        return [] if shown and is_healthy(json.loads(shown)) else [f"Ceph is unwell: {shown}"]
+
+    wait(unwell, HEALTHY_SECONDS)
+
+
 @pytest.fixture
 def machines(lab):
-    return Machines(lab.inventory)
+    """The lab's hosts. After a snapshot, Ceph first has to recover, or the self-test would report that."""
+    found = Machines(lab.inventory)
+    await_ceph(found)
+    return found

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lab.harness.basics import wait
 from tests.lab.harness.selftest import left_behind, run_selftest
+from tests.lab.selftest.conftest import await_ceph
 
 pytestmark = pytest.mark.lab("selftest")
 SET_PASSWORD = "ipmitool -I lanplus -C 3 -H 10.163.0.1 -p 6232 -U admin -P {} user set password 2 {} 20"
@@ -28,7 +28,7 @@ def plant(machines):
     yield run
     for name, repair in repairs:
         machines.run(name, repair)
-    wait(lambda: [] if machines.ask("node1", "timeout 30 ceph health") == "HEALTH_OK" else ["Ceph is unwell"], 600)
+    await_ceph(machines)
     assert left_behind(machines) == []
 
 
@@ -74,7 +74,7 @@ def test_a_blocked_migration_port(site, plant):
 
 def test_a_migration_that_fails(site, plant):
     """The ports that are probed are open, but not those that the migration takes."""
-    plant("node3", FIREWALL % "49168-49215 reject", "nft delete table inet planted")
+    plant("node3", FIREWALL % "49168-49215 tcp flags syn / syn,ack reject", "nft delete table inet planted")
     report = run_selftest(site, only="migration", keep_image=True)
     assert [(one["code"], one["subject"]) for one in report.of("failed")] == [("migration_failed", "node2 to node3")]
 

@@ -9,7 +9,7 @@ import pytest
 from cairn.models import RunState
 from login import find_manager
 
-from tests.lab.harness.basics import start, wait
+from tests.lab.harness.basics import expect_no_change, start, wait
 from tests.lab.harness.selftest import left_behind, nodes_with_image, run_selftest
 
 pytestmark = pytest.mark.lab("selftest")
@@ -20,6 +20,7 @@ SECONDS = 1800
 
 def bystander(machines):
     """Return what would change if anything touched the VM."""
+    machines.await_ssh(BYSTANDER)
     records = machines.ask(
         "node1", f"rbd snap ls vms/{BYSTANDER}.disk0; rados -p vms listomapkeys cairn.backups.wanted"
     )
@@ -66,7 +67,8 @@ def test_everything_holds_and_nothing_is_left(site, machines, record_property):
 def test_other_playbooks_cope_with_an_interrupted_run_and_the_next_cleans_up(lab, site, machines):
     before = bystander(machines)
     interrupt(lab, machines, "rbd ls vms | grep restored", "-e", "only=backup")
-    site.unchanged()
+    # Not with the copy of `site`, which the backups and the manager would take for a new inventory.
+    expect_no_change(lab.inventory, "site")
     site.succeed("verify")
     assert site.succeed("status").count(" selftest-") > 1
     assert left_behind(machines)
