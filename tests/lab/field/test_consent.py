@@ -20,7 +20,7 @@ FSID = "timeout 20 ceph fsid"
 def test_only_the_entries_that_the_refusal_suggests_erase_the_osds(lab, machines):
     old = machines.run(machines.nodes[0], FSID).strip()
     for node in machines.nodes:
-        machines.ask(node, "systemctl stop pacemaker corosync")
+        lab("kill", node, "--bmc")
     for node in machines.nodes:
         lab("reinstall", node, "--keep-disks")
     for wipe in STALE:

@@ -41,8 +41,8 @@ def test_another_storage_address_is_refused(site):
 
 
 def test_a_dead_node_may_be_omitted_and_come_back(site, cluster):
-    cluster.kill_bmc("alpha")
-    cluster.kill("alpha")
+    site.lose("alpha")
+    wait(lambda: [] if site.monitors() == ["beta", "gamma"] else ["the monitors still count on alpha"], HEALTHY_SECONDS)
     wait(cluster.silent, HEALTHY_SECONDS)
     changes_nothing(site, without_alpha(site), "alpha is down and not in the inventory", refused=False)
     cluster.start("alpha")

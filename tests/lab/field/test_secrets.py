@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import os
+import re
 import subprocess
 import time
 
@@ -24,6 +25,10 @@ STEAL = (
 CEPH = "timeout 20 ceph --name {0} --keyring /root/stolen/keys fsid >/dev/null 2>&1; echo $?"
 TLS = "timeout 20 virsh -c 'qemu+tls://{0}/system?pkipath=/root/stolen' list >/dev/null 2>&1; echo $?"
 RING = "sha256sum < /etc/corosync/authkey; corosync-quorumtool -s | grep -c 'Quorate: *Yes'"
+# With this, the role base has work, and so all roles after it run.
+BY_HAND = "echo >> /etc/apt/apt.conf.d/60cairn"
+# older_than counts from the end of a run's checks, which take at most so long.
+START_SECONDS = 120
 MANAGER = "grep cairn-manager@ /root/.ssh/authorized_keys"
 # Swapping two digits twice restores the key. Through a pipe, Corosync gets it as late as from a slow disk.
 OTHER_KEY = "sed -i y/01/10/ /etc/corosync/authkey"
@@ -58,12 +63,16 @@ def disclosed(inventory, cache):
 
 
 @pytest.mark.number(9)
-def test_no_secret_leaks_into_logs_processes_output_facts_or_readable_files(lab, tmp_path, record_property):
+def test_no_secret_leaks_into_logs_processes_output_facts_or_readable_files(lab, site, tmp_path, record_property):
     nodes, bait = leaks.Lab(lab.inventory), os.urandom(16).hex()
     # The run may replace some.
     known = nodes.secrets()
     with leaks.commands() as seen:
+        # The first run only looks for work. In the second, the manager has some, too: another inventory.
         texts = disclosed(lab.inventory, tmp_path)
+        nodes.run(nodes.nodes[0], BY_HAND)
+        site.save()
+        texts += disclosed(site.path, tmp_path)
         for node in nodes.nodes:
             nodes.ask(node, leaks.LAY.format(bait))
     known |= nodes.secrets() | {bait: leaks.BAIT}
@@ -72,6 +81,8 @@ def test_no_secret_leaks_into_logs_processes_output_facts_or_readable_files(lab,
         nodes.ask(node, leaks.CLEAR)
     record_property("secrets that leaked", f"{len(found)} of {len(set(known.values())) - 1}")
     assert sorted(found) == []
+    ran = {role for _where, text in texts for role in re.findall(r"^TASK \[cairn\.hci\.(\w+) : ", text, re.MULTILINE)}
+    assert ran >= {"ceph", "libvirt", "ha", "vm", "manager"}, "the roles with secrets did not run"
 
 
 def opened(machines):
@@ -93,7 +104,8 @@ def test_rotation_locks_out_stolen_secrets_and_restarts_no_guest(machines, recor
     begin = time.monotonic()
     seconds = succeed(machines.inventory, "rotate_secrets", "-e", "older_than=0").seconds
     record_property("all secrets rotated", f"{seconds:.0f} s")
-    expect_no_change(machines.inventory, "rotate_secrets", "-e", f"older_than={time.monotonic() - begin:.0f}")
+    age = time.monotonic() - begin + START_SECONDS
+    expect_no_change(machines.inventory, "rotate_secrets", "-e", f"older_than={age:.0f}")
 
     assert "0" not in opened(machines).values()
     assert machines.boots(machines.guests) == boots
