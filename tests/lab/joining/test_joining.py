@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import signal
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from tests.lab.harness import basics
 from tests.lab.harness.basics import wait
 from tests.lab.harness.site import ANSWER_SECONDS
 
@@ -102,14 +103,20 @@ def test_ceph_gives_up_a_lost_node_but_not_a_drained_one(site, cluster, record_p
         states = [one["state_name"] for one in site.ask("status")["pgmap"]["pgs_by_state"]]
         return [] if states == ["active+clean"] else [f"data is {', '.join(states)}"]
 
+    def offline():
+        online = cluster.crm_mon().find(f"nodes/node[@name='{name}'][@online='true'][@pending='false']")
+        return [f"{name} is not back"] if online is None else []
+
     own["ceph_out_after"] = OUT_AFTER
     site.succeed("site")
     site.succeed("drain", node=name)
-    cluster.kill(name)
+    # With its BMC, which would switch it on again at once.
+    site.lose(name)
     # Something must not happen, so there is nothing to wait for.
     time.sleep(3 * OUT_AFTER)
     assert left(), f"a drained node was given up after {OUT_AFTER} s"
     cluster.start(name)
+    wait(offline, ANSWER_SECONDS)
     site.succeed("undrain", node=name)
     site.lose(name)
     seconds = wait(lambda: left() or incomplete(), ANSWER_SECONDS)
@@ -123,11 +130,16 @@ def test_ceph_gives_up_a_lost_node_but_not_a_drained_one(site, cluster, record_p
 @pytest.mark.number(36)
 def test_a_second_run_is_refused_and_names_the_first(site, cluster):
     cluster.ask(f"rm -f {LOCK}")
-    with ThreadPoolExecutor() as pool:
-        first = pool.submit(site.succeed, "site")
+    site.save()
+    with basics.start(site.path, "site") as first:
         wait(lambda: [] if cluster.ask(f"cat {LOCK}") else ["site.yml takes no lock"], LOCK_SECONDS)
-        site.refuse(r"Another run is changing this cluster: \S*site.yml, started by \w+ on", "rolling_reboot")
-        first.result()
+        # Without work, it would end before the second run has begun. Another process renews its lock.
+        first.send_signal(signal.SIGSTOP)
+        try:
+            site.refuse(r"Another run is changing this cluster: \S*site.yml, started by \w+ on", "rolling_reboot")
+        finally:
+            first.send_signal(signal.SIGCONT)
+    assert first.returncode == 0
 
 
 @pytest.mark.number(37)
