@@ -16,7 +16,8 @@ from tests.lab.harness.machines import Machines
 pytestmark = [pytest.mark.lab("default"), pytest.mark.story]
 STATUS = "ansible-playbook playbooks/status.yml"
 NOTE = "ansible web3 -m shell -a 'cat ~/note'"
-HEALTHY_SECONDS = 600
+# After the loss of a node, Ceph may warn about slow heartbeats for 15 minutes.
+HEALTHY_SECONDS = 1200
 
 
 @pytest.fixture

@@ -73,6 +73,7 @@ def test_a_living_node_is_removed(site, record_property):
 def test_a_monitor_is_not_removed_while_another_is_down(site, cluster):
     first, second, _third = site.monitors()
     cluster.run(first, "systemctl stop ceph-mon.target")
+    wait(lambda: [] if len(site.monitors()) == 2 else [f"the monitor of {first} is still in quorum"], 120)
     site.refuse(f"{second} can't be removed while {first} is down", "remove_node", node=second)
     cluster.run(first, "systemctl start ceph-mon.target")
     wait(lambda: [] if first in site.monitors() else [f"the monitor of {first} is not back"], 120)
