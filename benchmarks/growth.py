@@ -46,7 +46,8 @@ def lab(verb: str, count: int) -> None:
     """Write the inventory, and run a command of lab.py."""
     tree = yaml.safe_load(SOURCE.read_text())
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
-    tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW}
+    # VMs that are off need room, too.
+    tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW, "libvirt_cpu_overcommit": VMS}
     tree["vms"]["hosts"] |= {f"vm{number}": {"vm_power": "stopped"} for number in range(11, VMS + 1)}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
