@@ -25,7 +25,10 @@ from tests.lab.harness.repository import FOLDER, SERVER
 SOURCE = ROOT / "tests/lab/inventories/growth.yml"
 HOSTS = ROOT / "build/lab-growth/hosts"
 MEMBERS = int(os.environ.get("MEMBERS", "5"))
-VMS = int(os.environ.get("VMS", "10"))
+RUNNING = 10
+VMS = int(os.environ.get("VMS", RUNNING))
+# VMs that one run adds. Pacemaker probes each on every node, and all nodes share a few processors.
+STEP = 50
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 WITH_DISKS = 3
@@ -42,15 +45,20 @@ def node(number: int) -> Object:
     }
 
 
-def lab(verb: str, count: int) -> None:
-    """Write the inventory, and run a command of lab.py."""
+def write(count: int, vms: int) -> None:
+    """Write the inventory."""
     tree = yaml.safe_load(SOURCE.read_text())
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
     # VMs that are off need room, too.
     tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW, "libvirt_cpu_overcommit": VMS}
-    tree["vms"]["hosts"] |= {f"vm{number}": {"vm_power": "stopped"} for number in range(11, VMS + 1)}
+    tree["vms"]["hosts"] |= {f"vm{number}": {"vm_power": "stopped"} for number in range(RUNNING + 1, vms + 1)}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
+
+
+def lab(verb: str, count: int, vms: int) -> None:
+    """Write the inventory, and run a command of lab.py."""
+    write(count, vms)
     packages = {"LAB_PACKAGES": "roles,pacemaker-remote" if count > MEMBERS else "roles"}
     subprocess.run((sys.executable, "lab/lab.py", verb, "-i", HOSTS), cwd=ROOT, env=os.environ | packages, check=True)
 
@@ -67,15 +75,26 @@ def measure(*command: str, changes: bool = False) -> tuple[float, float]:
     return time.monotonic() - start, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used
 
 
+def add_vms(count: int) -> float:
+    """Add the VMs that are off, in several runs; return the seconds."""
+    seconds = 0.0
+    for there in range(RUNNING, VMS, STEP):
+        write(count, min(there + STEP, VMS))
+        seconds += measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]
+    return seconds
+
+
 def grow(bench: Bench, before: int, count: int) -> None:
     """Grow the lab from one size to the next, and measure it."""
     for size in range(before + 1, count + 1):
         # Members boot apart from remote nodes, which have other packages.
         if size in (MEMBERS, count) or size % BATCH == 0:
-            lab("up", size)
+            lab("up", size, VMS if before else RUNNING)
     if not before:
         Machines(HOSTS).run("console", f"mkdir -p {FOLDER}\n{SERVER}")
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
+    if not before and VMS > RUNNING:
+        bench.add(f"{count} nodes, {VMS - RUNNING} more VMs, {STEP} in each run", [add_vms(count)], "s")
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
     bench.add(f"{count} nodes, second run", [seconds], "s", against=floor, note=f"the controller: {busy:.0f} s of CPU")
@@ -85,7 +104,7 @@ def grow(bench: Bench, before: int, count: int) -> None:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("growth")
-    lab("down", WITH_DISKS)
+    lab("down", WITH_DISKS, RUNNING)
     for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())]):
         grow(bench, before, count)
         bench.finish()
