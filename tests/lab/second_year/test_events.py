@@ -20,6 +20,8 @@ from tests.lab.second_year.year import NODE, WRITER, Year
 pytestmark = [pytest.mark.lab("second_year", start="stock"), pytest.mark.story]
 
 SMALL = {"vm_memory": "32MiB", "vm_nics": [], "vm_vnc": False, "vm_shutdown_timeout": 1, "vm_wait": 0}
+# No VM may stop here, and a cluster without a manager has no exporters.
+BY_HAND = [one for one in DRIFTS if one.title not in ("VM stopped", "exporter stopped")]
 
 
 def update(year: Year, library: str) -> None:
@@ -164,10 +166,10 @@ def test_changes_by_hand_are_shown_or_put_back(year):
         year.expect_status("Pacemaker is in maintenance mode", "web1: it was moved or banned", "recovery/by-hand.md")
         year.follow("recovery/by-hand", "crm_resource -r vm-web1 --clear", "crm_attribute -n maintenance-mode -D")
         year.follow("recovery/by-hand", "ceph osd unset noout")
-        for one in DRIFTS:
+        for one in BY_HAND:
             year.enter(f"{one.change} && ! ( {one.repaired} )", NODE)
         year.follow("recovery/by-hand", "ansible-playbook playbooks/site.yml")
-        assert [one.title for one in DRIFTS if not year.succeeds(NODE, one.repaired)] == []
+        assert [one.title for one in BY_HAND if not year.succeeds(NODE, one.repaired)] == []
 
 
 @pytest.mark.number(411)
