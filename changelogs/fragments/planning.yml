@@ -6,3 +6,4 @@ minor_changes:
 bugfixes:
   - backup - A change of a VM no longer restarts the timers, nor the service from which disks that are being restored read.
   - isolated_vms - The vars plugin read the variables of all nodes again for each host, which delayed every run in a large cluster.
+  - vm - When many VMs are added to many slow nodes, the run no longer ends with "no node can take it" while Pacemaker is still probing them.

@@ -43,13 +43,14 @@ def await_powers(
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
     Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
-    wait goes on until `seconds` pass without progress. Pacemaker also shows a VM as stopped if it has yet to probe it,
-    so `running`, the names of libvirt's domains, has the last word.
+    wait goes on until `seconds` pass without progress, be it only a probe. Pacemaker also shows a VM as stopped if it
+    has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
     """
     if not powers:
         return
     late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
+    probes: list[int] = []
     busy = time.monotonic()
 
     def done() -> bool:
@@ -61,6 +62,7 @@ def await_powers(
             silent, busy = str(error), time.monotonic()
             return False
         silent = ""
+        probes.append(len(cib.findall(".//lrm_resource")))
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
         if not late and "stopped" in powers.values():
@@ -69,9 +71,9 @@ def await_powers(
             busy = time.monotonic()
         return not late or all(late.values()) or time.monotonic() - busy > CALM
 
-    left = len(powers)
-    while not wait(done, seconds, pause=max(LOOK, PAUSE * len(powers))) and len(late) < left:
-        left = len(late)
+    left, pause = len(powers), max(LOOK, PAUSE * len(powers))
+    while not wait(done, seconds, pause=pause) and (len(late) < left or any(now > probes[0] for now in probes)):
+        left, probes = len(late), sorted(probes)[-1:]
     if silent:
         raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
     if late:

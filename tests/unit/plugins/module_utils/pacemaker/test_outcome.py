@@ -30,6 +30,27 @@ def test_the_wait_lasts_while_vms_start(monkeypatch: pytest.MonkeyPatch, startin
         outcome.await_powers(dict.fromkeys(NAMES, "running"), 0, 300)
 
 
+@pytest.mark.parametrize("probes", [400, 100, 0])
+def test_the_wait_lasts_while_pacemaker_probes(monkeypatch: pytest.MonkeyPatch, probes: int) -> None:
+    """It starts no VM before it has looked for it on each node."""
+    naps: list[float] = []
+
+    def query() -> Element:
+        cib = Element("cib")
+        cib.extend(Element("lrm_resource") for _probe in range(3 + min(len(naps), probes)))
+        return cib
+
+    for module in (command, outcome):
+        monkeypatch.setattr(module, "time", SimpleNamespace(sleep=naps.append, monotonic=lambda: 5 * len(naps)))
+    monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED} if len(naps) >= 400 else {})
+    monkeypatch.setattr(cli, "is_idle", lambda _shown: False)
+    monkeypatch.setattr(cli, "query", query)
+    monkeypatch.setattr(cli, "monitor", lambda: Element("empty"))
+    with nullcontext() if probes == 400 else pytest.raises(ResourceError, match=r"^web1 is not running"):
+        outcome.await_powers({"web1": "running"}, 0, 300)
+    assert 5 * (len(naps) - probes) < 2 * 300
+
+
 def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pacemaker restarts those that are too busy to answer."""
     gone = ResourceError("Could not connect to the CIB")
