@@ -21,6 +21,7 @@ import rbd
 sys.path.insert(0, "/usr/local/lib/cairn/library/current")
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.backup.manifests import remove_copy
 from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
@@ -132,8 +133,10 @@ def measure(ioctx: Any, job: VmBackup, restic: Restic) -> dict[str, Any]:
 def main() -> None:
     """Create the VM, measure, and remove it."""
     os.makedirs(FOLDER, exist_ok=True)
+    # Only a VM with a schedule keeps the snapshot that its next backup is compared with.
+    vms = {NAME: {"backup": "daily"}}
     settings = Settings(
-        POOL, [os.uname().nodename], f"{FOLDER}/repository", "bench", {}, False, "00:00-23:59", 100 * MIB, {}
+        POOL, [os.uname().nodename], f"{FOLDER}/repository", "bench", {}, False, "00:00-23:59", 100 * MIB, vms
     )
     restic = Restic(settings)
     with Cluster(CONNECTION) as cluster, VmFinder(cluster, POOL, settings.nodes) as finder:
@@ -147,6 +150,7 @@ def main() -> None:
             shell(f"virsh -q undefine {NAME} || true; rbd snap purge --no-progress {POOL}/{IMAGE} || true")
             with suppress(rbd.ImageNotFound):
                 rbd.RBD().remove(ioctx, IMAGE)
+            remove_copy(ioctx, NAME)
             shutil.rmtree(FOLDER)
 
 
