@@ -12,6 +12,7 @@ from typing import Any
 
 CODE = "/usr/local/lib/cairn/library/current"
 RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
+FETCH = "ansible_collections.cairn.hci.plugins.module_utils.restore.fetch"
 SETTINGS = Path("/etc/cairn/backup.json")
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.
@@ -62,8 +63,19 @@ def request(ioctx: Any, name: str) -> None:
     import_module(RECORDS).request_backups(ioctx, [name])
 
 
+def end_head_start(ioctx: Any) -> None:
+    """Let restored disks be copied now, as if their VMs had had the time to boot."""
+    sys.path.insert(0, CODE)
+    fetch = import_module(FETCH)
+    at = fetch.iso_time(fetch.current_time() - 2 * fetch.HEAD_START)
+    for path, record in fetch.records(ioctx).items():
+        fetch.write_record(ioctx, path, record | {"at": at})
+
+
 def choose(_ioctx: Any, *names: str) -> None:
     """Change the settings, so that exactly these VMs are backed up until site.yml runs again."""
+    # It would make backups that a test doesn't count on, also on a node without the injected fault.
+    subprocess.run(["systemctl", "stop", "cairn-backup.timer"], check=True)
     vms = {name: {"backup": "daily", "keep": {"daily": 7}, "inventory": {}} for name in names}
     SETTINGS.write_text(json.dumps(json.loads(SETTINGS.read_text()) | {"vms": vms}))
 

@@ -48,6 +48,9 @@ def test_two_backups_of_running_guests_equal_their_disks(backups, site, cluster,
         read = [backups.points(name)[-1]["summary"] for name in cluster.guests]
         files = sum(one["files_new"] + one["files_changed"] for one in read)
         record_property(f"{which} backup of two guests", f"{seconds:.0f} s, {files} files read")
+    # The first prune follows the backups, and locks the repository.
+    for node in cluster.nodes:
+        backups.work(node)
     for name in cluster.guests:
         backups.expect_equal(name)
     site.unchanged()

@@ -87,6 +87,8 @@ def test_disks_move_to_another_pool_and_back_while_the_guest_writes(site, cluste
             disk["pool"] = pool
         record_property(f"disks moved to the pool {pool}", site.undisturbed(lambda: site.succeed("site")))
         assert not [name for name in cluster.ask(f"rbd ls {other}").split() if name.startswith(f"{VM}.disk")]
+    # As before: quick witnesses would slow down every later boot.
+    cluster.install_witness(period=1)
     values["ceph_pools"] = {"vms": {}, POOL: {"state": "absent", "force": True}}
     site.succeed("site", "--tags", "ceph")
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.lab.backup.small import Backups
 from tests.lab.disks.boot_sector import SETTINGS, boots, saying
 from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
@@ -88,12 +89,12 @@ def test_a_vm_is_reset_and_powered_off(site, cluster):
 @pytest.mark.number(67)
 @pytest.mark.usefixtures("small")
 def test_a_renamed_vm_returns_to_its_backup_in_another_pool(site, cluster, play):
-    repository, hosts = Repository(site), site.tree["vms"]["hosts"]
+    backups, hosts = Backups(site), site.tree["vms"]["hosts"]
     hosts[RENAMED] = hosts.pop(SMALL)
     boots(site, RENAMED, "from disk", "vm/rename", vm=SMALL, new_name=RENAMED)
     play("vm/backup", vms=RENAMED)
     # This destroys its boot sector.
-    repository.on(f"rbd bench --io-type write --io-size 4K --io-total 4K vms/{RENAMED}.disk0")
+    backups.on(f"rbd bench --io-type write --io-size 4K --io-total 4K vms/{RENAMED}.disk0")
     assert "Together they hold" in play("vm/snapshots", vms=RENAMED)
 
     hosts[SMALL] = dict(hosts[RENAMED])
@@ -106,6 +107,7 @@ def test_a_renamed_vm_returns_to_its_backup_in_another_pool(site, cluster, play)
 
     site.refuse("would keep its network", "vm/restore", vm=RENAMED, over=RENAMED, connected="false")
     boots(site, RENAMED, "from disk", "vm/restore", vm=RENAMED, over=RENAMED)
+    backups.run("end_head_start")
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, RENAMED)
 

@@ -37,7 +37,8 @@ def test_a_deleted_vm_returns_on_another_cluster_with_two_disks_of_one_moment(si
     site.succeed("vm/backup", vms=DEBIAN)
     most = pair.further()
     wait(lambda: [] if repository.record("/cluster").get("at") else ["the inventory has no backup"], NIGHT_SECONDS)
-    saved = repository.restic("dump", "latest", "--host", "cluster", f"/inventory/{site.path.name}")
+    # The first prune follows the backups, and locks the repository.
+    saved = repository.restic("dump", "--no-lock", "latest", "--host", "cluster", f"/inventory/{site.path.name}")
     remove(site, DEBIAN)
 
     west.create()
