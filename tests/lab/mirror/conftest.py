@@ -13,5 +13,7 @@ def west(request):
     yield lab
     if lab.inventory.exists() and not request.config.getoption("as_is"):
         if request.session.testsfailed > failed:
-            lab.save_journals(ROOT / "build/journals" / f"{request.path.stem}-west")
+            folder = ROOT / "build/journals" / f"{request.path.stem}-west"
+            folder.mkdir(parents=True, exist_ok=True)
+            lab.save_journals(folder)
         lab("down")
