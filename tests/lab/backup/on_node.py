@@ -12,7 +12,6 @@ from typing import Any
 
 CODE = "/usr/local/lib/cairn/library/current"
 RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
-FETCH = "ansible_collections.cairn.hci.plugins.module_utils.restore.fetch"
 SETTINGS = Path("/etc/cairn/backup.json")
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.
@@ -61,15 +60,6 @@ def request(ioctx: Any, name: str) -> None:
     """Ask for a backup now."""
     sys.path.insert(0, CODE)
     import_module(RECORDS).request_backups(ioctx, [name])
-
-
-def end_head_start(ioctx: Any) -> None:
-    """Let restored disks be copied now, as if their VMs had had the time to boot."""
-    sys.path.insert(0, CODE)
-    fetch = import_module(FETCH)
-    at = fetch.iso_time(fetch.current_time() - 2 * fetch.HEAD_START)
-    for path, record in fetch.records(ioctx).items():
-        fetch.write_record(ioctx, path, record | {"at": at})
 
 
 def choose(_ioctx: Any, *names: str) -> None:

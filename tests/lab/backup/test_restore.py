@@ -7,7 +7,6 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.lab.backup.small import Backups
 from tests.lab.harness import life
 from tests.lab.harness.acks import lost
 from tests.lab.harness.basics import wait
@@ -59,7 +58,7 @@ def restored_copy(site, vm):
     site.succeed("vm/restore", vm=vm, connected="false")
     site.adopt()
     yield copy
-    Backups(site).run("end_head_start")
+    life.end_head_start(site)
     for node in site.hosts:
         site.cluster.run(node, f"rm {HOLD}; systemctl start --no-block cairn-restore-fetch.service")
     wait(lambda: life.incomplete(site), COPY_SECONDS)

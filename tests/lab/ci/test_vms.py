@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from tests.lab.harness.basics import wait
+from tests.lab.harness.life import RESTORES, end_head_start
 from tests.lab.harness.machines import Machines
 
 pytestmark = pytest.mark.lab("default")
 FOLDER = "/var/tmp/exports"
 GONE = {"vm_state": "absent", "vm_delete_disks": True}
-RESTORES = "timeout 60 rados --pool vms {} cairn.restore"
 
 
 @pytest.fixture
@@ -29,13 +27,6 @@ def write(machines, vm, word):
 def note(site, vm):
     """Return the note of a guest, which may be booting and have no address."""
     return Machines(site.path).inside(vm, "cat /data/note")
-
-
-def end_head_start(machines, image):
-    """Let the copy of a restored disk begin now, and not five minutes after the restore."""
-    if record := machines.ask("alpha", f"{RESTORES.format('getomapval')} {image} - 2>/dev/null"):
-        early = json.loads(record) | {"at": "2026-01-01T00:00:00+00:00"}
-        machines.run("alpha", f"{RESTORES.format('setomapval')} {image}", json.dumps(early))
 
 
 def test_a_vm_is_stopped_and_started(play, site, machines):
@@ -79,7 +70,7 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     hosts["sibling"] = hosts.pop("twin")
     play("vm/rename", vm="twin", new_name="sibling")
     assert (note(site, "again"), note(site, "sibling")) == ("saved", "cloned")
-    end_head_start(machines, "vms/again.disk0")
+    end_head_start(site)
     play("vm/export", vm="sibling", to=f"beta:{FOLDER}")
     # The imported VM keeps the MAC address, so the other one has to go.
     hosts["sibling"] |= GONE

@@ -10,11 +10,19 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.backup.small import Backups
 from tests.lab.disks.boot_sector import SETTINGS, boots, saying
 from tests.lab.harness import ROOT
 from tests.lab.harness.basics import wait
-from tests.lab.harness.life import COPY_SECONDS, clear_console, home, incomplete, live_through, remove, shows
+from tests.lab.harness.life import (
+    COPY_SECONDS,
+    clear_console,
+    end_head_start,
+    home,
+    incomplete,
+    live_through,
+    remove,
+    shows,
+)
 from tests.lab.harness.repository import Repository
 
 pytestmark = pytest.mark.lab("data")
@@ -89,12 +97,12 @@ def test_a_vm_is_reset_and_powered_off(site, cluster):
 @pytest.mark.number(67)
 @pytest.mark.usefixtures("small")
 def test_a_renamed_vm_returns_to_its_backup_in_another_pool(site, cluster, play):
-    backups, hosts = Backups(site), site.tree["vms"]["hosts"]
+    repository, hosts = Repository(site), site.tree["vms"]["hosts"]
     hosts[RENAMED] = hosts.pop(SMALL)
     boots(site, RENAMED, "from disk", "vm/rename", vm=SMALL, new_name=RENAMED)
     play("vm/backup", vms=RENAMED)
     # This destroys its boot sector.
-    backups.on(f"rbd bench --io-type write --io-size 4K --io-total 4K vms/{RENAMED}.disk0")
+    repository.on(f"rbd bench --io-type write --io-size 4K --io-total 4K vms/{RENAMED}.disk0")
     assert "Together they hold" in play("vm/snapshots", vms=RENAMED)
 
     hosts[SMALL] = dict(hosts[RENAMED])
@@ -107,7 +115,7 @@ def test_a_renamed_vm_returns_to_its_backup_in_another_pool(site, cluster, play)
 
     site.refuse("would keep its network", "vm/restore", vm=RENAMED, over=RENAMED, connected="false")
     boots(site, RENAMED, "from disk", "vm/restore", vm=RENAMED, over=RENAMED)
-    backups.run("end_head_start")
+    end_head_start(site)
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, RENAMED)
 

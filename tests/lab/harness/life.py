@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 
 from tests.lab.harness.basics import expect, wait
@@ -15,6 +16,7 @@ BACK_SECONDS = 600
 LOG = "/var/log/libvirt/qemu/{}-console.log"
 LOGIN = "login:"
 DEBIAN = "office1"
+RESTORES = "timeout 60 rados --pool vms {} cairn.restore"
 
 
 def declare_debian(site: Site) -> None:
@@ -65,6 +67,16 @@ def incomplete(site: Site) -> list[str]:
     return [f"{name} is still being copied" for name in names]
 
 
+def end_head_start(site: Site) -> None:
+    """Let the copy of restored disks begin now, and not five minutes after their restore."""
+    machines = Machines(site.path)
+    node = machines.nodes[0]
+    for image in machines.ask(node, f"{RESTORES.format('listomapkeys')} 2>/dev/null").split():
+        if record := machines.ask(node, f"{RESTORES.format('getomapval')} {image} - 2>/dev/null"):
+            early = json.loads(record) | {"at": "2026-01-01T00:00:00+00:00"}
+            machines.run(node, f"{RESTORES.format('setomapval')} {image}", json.dumps(early))
+
+
 def bring_back(site: Site) -> None:
     """Start the nodes that are off, and wait until Pacemaker and Ceph have them again."""
 
@@ -113,6 +125,7 @@ def live_through(site: Site, vm: str, text: str) -> str:
     site.adopt()
     shows(site, vm, text)
     restore = time.monotonic() - start
+    end_head_start(site)
     wait(lambda: incomplete(site), COPY_SECONDS)
     remove(site, vm)
     return f"up {failover:.0f} s after its node's loss, and {restore:.0f} s after 'restore'"
