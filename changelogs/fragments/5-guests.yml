@@ -15,6 +15,7 @@ bugfixes:
   - vm/import.yml - Boots from the disk that the OVF names, and keeps a disconnected interface disconnected.
   - vm/import.yml - Keeps the memory of a ballooned guest, UEFI from a ROM or from oVirt, and the clock of older Windows.
   - vm - Cloud images without bash get a working login. The seeds of existing VMs are rewritten once, which restarts nothing.
+  - vm - A limit (``iops``, ``bandwidth``) that is removed from ``vm_disks`` is lifted. So is one that was only set by hand.
   - vm - A static IPv6 gateway works with cloud-init 22.
   - site.yml - Check mode predicts the removal of a running VM with its disks, instead of refusing it.
   - vm/import.yml - Checks the room in the pool before the old machine is shut down, and the node's free space before an upload or download.

@@ -340,10 +340,7 @@ class VmPlan:
             **guest.platform(vm),
             autostart=vm.get("vm_autostart") and vm.get("vm_power") != "stopped",
             disks=[
-                given(
-                    image=f"{vm.name}.{disk['name']}",
-                    **NO_LIMITS | {key: value for key, value in disk.items() if key != "image"},
-                )
+                NO_LIMITS | given(**disk) | {"image": f"{vm.name}.{disk['name']}"}
                 for disk in vm_options.vm_disks(vm, self.inventory)
             ],
             nics=[

@@ -96,6 +96,13 @@ EDITS = (
         node={f"virsh blkdeviotune {GUEST} vdc": r"total_iops_sec\s*: 500"},
     ),
     Edit(
+        "the I/O limit removed",
+        {f"{VM}.vm_disks": [ROOT, {"size": "2GiB"}]},
+        DOMAINS,
+        (r"\+ disks\.disk1\.iops: 0",),
+        node={f"virsh blkdeviotune {GUEST} vdc": r"total_iops_sec\s*: 0"},
+    ),
+    Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
         NETWORK | RULES | SEEDS | DOMAINS,

@@ -57,6 +57,13 @@ def test_the_link_of_an_interface(world: Any, link: dict[str, bool]) -> None:
     assert web1["nics"][0].get("link") == link.get("link")
 
 
+@pytest.mark.parametrize("limits", [{}, {"iops": 500}, {"bandwidth": "100MiB"}])
+def test_a_limit_that_the_inventory_does_not_set_is_lifted(world: Any, limits: dict[str, Any]) -> None:
+    world.hosts["web1"] |= {"vm_disks": [{"size": "20GiB"} | limits], "vm_node": "node1"}
+    web1 = next(item for item in world.plan()["domains"]["node1"] if item["name"] == "web1")
+    assert {key: web1["disks"][0].get(key) for key in ("iops", "bandwidth")} == {"iops": 0, "bandwidth": "0"} | limits
+
+
 def test_a_vm_that_should_be_off_does_not_start_with_its_node(world: Any) -> None:
     world.hosts["web1"] |= {"vm_power": "stopped", "vm_node": "node1"}
     world.hosts["db1"] |= {"vm_node": "node1"}
