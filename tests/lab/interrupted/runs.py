@@ -9,6 +9,7 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Container
 from contextlib import suppress
 from pathlib import Path
 
@@ -62,15 +63,18 @@ class Run:
                 os.killpg(group, signal.SIGKILL)
         self.process.wait()
 
-    def kill_at(self, task: str, offset: float) -> str:
-        """Kill the run `offset` seconds after a task began, or when the next one begins; return the current task."""
+    def kill_at(self, task: str, offset: float, later: Container[str]) -> str:
+        """Kill the run `offset` seconds after a task began, or when the next one begins; return the current task.
+
+        A role without work doesn't show its tasks, so the run is also killed at any of the `later` ones.
+        """
         deadline: float | None = None
         while True:
             try:
                 seen = self.new.get(timeout=max(0.0, deadline - time.monotonic()) if deadline else None)
             except queue.Empty:
                 break
-            if seen is None or (deadline and seen):
+            if seen is None or seen in later or (deadline and seen):
                 break
             if seen == task:
                 deadline = time.monotonic() + offset

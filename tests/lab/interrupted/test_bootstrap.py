@@ -17,7 +17,9 @@ pytestmark = [pytest.mark.lab("bootstrap", start="stock"), pytest.mark.number(96
 MOMENTS = (
     *(("Inspect the servers", 12), ("everything as it is:", 0.5), ("Authorize the SSH keys", 4)),
     *(("Set up fencing", 3), ("Set up fencing", 6), ("Run the role base", 40), ("Run the role ceph", 60)),
-    *(("Run the role ha", 50), ("Set up the manager", 30), ("Install the collection|Configure the manager", 30)),
+    # A role that the run before has finished has no play.
+    ("Run the role (ha|vm)|Verify the cluster", 50),
+    *(("Set up the manager", 30), ("Install the collection|Configure the manager", 30)),
 )
 
 

@@ -71,13 +71,14 @@ def state(lab):
 
 
 def moments(lines):
-    """Return a task and an offset for each kill. The undisturbed run is divided into equal parts with one kill each."""
+    """Return a task, an offset and the later tasks for each kill. Each equal part of the undisturbed run has one."""
     times = [(second, name) for second, line in lines if (name := task_of(line))]
     draw, found = random.Random(SEED), []
     for number in range(KILLS):
         moment = lines[-1][0] * (number + draw.random()) / KILLS
         start, task = max((entry for entry in times if entry[0] <= moment), default=times[0])
-        found.append((task, max(0.0, moment - start)))
+        later = {name for _second, name in times} - {name for second, name in times if second <= start}
+        found.append((task, max(0.0, moment - start), later))
     return found
 
 
@@ -103,7 +104,7 @@ def test_a_killed_first_run_is_finished_by_the_next(lab, monkeypatch, power_cut)
     lab.create()
     if power_cut:
         cut_power(lab, "node2")
-    for task, offset in moments(lines):
-        print(f"aimed at {task} + {offset:.1f} s, hit: {Run(lab.inventory).kill_at(task, offset)}", flush=True)
+    for task, offset, later in moments(lines):
+        print(f"aimed at {task} + {offset:.1f} s, hit: {Run(lab.inventory).kill_at(task, offset, later)}", flush=True)
     Run(lab.inventory).end()
     assert state(lab) == undisturbed
