@@ -27,7 +27,7 @@ def leftovers(machines):
     """Return what a playbook must not leave behind: drained nodes, temporary constraints and attributes, flags."""
     cib = machines.run("node1", "cibadmin --query --scope configuration")
     found = re.findall(r'id="((?:drained|moved)-[^"]+|cairn-stopped)"', cib)
-    found += re.findall(r'name="(standby|cairn-reboot|cairn-update)"', cib)
+    found += re.findall(r'name="(standby|cairn-draining|cairn-reboot|cairn-update)"', cib)
     dump = json.loads(machines.run("node1", "timeout 60 ceph osd dump --format json"))
     flags = set(dump.get("flags_set", [])) & {"noout", "norecover", "nobackfill", "norebalance"}
     return found + sorted(flags) + [f"noout of {host}" for host in dump.get("crush_node_flags", {})]
