@@ -101,7 +101,8 @@ def test_upgrade_from_the_last_release(released, cluster, site, play, record_pro
 def test_the_remaining_steps_of_the_changelog_stop_no_vm(cluster, site, play):
     play("rolling_reboot")
     cluster.run(HOME, SERVER, seconds=SECONDS)
-    play("rotate_secrets")
+    # By default, it would keep the secrets of a cluster that is younger than an hour.
+    assert "The old keys are no longer valid." in play("rotate_secrets", older_than=0)
     play("verify")
     site.unchanged()
     for vm in VMS:
