@@ -6,12 +6,12 @@ SEED repeats the moments at which the last test kills the playbook.
 from __future__ import annotations
 
 import json
+import math
 import os
 import random
 import signal
 import time
 from contextlib import contextmanager
-from subprocess import TimeoutExpired
 
 import pytest
 
@@ -116,14 +116,18 @@ def test_the_upgraded_node_goes_back_to_debian_12(cluster, lab, play, record_pro
 
 
 def interrupt(cluster: Cluster, upgraded: int, seconds: int) -> None:
-    """Kill upgrade.yml some seconds after a number of nodes has been upgraded."""
+    """Kill upgrade.yml some seconds after a number of nodes has been upgraded, and at the latest with the next node."""
     run = start(cluster.inventory, "upgrade", "-e", "no_return=true")
+
+    def await_nodes(number: int, end: float = math.inf) -> None:
+        while run.poll() is None and releases(cluster).count("13") < number and (left := end - time.monotonic()) > 0:
+            time.sleep(min(10, left))
+
     try:
-        # On a slow machine, all moments would otherwise hit the first node.
-        while run.poll() is None and releases(cluster).count("13") < upgraded:
-            time.sleep(10)
-        with pytest.raises(TimeoutExpired):
-            run.wait(seconds)
+        # Otherwise, all moments would hit the first node on a slow machine, or come too late on a fast one.
+        await_nodes(upgraded)
+        await_nodes(upgraded + 1, time.monotonic() + seconds)
+        assert run.poll() is None, "upgrade.yml has ended by itself"
     finally:
         if run.poll() is None:
             os.killpg(run.pid, signal.SIGKILL)
