@@ -52,6 +52,7 @@ def test_a_verification_needs_the_node() -> None:
 
 
 def test_the_node_and_its_domains(monkeypatch: pytest.MonkeyPatch) -> None:
+    pytest.importorskip("libvirt")
     monkeypatch.setattr(health.libvirt_report, "libvirt", lambda _type: {"domains": [], "libvirt_error": None})
     call = library.call("health_info", {"node": True, "domains": True, "uri": "test:///default"}, check_mode=False)
     found = health.look_at_health(call.params, False)
