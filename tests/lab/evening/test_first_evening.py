@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
 from cairn.models import Edit, RunState
 from login import find_manager
 
@@ -16,8 +17,7 @@ from tests.lab.harness.machines import Machines
 pytestmark = [pytest.mark.lab("default"), pytest.mark.story]
 STATUS = "ansible-playbook playbooks/status.yml"
 NOTE = "ansible web3 -m shell -a 'cat ~/note'"
-# After the loss of a node, Ceph may warn about slow heartbeats for 15 minutes.
-HEALTHY_SECONDS = 1200
+HEALTHY_SECONDS = 600
 
 
 @pytest.fixture
@@ -58,7 +58,9 @@ def test_it_survives_its_node(reader, site):
 
     def ill():
         shown = site.play("status").text
-        return [] if "HEALTH_OK" in shown and len(re.findall(r"(?:alpha|beta|gamma) online", shown)) == 3 else [shown]
+        warnings = set(re.findall(r"\b([A-Z]+(?:_[A-Z]+)+): ", shown)) - PAST
+        calm = re.search("HEALTH_(OK|WARN)", shown) and not warnings
+        return [] if calm and len(re.findall(r"(?:alpha|beta|gamma) online", shown)) == 3 else [shown]
 
     wait(ill, HEALTHY_SECONDS)
 
