@@ -50,7 +50,7 @@ def await_powers(
         return
     late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
-    probes: list[int] = []
+    left: list[int] = []  # Falls with each VM and each probe that is done.
     busy = time.monotonic()
 
     def done() -> bool:
@@ -62,18 +62,16 @@ def await_powers(
             silent, busy = str(error), time.monotonic()
             return False
         silent = ""
-        probes.append(len(cib.findall(".//lrm_resource")))
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
         if not late and "stopped" in powers.values():
             late = {name: "" for name in running() if powers.get(name) == "stopped"}
-        if late and not cli.is_idle(shown):
-            busy = time.monotonic()
+        left.append(len(late) - len(cib.findall(".//lrm_resource")))
+        busy = time.monotonic() if late and not cli.is_idle(shown) else busy
         return not late or all(late.values()) or time.monotonic() - busy > CALM
 
-    left, pause = len(powers), max(LOOK, PAUSE * len(powers))
-    while not wait(done, seconds, pause=pause) and (len(late) < left or any(now > probes[0] for now in probes)):
-        left, probes = len(late), sorted(probes)[-1:]
+    while not wait(done, seconds, pause=max(LOOK, PAUSE * len(powers))) and any(now < left[0] for now in left):
+        left = [min(left)]
     if silent:
         raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
     if late:
