@@ -28,7 +28,7 @@ MEMBERS = int(os.environ.get("MEMBERS", "5"))
 RUNNING = 10
 VMS = int(os.environ.get("VMS", RUNNING))
 # VMs that one run adds. Pacemaker probes each on every node, and all nodes share a few processors.
-STEP = 50
+STEP = 100
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 WITH_DISKS = 3
