@@ -27,8 +27,8 @@ HOSTS = ROOT / "build/lab-growth/hosts"
 MEMBERS = int(os.environ.get("MEMBERS", "5"))
 RUNNING = 10
 VMS = int(os.environ.get("VMS", RUNNING))
-# VMs that one run adds. Pacemaker probes each on every node, and all nodes share a few processors.
-STEP = 100
+# The other VMs belong to one node. Pacemaker probes each of these on every node, which takes long on shared processors.
+HIGHLY_AVAILABLE = 110
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 WITH_DISKS = 3
@@ -51,7 +51,8 @@ def write(count: int, vms: int) -> None:
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
     # VMs that are off need room, too.
     tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW, "libvirt_cpu_overcommit": VMS}
-    tree["vms"]["hosts"] |= {f"vm{number}": {"vm_power": "stopped"} for number in range(RUNNING + 1, vms + 1)}
+    for number in range(RUNNING + 1, vms + 1):
+        tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": number <= HIGHLY_AVAILABLE}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
 
@@ -75,17 +76,8 @@ def measure(*command: str, changes: bool = False) -> tuple[float, float]:
     return time.monotonic() - start, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used
 
 
-def add_vms(count: int) -> float:
-    """Add the VMs that are off, in several runs; return the seconds."""
-    seconds = 0.0
-    for there in range(RUNNING, VMS, STEP):
-        write(count, min(there + STEP, VMS))
-        seconds += measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]
-    return seconds
-
-
 def grow(bench: Bench, before: int, count: int) -> None:
-    """Grow the lab from one size to the next, and measure it."""
+    """Grow the lab from one size to the next."""
     for size in range(before + 1, count + 1):
         # Members boot apart from remote nodes, which have other packages.
         if size in (MEMBERS, count) or size % BATCH == 0:
@@ -94,7 +86,13 @@ def grow(bench: Bench, before: int, count: int) -> None:
         Machines(HOSTS).run("console", f"mkdir -p {FOLDER}\n{SERVER}")
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
     if not before and VMS > RUNNING:
-        bench.add(f"{count} nodes, {VMS - RUNNING} more VMs, {STEP} in each run", [add_vms(count)], "s")
+        write(count, VMS)
+        seconds = measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]
+        bench.add(f"{count} nodes, {VMS - RUNNING} more VMs", [seconds], "s")
+
+
+def repeat(bench: Bench, count: int) -> None:
+    """Measure a run that changes nothing."""
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
     bench.add(f"{count} nodes, second run", [seconds], "s", against=floor, note=f"the controller: {busy:.0f} s of CPU")
@@ -107,6 +105,7 @@ def main() -> None:
     lab("down", WITH_DISKS, RUNNING)
     for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())]):
         grow(bench, before, count)
+        repeat(bench, count)
         bench.finish()
 
 
