@@ -1,9 +1,9 @@
 """Measure site.yml while a lab of its own grows from 3 to 16 to 32 nodes, or to the sizes in NODES.
 
 So that one machine holds them, only three nodes have OSDs and monitors, packages are preinstalled, and the ten VMs (or
-VMS, of which all others are off) have no operating system. Only five nodes (or MEMBERS) are full members, because each
-of those processes every change of the CIB. The manager's machine also holds the backups. The lab stays, with the
-inventory build/lab-growth/hosts.
+VMS, of which all others are off and belong to one node each) have no operating system. Only five nodes (or MEMBERS)
+are full members, because each of those processes every change of the CIB. The manager's machine also holds the backups.
+The lab stays, with the inventory build/lab-growth/hosts.
 """
 
 from __future__ import annotations
@@ -27,8 +27,6 @@ HOSTS = ROOT / "build/lab-growth/hosts"
 MEMBERS = int(os.environ.get("MEMBERS", "5"))
 RUNNING = 10
 VMS = int(os.environ.get("VMS", RUNNING))
-# The other VMs belong to one node. Pacemaker probes each of these on every node, which takes long on shared processors.
-HIGHLY_AVAILABLE = 110
 # Nodes that boot at once; more would exceed the lab's timeouts.
 BATCH = 8
 WITH_DISKS = 3
@@ -51,8 +49,9 @@ def write(count: int, vms: int) -> None:
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
     # VMs that are off need room, too.
     tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW, "libvirt_cpu_overcommit": VMS}
+    # Pacemaker would probe each of them on every node, which is too much for processors that all nodes share.
     for number in range(RUNNING + 1, vms + 1):
-        tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": number <= HIGHLY_AVAILABLE}
+        tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": False}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
 
