@@ -75,8 +75,8 @@ def check(cairn, *edits):
 
 
 def opinion(changes, edits):
-    """Return what changes say, together."""
-    effects = {edit.host: [one for change in changes for one in of_vms(change, [edit.host])] for edit in edits}
+    """Return what changes say, together. Each of them repeats what waits for a VM's next start."""
+    effects = {repr(one) for change in changes for one in of_vms(change, [edit.host for edit in edits])}
     return {one.state for one in changes}, effects, {one.text for change in changes for one in change.problems}
 
 
