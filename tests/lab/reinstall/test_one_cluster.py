@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.lab("acceptance"), pytest.mark.number(13)]
 # Ceph keeps warning about slow heartbeats for 15 minutes.
 HEALTH = (
     "ceph health -f json 2>/dev/null | python3 -c 'import json, sys\n"
-    'print([c for c in json.load(sys.stdin)["checks"] if "SLOW_PING" not in c and "_ALERT" not in c])\''
+    'print([c for c in json.load(sys.stdin)["checks"] if "SLOW_PING" not in c])\''
 )
 STATE = f"for i in $(seq 90); do {HEALTH} | grep -q '\\[]' && break; sleep 2; done; ceph fsid; {HEALTH}\n" + (
     "ceph quorum_status -f json | python3 -c 'import json, sys\n"
