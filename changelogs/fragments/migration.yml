@@ -21,3 +21,4 @@ bugfixes:
   - The migration of a large or busy VM could crash its QEMU, when TLS changed its keys after tens of GiB.
   - A migration whose last answer got lost could leave the guest running on both nodes, until Pacemaker stopped it.
   - A VM whose node was lost just after its migration could be started a second time, if it had not written to its disks yet.
+  - On nodes that are containers, a migration was now and then refused, because its ports were only reserved after a reboot.

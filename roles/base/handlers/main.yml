@@ -9,4 +9,3 @@
   ansible.builtin.systemd_service:
     name: systemd-sysctl.service
     state: restarted
-  when: not cairn_node.container

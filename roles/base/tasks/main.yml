@@ -37,7 +37,7 @@
     files:
       - path: /etc/chrony/sources.d/cairn.sources
         content: "{{ lookup('ansible.builtin.template', 'cairn.sources.j2') }}"
-        # A container shares its host's clock and kernel, so there is nothing to restart.
+        # A container shares its host's clock, so there is nothing to restart.
         unit: "{{ cairn_node.container | ternary(none, 'chrony.service') }}"
       - path: /etc/chrony/conf.d/cairn.conf
         content: "{{ lookup('ansible.builtin.template', 'chrony.conf.j2') }}"
@@ -45,7 +45,8 @@
         unit: "{{ cairn_node.container | ternary(none, 'chrony.service') }}"
       - path: /etc/sysctl.d/60-cairn.conf
         content: "{{ lookup('ansible.builtin.template', 'sysctl.conf.j2') }}"
-        unit: "{{ cairn_node.container | ternary(none, 'systemd-sysctl.service') }}"
+        # Also in a container, which has network settings of its own. systemd skips those that are read-only there.
+        unit: systemd-sysctl.service
       - path: /etc/apt/apt.conf.d/60cairn
         content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
       - path: /etc/needrestart/conf.d/cairn.conf

@@ -13,6 +13,7 @@ from login import find_manager
 
 from tests.lab.ci.guests import expect_as_declared
 from tests.lab.harness import leaks
+from tests.lab.harness.migrations import PORTS
 
 pytestmark = pytest.mark.lab("default")
 each_node = pytest.mark.parametrize("node", ["alpha", "beta", "gamma"])
@@ -41,6 +42,12 @@ def test_libvirt_answers_and_its_restart_is_not_passed_on(host, node):
     before = host(node).check_output(start)
     host(node).check_output("systemctl restart libvirtd.service")
     assert host(node).check_output(start) == before
+
+
+@each_node
+def test_no_outgoing_connection_can_take_a_port_of_migrations(host, node):
+    """QEMU would then listen on IPv6 only, and the migration would be refused."""
+    assert host(node).sysctl("net.ipv4.ip_local_reserved_ports") == PORTS
 
 
 @pytest.mark.parametrize("vm", ["web1", "web2", "db1"])

@@ -30,7 +30,7 @@ def block(cluster: Cluster, node: str, *rules: str, hook: str = "input") -> None
 def refuse_migrations(cluster: Cluster, *nodes: str) -> None:
     """Let nodes refuse connections to the ports for live migration."""
     for node in nodes:
-        # Only new ones: a container doesn't reserve these ports, so its own connections may have them, too.
+        # Only new ones: a connection from before the ports were reserved may have one of them, too.
         block(cluster, node, f"tcp dport {PORTS} tcp flags syn / syn,ack reject with tcp reset")
 
 
