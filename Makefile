@@ -24,7 +24,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := backup balance failover growth manager networks nfs planning repository restore scheduler storage
+APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -271,6 +271,8 @@ bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's
 
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
+
+bench-boot: ## measure the emulated boot of the tiny guest and of Debian's cloud image; needs no lab
 
 bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 
