@@ -31,7 +31,7 @@ export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything quick ci-verbs ci-faults nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything quick ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -74,7 +74,7 @@ test: venv $(CONSOLE)/.stamp ## run everything that CI runs
 everything:
 	$(MAKE) --jobs=2 --output-sync=target ci-verbs lint types units
 	$(MAKE) ci-faults
-	$(MAKE) --jobs=2 --output-sync=target last-release galaxy sanity console site
+	$(MAKE) --jobs=2 --output-sync=target ci-last galaxy sanity console site
 
 quick: venv
 	rm -rf build/quick
@@ -174,7 +174,7 @@ sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
 molecule: venv $(TOOLS) ## install a cluster on a separate lab, check idempotence, and test it
-	$(MAKE) --jobs=1 ci-verbs ci-faults
+	$(MAKE) --jobs=1 ci-verbs ci-faults ci-evening
 
 # The parts share one lab, which Molecule builds. It stays if a part fails.
 CI_FAULTS := tests/lab/ci/test_faults.py
@@ -186,7 +186,14 @@ ci-verbs: quick $(CONSOLE)/.stamp
 
 ci-faults: venv
 	$(LAB_TESTS) --as-is --exitfirst $(CI_FAULTS)
+
+# It comes last, because it adds a node, and then destroys the cluster.
+ci-evening: venv
+	$(LAB_TESTS) --as-is --exitfirst tests/lab/evening
 	$(LAB) down -i molecule/default/hosts
+
+ci-last:
+	$(MAKE) --jobs=1 ci-evening last-release
 
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
 	$(LAB_TESTS) tests/lab/release --only 341

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
@@ -57,5 +58,9 @@ def test_every_verb_has_a_lab_test():
 
 
 def test_ci_runs_25_verbs():
-    found = played_in("tests/lab/ci") | played((ROOT / "tests/lab/harness/selftest.py").read_text())
+    found = played_in("tests/lab/ci") | played_in("tests/lab/evening")
+    found |= played((ROOT / "tests/lab/harness/selftest.py").read_text())
+    evening = (ROOT / "docs/handbook/first-evening.md").read_text()
+    commands = re.findall(r"^    ansible-playbook playbooks/(\S+)\.yml(.*)", evening, re.MULTILINE)
+    found |= {name_of(playbook, "over=" in words) for playbook, words in commands}
     assert len([verb for verb in VERBS if wanted(verb) in found]) >= 25

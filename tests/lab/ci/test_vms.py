@@ -48,14 +48,6 @@ def test_a_rollback_loses_only_later_writes(play, site, machines):
     assert "monday" not in machines.run("alpha", "rbd snap ls vms/db1.disk0").split()
 
 
-def test_a_vm_returns_to_its_backup(backups, play, site, machines):
-    write(machines, "web2", "saved")
-    play("vm/backup", vms="web2")
-    write(machines, "web2", "later")
-    play("vm/restore", over="web2")
-    assert note(site, "web2") == "saved"
-
-
 def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     """A restored VM, a renamed clone and an imported one; they are removed together, to save runs of site.yml."""
     hosts = site.tree["vms"]["hosts"]

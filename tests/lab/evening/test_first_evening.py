@@ -9,7 +9,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
 from cairn.models import Edit, RunState
 from login import find_manager
 
-from tests.lab.ci.guests import expect_as_declared
+from tests.lab.ci.guests import calm_down, expect_as_declared
 from tests.lab.ci.handbook import STEPS, Reader
 from tests.lab.harness.basics import wait
 from tests.lab.harness.machines import Machines
@@ -25,12 +25,22 @@ def reader(site):
     return Reader(site)
 
 
-def test_the_status_shows_nodes_storage_and_vms(reader):
+def ill(shown):
+    """Return the output of status.yml, unless the page lets its reader go on with it."""
+    warnings = set(re.findall(r"\b([A-Z]+(?:_[A-Z]+)+): ", shown)) - PAST
+    calm = re.search("HEALTH_(OK|WARN)", shown) and not warnings
+    return [] if calm and len(re.findall(r"(?:alpha|beta|gamma)\s+online", shown)) == 3 else [shown]
+
+
+def test_the_status_shows_nodes_storage_and_vms(reader, lab, pytestconfig):
     assert len(STEPS) == 6, "the page has a step without a test"
+    calm_down(lab.inventory)
     reader.follow("Get a cluster")
-    assert {"alpha", "beta", "gamma", "HEALTH_OK", "web1", "web2", "db1"} <= set(
-        re.findall(r"\w+", reader.printed[STATUS])
-    )
+    words = set(re.findall(r"\w+", reader.printed[STATUS]))
+    assert {"web1", "web2", "db1"} <= words
+    assert ill(reader.printed[STATUS]) == []
+    # In `make test`, the lab has been through faults, which Ceph remembers.
+    assert "HEALTH_OK" in words or pytestconfig.getoption("as_is")
 
 
 def test_a_vm_is_added(reader, site):
@@ -55,14 +65,7 @@ def test_it_survives_its_node(reader, site):
     assert machines.where()["web3"] != node
     assert machines.boot("web3") not in ("", boot)
     assert "precious" in reader.run(NOTE)
-
-    def ill():
-        shown = site.play("status").text
-        warnings = set(re.findall(r"\b([A-Z]+(?:_[A-Z]+)+): ", shown)) - PAST
-        calm = re.search("HEALTH_(OK|WARN)", shown) and not warnings
-        return [] if calm and len(re.findall(r"(?:alpha|beta|gamma) online", shown)) == 3 else [shown]
-
-    wait(ill, HEALTHY_SECONDS)
+    wait(lambda: ill(site.play("status").text), HEALTHY_SECONDS)
 
 
 def test_a_node_is_added(reader, site):
