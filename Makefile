@@ -13,8 +13,8 @@ RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
-SUITES := $(addprefix test-,evening faults random field selftest edits operations reinstall interrupted joining removal disks backup mirror networks \
-  manager day brought adoption ceph-ansible bootstrap installer fourth release night services rooms second-year)
+SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
+  backup mirror networks manager day brought adoption ceph-ansible bootstrap installer fourth release night services rooms second-year)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
@@ -201,7 +201,9 @@ last-release: venv ## take over a cluster of the newest release in tests/release
 ##### Suites on a lab: test-NAME is the folder tests/lab/NAME. ONLY selects tests by name or number. A lab stays if its last test fails.
 
 test-evening: venv ## follow the handbook's first evening word for word
-test-faults: venv ## inject every fault into a lab
+test-outages: venv ## test lost nodes, links and daemons, and short pauses
+test-migrations: venv ## test migrations that fail, or meet a failover
+test-partial: venv ## test faults between dead and alive
 test-field: venv ## test changed networks, hanging daemons, expired certificates and leaked secrets
 test-selftest: venv ## test that selftest.yml finds planted faults and leaves nothing behind
 test-edits: venv ## test bad input, edits of the inventory, and changes by hand
@@ -231,8 +233,9 @@ test-second-year: venv ## test updates, losses, full disks and changes by hand o
 
 folders = $(addprefix tests/lab/,$(subst -,_,$(1:test-%=%)))
 SELECTED = $(if $(ONLY),--only='$(ONLY)',-m 'not long')
+FAULT_SUITES := test-outages test-migrations test-partial
 # ONLY also finds tests in a neighbouring suite.
-test-field: ALSO = test-faults
+test-field: ALSO = $(FAULT_SUITES)
 test-bootstrap: ALSO = test-interrupted
 test-networks: ALSO = test-ovn
 test-nodes: ALSO = test-vlans
@@ -240,6 +243,8 @@ test-nodes: ALSO = test-vlans
 $(SUITES):
 	$(RECORDED) $(LAB_TESTS) $(SELECTED) $(call folders,$@ $(if $(ONLY),$(ALSO)))
 
+test-faults: PARTS = $(FAULT_SUITES)
+test-faults: venv ## run test-outages, test-migrations and test-partial
 test-acceptance: PARTS = test-edits test-operations test-reinstall test-interrupted
 test-acceptance: venv ## run test-edits, test-operations, test-reinstall and test-interrupted
 test-nodes: PARTS = test-joining test-removal
@@ -249,7 +254,7 @@ test-data: venv ## run test-disks, test-backup and test-mirror
 test-years: PARTS = test-release test-night test-services test-rooms
 test-years: venv $(TOOLS) /usr/bin/hbal ## run test-release, test-night, test-services and test-rooms
 
-test-acceptance test-nodes test-data test-years:
+test-faults test-acceptance test-nodes test-data test-years:
 	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS) $(ALSO)),$(RECORDED) $(MAKE) --jobs=1 $(PARTS))
 
 test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
