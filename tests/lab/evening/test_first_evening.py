@@ -32,15 +32,17 @@ def ill(shown):
     return [] if calm and len(re.findall(r"(?:alpha|beta|gamma)\s+online", shown)) == 3 else [shown]
 
 
-def test_the_status_shows_nodes_storage_and_vms(reader, lab, pytestconfig):
+def test_the_status_shows_nodes_storage_and_vms(reader, lab, site, pytestconfig):
     assert len(STEPS) == 6, "the page has a step without a test"
     calm_down(lab.inventory)
+    # In `make test`, the lab has just been through faults, which Ceph remembers.
+    if shaken := pytestconfig.getoption("as_is"):
+        wait(lambda: ill(site.play("status").text), HEALTHY_SECONDS)
     reader.follow("Get a cluster")
     words = set(re.findall(r"\w+", reader.printed[STATUS]))
     assert {"web1", "web2", "db1"} <= words
     assert ill(reader.printed[STATUS]) == []
-    # In `make test`, the lab has been through faults, which Ceph remembers.
-    assert "HEALTH_OK" in words or pytestconfig.getoption("as_is")
+    assert "HEALTH_OK" in words or shaken
 
 
 def test_a_vm_is_added(reader, site):
