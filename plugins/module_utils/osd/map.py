@@ -80,6 +80,18 @@ def available(status: Object) -> bool:
     return whole and not states & {"incomplete", "down", "stale", "unknown", "peering"}
 
 
+def served_without(cluster: Cluster, ids: list[int]) -> bool:
+    """Whether all placement groups are active, by reports that no longer count on some OSDs.
+
+    For some seconds after an OSD has stopped, the status still has the states from before.
+    """
+    groups = cluster.command({"prefix": "pg dump", "dumpcontents": ["pgs_brief"]}, manager=True)["pg_stats"]
+    return all(
+        {"active", "stale"} & set(group["state"].split("+")) == {"active"} and set(ids).isdisjoint(group["acting"])
+        for group in groups
+    )
+
+
 def judge(cluster: Cluster, ids: Iterable[int], osds: dict[int, Object]) -> Object:
     """Return what can be done with some OSDs at once.
 
@@ -95,9 +107,14 @@ def judge(cluster: Cluster, ids: Iterable[int], osds: dict[int, Object]) -> Obje
     return {
         "safe": set(there) <= safe,
         "stoppable": down or bool(answered(cluster, "osd ok-to-stop", there).get("ok_to_stop")),
-        "dispensable": down and available(cluster.command({"prefix": "status"})),
+        "dispensable": down and served_without(cluster, there) and available(cluster.command({"prefix": "status"})),
         "obstacle": capacity.obstacle(set(there), osds, pools, crush, ratio),
     }
+
+
+def may_become(state: str, judged: Object) -> bool:
+    """Whether OSDs can be destroyed or absent without a loss of data."""
+    return bool(judged["safe"] or (state == "destroyed" and judged["dispensable"]))
 
 
 class CephOsdMap(CephResource):
@@ -110,11 +127,16 @@ class CephOsdMap(CephResource):
         """Return the OSDs by ID, with what can be done with all OSDs of the task at once."""
         osds = read(self.cluster)
         ids = set(osds) if wanted is None else {int(item["id"]) for item in wanted} & set(osds)
-        judged = judge(self.cluster, ids, osds) if wanted else {}
-        leaving = [ident for ident in ids if not osds[ident]["destroyed"]]
-        if leaving and any(item.get("state") == "absent" for item in wanted or []) and not judged["safe"]:
-            wait(lambda: bool(judge(self.cluster, ids, osds)["safe"]), NEWS)
-            judged = judge(self.cluster, ids, osds)
+        alive = {ident for ident in ids if not osds[ident]["destroyed"]}
+        ends = {item.get("state") for item in wanted or [] if int(item["id"]) in alive} & {"absent", "destroyed"}
+        judged: Object = {}
+
+        def harmless() -> bool:
+            judged.update(judge(self.cluster, ids, osds))
+            return all(may_become(str(state), judged) for state in ends)
+
+        if wanted:
+            wait(harmless, NEWS)
         for ident in ids & {int(item["id"]) for item in wanted or [] if item.get("by_size")}:
             osds[ident]["size"] = device_size(self.cluster, ident)
         return {str(ident): osds[ident] | judged for ident in sorted(ids)}
@@ -133,12 +155,12 @@ class CephOsdMap(CephResource):
             return []
         if wanted["state"] == "absent":
             # A destroyed OSD has nothing left to lose.
-            self.check(current, current["safe"] or current["destroyed"])
+            self.check(current, current["destroyed"] or may_become("absent", current))
             return remove()
         if wanted["state"] == "destroyed":
             if current["destroyed"]:
                 return []
-            self.check(current, current["safe"] or current["dispensable"])
+            self.check(current, may_become("destroyed", current))
             return [Change("destroyed", False, True)]
         # Also if it is already out: it would wait for room forever.
         if wanted["in"] is False and current["obstacle"] and (current["in"] or not current["safe"]):

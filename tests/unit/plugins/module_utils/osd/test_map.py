@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.disk import lvm
 from ansible_collections.cairn.hci.plugins.module_utils.osd import capacity
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
-from ansible_collections.cairn.hci.plugins.module_utils.osd.map import CephOsdMap, available, read
+from ansible_collections.cairn.hci.plugins.module_utils.osd.map import CephOsdMap, available, judge, read
 from ansible_collections.cairn.hci.plugins.module_utils.osd.purge import CephPurge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -233,6 +233,53 @@ def test_whether_all_data_can_be_had(states: list[tuple[str, int]], total: int, 
 def test_unfound_objects_are_not_available() -> None:
     pgmap = {"num_pgs": 1, "pgs_by_state": [{"state_name": "active", "count": 1}], "unfound_objects": 2}
     assert not available({"pgmap": pgmap})
+
+
+class Stopped(Monitors):
+    """osd.3 is down, and the monitors still call all data clean. Each question gets the next report."""
+
+    def __init__(self, *reports):
+        super().__init__({})
+        self.reports = list(reports)
+
+    def command(self, command, *, manager=False):
+        if command["prefix"] == "pg dump":
+            state, acting = self.reports.pop(0) if self.reports[1:] else self.reports[0]
+            return {"pg_stats": [{"state": "active+clean", "acting": [0, 1, 2]}, {"state": state, "acting": acting}]}
+        return {
+            "osd dump": {"osds": [{"osd": 3, "uuid": "old", "up": 0, "in": 1, "state": ["exists"]}]},
+            "status": {"pgmap": {"num_pgs": 2, "pgs_by_state": [{"state_name": "active+clean", "count": 2}]}},
+            "osd pool ls": [],
+            "osd crush dump": THREE,
+        }.get(command["prefix"], super().command(command))
+
+
+BEFORE, PEERING, SERVED = ("active+clean", [0, 1, 3]), ("peering", [0, 1]), ("active+undersized+degraded", [0, 1])
+
+
+@pytest.mark.parametrize(
+    ("report", "dispensable"),
+    [(BEFORE, False), (PEERING, False), (("down", [0]), False), (("stale+active+clean", [2]), False), (SERVED, True)],
+)
+def test_only_reports_from_after_its_stop_make_an_osd_dispensable(report, dispensable):
+    cluster = Stopped(report)
+    assert judge(cluster, [3], read(cluster))["dispensable"] is dispensable
+
+
+def test_an_osd_that_has_just_stopped_is_destroyed_when_the_others_serve_its_data(monkeypatch):
+    resource, wanted = CephOsdMap(CONNECTION), WANTED | {"state": "destroyed"}
+    monkeypatch.setattr(resource, "cluster", Stopped(BEFORE, PEERING, SERVED, PEERING))
+    assert [change.field for change in resource.plan(resource.read([wanted])["3"], wanted)] == ["destroyed"]
+    assert resource.cluster.reports == [PEERING]
+
+
+@pytest.mark.parametrize(("state", "report"), [("destroyed", BEFORE), ("destroyed", PEERING), ("absent", SERVED)])
+def test_an_osd_that_stays_needed_is_kept(monkeypatch, state, report):
+    monkeypatch.setattr(f"{CephOsdMap.__module__}.NEWS", 0)
+    resource, wanted = CephOsdMap(CONNECTION), WANTED | {"state": state}
+    monkeypatch.setattr(resource, "cluster", Stopped(report))
+    with pytest.raises(ResourceError, match="may hold the last copy"):
+        resource.plan(resource.read([wanted])["3"], wanted)
 
 
 def test_how_far_the_data_is() -> None:
