@@ -34,6 +34,8 @@ them, and [Limits](limits.md) what has not been tested. The nodes share the core
 emulated, so real servers differ. Compare figures only within one suite: the speed of such machines varies by a factor
 of three.
 """
+# A row of docs/tests.md, unless its target only runs others, whose results are its own.
+SUITE = re.compile(r"^\| `((?:test|bench)[a-z-]*)`(?! \| The next )", re.MULTILINE)
 ENDINGS = {"failure": "failed", "error": "failed", "skipped": "skipped"}
 Object = dict[str, Any]
 
@@ -111,7 +113,7 @@ def section(suite: str, record: Object) -> str:
 def page() -> str:
     """The results of all suites, tests first."""
     paths = sorted(KEPT.glob("*.json"), key=lambda path: (path.stem.startswith("bench"), path.stem))
-    suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text("utf-8"), re.MULTILINE)
+    suites = SUITE.findall((ROOT / "docs/tests.md").read_text("utf-8"))
     missing = ", ".join(f"`{suite}`" for suite in suites if suite not in {path.stem for path in paths})
     none = textwrap.fill(f"No result is recorded for {missing}.", 120, break_on_hyphens=False)
     sections = [section(path.stem, json.loads(path.read_text(encoding="utf-8"))) for path in paths]

@@ -34,6 +34,7 @@ def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, 
     assert f"`make bench-x` {word}" in page
     assert f"Machine: {results.machine()}." in page
     assert "No result is recorded for `test`, " in page
+    assert ("`test-outages`" in page, "`test-faults`" in page) == (True, False), "the second only runs others"
     assert "| a \\| b | 1,234.5 s | 2 s | slow |" in page
 
 
