@@ -34,7 +34,7 @@ them, and [Limits](limits.md) what has not been tested. The nodes share the core
 emulated, so real servers differ. Compare figures only within one suite: the speed of such machines varies by a factor
 of three.
 """
-# A row of docs/tests.md, unless its target only runs others, whose results are its own.
+# A row of docs/tests.md, except for a target that only runs "the next" ones, which have their own results.
 SUITE = re.compile(r"^\| `((?:test|bench)[a-z-]*)`(?! \| The next )", re.MULTILINE)
 ENDINGS = {"failure": "failed", "error": "failed", "skipped": "skipped"}
 Object = dict[str, Any]

@@ -87,8 +87,8 @@ def served_without(cluster: Cluster, ids: list[int]) -> bool:
     """
     groups = cluster.command({"prefix": "pg dump", "dumpcontents": ["pgs_brief"]}, manager=True)["pg_stats"]
     return all(
-        {"active", "stale"} & set(group["state"].split("+")) == {"active"} and set(ids).isdisjoint(group["acting"])
-        for group in groups
+        "active" in states and "stale" not in states and set(ids).isdisjoint(acting)
+        for states, acting in ((group["state"].split("+"), group["acting"]) for group in groups)
     )
 
 
@@ -136,7 +136,7 @@ class CephOsdMap(CephResource):
             return all(may_become(str(state), judged) for state in ends)
 
         if wanted:
-            wait(harmless, NEWS)
+            wait(harmless, NEWS, pause=1)
         for ident in ids & {int(item["id"]) for item in wanted or [] if item.get("by_size")}:
             osds[ident]["size"] = device_size(self.cluster, ident)
         return {str(ident): osds[ident] | judged for ident in sorted(ids)}
