@@ -29,9 +29,11 @@ INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
+# With it, each process, and each fork of Ansible, would compile its modules again.
+unexport PYTHONDONTWRITEBYTECODE
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything quick ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything quick ci-verbs ci-faults ci-evening nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -71,10 +73,15 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 test: venv $(CONSOLE)/.stamp ## run everything that CI runs
 	$(RECORDED) $(MAKE) everything SUITE=test
 
-everything:
-	$(MAKE) --jobs=2 --output-sync=target ci-verbs lint types units
+# Make would begin with other targets while the lab waits for "quick".
+everything: quick
+	$(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-verbs lint types collection-units
 	$(MAKE) ci-faults
-	$(MAKE) --jobs=2 --output-sync=target ci-last galaxy sanity console site
+	$(MAKE) --jobs=2 --output-sync=target ci-evening manager-units console
+
+# With these, "make test" would need more than CI's 90 minutes on a slow machine.
+shippable: venv ## check what is published: the artifact, the site, and the upgrade from the last release
+	$(MAKE) --jobs=2 --output-sync=target last-release galaxy sanity site
 
 quick: venv
 	rm -rf build/quick
@@ -191,9 +198,6 @@ ci-faults: venv
 ci-evening: venv
 	$(LAB_TESTS) --as-is --exitfirst tests/lab/evening
 	$(LAB) down -i molecule/default/hosts
-
-ci-last:
-	$(MAKE) --jobs=1 ci-evening last-release
 
 last-release: venv ## take over a cluster of the newest release in tests/releases.yml, or of RELEASE
 	$(LAB_TESTS) tests/lab/release --only 341
@@ -341,13 +345,12 @@ pins: venv ## update the pinned versions in requirements-dev.txt and requirement
 
 venv: $(VENV)/.stamp ## install Ansible and the tools in build/venv
 
-# Debian's own Python, because only that has libvirt-python. Compiled, because with PYTHONDONTWRITEBYTECODE each fork of Ansible
-# would do it again.
+# Debian's own Python, because only that has libvirt-python.
 $(VENV)/.stamp: requirements-dev.txt manager/pyproject.toml
 	/usr/bin/python3 -c 'import ensurepip, libvirt' 2>/dev/null || { $(APT) update && $(APT) install --no-install-recommends python3-venv python3-libvirt; }
 	/usr/bin/python3 -m venv --clear --system-site-packages $(VENV)
 	pip install -q "$$(grep ^uv== $<)"
-	uv pip install -q --compile-bytecode -r $< || pip install -q -r $<
+	uv pip install -q -r $< || pip install -q -r $<
 	touch $@
 
 # The oldest Python that the newest ansible-core supports; uv downloads one if the machine has none.
