@@ -84,6 +84,14 @@ def running_domain(connection: Any, name: str) -> Any:
 # -- Ceph
 
 
+def lock_holders(image: Any) -> list[dict[str, Any]]:
+    """Return who has the exclusive lock of an open image. The copy of a mirrored one has none, nor have some others."""
+    try:
+        return list(image.lock_get_owners())
+    except rbd.InvalidArgument:
+        return []
+
+
 def external_settings(conf: str | Path | None = None) -> dict[str, Any] | None:
     """Return how this node uses an external cluster; None if the cluster is its own."""
     file = Path(conf).parent / EXTERNAL.name if conf else EXTERNAL

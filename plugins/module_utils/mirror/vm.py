@@ -12,6 +12,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import lock_holders
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
@@ -166,7 +167,7 @@ class MirroredVms(RbdResource):
         with open_image(self.pools, f"{self.pool}/{name}") as image:
             # A lock outlives a power cut, a watch does not.
             alive = {watcher["addr"] for watcher in image.watchers_list()}
-            return any(lock["owner"] in alive for lock in image.lock_get_owners())
+            return any(lock["owner"] in alive for lock in lock_holders(image))
 
     def await_unused(self, disks: list[Held], seconds: float) -> None:
         """Raise ResourceError if a VM runs. What copies its disks locks them too, but only for moments."""

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import lock_holders
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -28,7 +29,7 @@ def owner_answers(ioctx: Any, image: Any) -> bool:
     For any change of an image, librbd takes the lock from an owner whose watch has expired, and blocklists it. A watch
     expires in an outage of 30 s, so the first to come back after it would cut a running VM off from its disk for good.
     """
-    owners = {one["owner"] for one in image.lock_get_owners()}
+    owners = {one["owner"] for one in lock_holders(image)}
     if not owners:
         return True
     try:
@@ -47,7 +48,7 @@ def lock_owners(cluster: Cluster, pool: str, images: Iterable[str]) -> dict[str,
 
         def look(name: str) -> None:
             with suppress(rbd.ImageNotFound), rbd.Image(ioctx, name) as image:
-                for owner in image.lock_get_owners():
+                for owner in lock_holders(image):
                     found[name] = owner["owner"].rpartition(":")[0].strip("[]")
 
         with ThreadPoolExecutor(THREADS) as threads:

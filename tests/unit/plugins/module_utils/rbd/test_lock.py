@@ -9,6 +9,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
 
 rados = pytest.importorskip("rados")
+rbd = pytest.importorskip("rbd")
 QEMU = "10.0.1.2:0/4711"
 
 
@@ -42,3 +43,12 @@ def test_a_change_waits_for_the_owner_but_only_once_for_dead_ones(monkeypatch):
     for left in (4, 1, 1):
         pools.await_owner("vms", disk)
         assert len(disk.looks) == left
+
+
+def test_an_image_that_can_not_be_locked_has_no_owner_to_wait_for():
+    """librbd answers so for the copy of a mirrored disk, and for an image without the feature exclusive-lock."""
+
+    def refuse():
+        raise rbd.InvalidArgument("error listing lock owners", errno=22)
+
+    assert owner_answers(None, SimpleNamespace(lock_get_owners=refuse))
