@@ -127,6 +127,17 @@ def explained(what: str) -> Iterator[None]:
         raise ResourceError(f"{what}: {error.get_error_message() or error}") from error
 
 
+@contextmanager
+def unless_gone() -> Iterator[None]:
+    """Leave a block whose domain has disappeared, as a transient one does when it stops or migrates."""
+    libvirt = binding()
+    try:
+        yield
+    except libvirt.libvirtError as error:
+        if error.get_error_code() != libvirt.VIR_ERR_NO_DOMAIN:
+            raise
+
+
 class LibvirtResource(Resource):
     """Objects of one libvirt daemon; :meth:`open` sets `connection` and the binding `libvirt`."""
 

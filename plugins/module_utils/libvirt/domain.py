@@ -15,7 +15,11 @@ from types import MappingProxyType
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import LibvirtResource, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
+    LibvirtResource,
+    explained,
+    unless_gone,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import live_facts, parse, to_dict, waiting
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser, new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan
@@ -110,9 +114,10 @@ class Domains(LibvirtResource):
         found = dict.fromkeys(self.names(lib.VIR_CONNECT_LIST_DOMAINS_RUNNING), "running")
         found |= dict.fromkeys(self.names(lib.VIR_CONNECT_LIST_DOMAINS_PAUSED), "paused")
         for domain in self.connection.listAllDomains(lib.VIR_CONNECT_LIST_DOMAINS_OTHER):
-            if domain.isActive():
-                rare = {lib.VIR_DOMAIN_CRASHED: "crashed", lib.VIR_DOMAIN_PMSUSPENDED: "suspended"}
-                found[domain.name()] = rare.get(domain.state()[0], "running")
+            with unless_gone():
+                if domain.isActive():
+                    rare = {lib.VIR_DOMAIN_CRASHED: "crashed", lib.VIR_DOMAIN_PMSUSPENDED: "suspended"}
+                    found[domain.name()] = rare.get(domain.state()[0], "running")
         return found
 
     def fetch(self, domain: Any, *, active: bool) -> tuple[str, str | None] | None:
@@ -212,7 +217,7 @@ class Domains(LibvirtResource):
         """Ask all guests that must stop to shut down before waiting for each."""
         for _current, wanted, changes in work:
             if wanted["name"] in self.live and any(change.action in {"stop", "remove"} for change in changes):
-                with explained(f"domain {wanted['name']}: shutdown"):
+                with explained(f"domain {wanted['name']}: shutdown"), unless_gone():
                     self.guest(wanted["name"]).ask_to_stop()
         super().apply_all(work)
 
@@ -284,13 +289,9 @@ class Domains(LibvirtResource):
 
     def remove(self, wanted: Object) -> None:
         """Shut the domain down, then remove its configuration; a transient domain disappears with its shutdown."""
-        try:
+        with unless_gone():
             guest = self.guest(wanted["name"])
             persistent = guest.domain.isPersistent()
-        except self.libvirt.libvirtError as error:
-            if error.get_error_code() != self.libvirt.VIR_ERR_NO_DOMAIN:
-                raise
-            return
-        self.stop(guest, wanted)
-        if persistent:
-            guest.undefine()
+            self.stop(guest, wanted)
+            if persistent:
+                guest.undefine()

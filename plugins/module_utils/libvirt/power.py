@@ -15,7 +15,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -40,12 +40,9 @@ class Guest:
 
     def active(self) -> bool:
         """Whether the domain is running; a transient one disappears when it stops."""
-        try:
+        with unless_gone():
             return bool(self.domain.isActive())
-        except self.libvirt.libvirtError as error:
-            if error.get_error_code() != self.libvirt.VIR_ERR_NO_DOMAIN:
-                raise
-            return False
+        return False
 
     def power(self) -> str:
         """Return whether the domain is running, paused or stopped."""
@@ -143,7 +140,7 @@ class Guest:
                         f"domain {self.name}: the guest did not shut down within {timeout:g} s; check its console, "
                         "or give it more time (vm_shutdown_timeout, or the module's shutdown_timeout)."
                     )
-                self.domain.destroy()
+                self.cut_power()
                 return
             if now - asked >= ASK_AGAIN:
                 self.ask_to_stop()

@@ -54,7 +54,10 @@ def ask_libvirt(domain_type: str | None) -> Object:
     connection = libvirt_connection.connect("qemu:///system", LIBVIRT_PATIENCE)
     with libvirt_connection.explained("libvirt"):
         number = connection.getLibVersion()
-        domains = [domain(one) for one in connection.listAllDomains()]
+        domains = []
+        for one in connection.listAllDomains():
+            with libvirt_connection.unless_gone():
+                domains.append(domain(one))
         secrets = dict(secret_digests(connection))
         models = cpu_models(domain_capabilities(connection, domain_type)) if domain_type else None
         connection.close()

@@ -22,7 +22,12 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
 from ansible_collections.cairn.hci.plugins.module_utils.command import say, wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, marked
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
+    binding,
+    connect,
+    explained,
+    unless_gone,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import link, pace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
@@ -55,8 +60,9 @@ def in_background(work: Callable[[], object]) -> Thread:
 
 def discard_copy(connection: Any, name: str) -> None:
     """End what a failed migration has left on its target."""
-    if (domain := running_domain(connection, name)) and is_arriving(domain):
-        domain.destroy()
+    with unless_gone():
+        if (domain := running_domain(connection, name)) and is_arriving(domain):
+            domain.destroy()
 
 
 def discard_own_copy(name: str) -> None:

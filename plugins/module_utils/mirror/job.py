@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import (
     ANSWERS,
     QUIET,
@@ -181,7 +182,8 @@ def stop_at_once(vm: FoundVm) -> None:
     before = cli.query()
     cli.patch(before, switch(before, {vm.name: True}))
     if vm.domain is not None:
-        vm.domain.destroy()
+        # Pacemaker may have been faster.
+        Guest(vm.domain).cut_power()
 
 
 def received(pools: Pools, pool: str, disks: list[Held]) -> str | None:

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
     silent_nodes,
+    unless_gone,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
@@ -148,14 +149,14 @@ class ClusterNodes(Resource):
     def domains(self, node: str) -> dict[str, list[str]]:
         """Return a node's running domains that Pacemaker doesn't manage, with the devices passed through to them."""
         with closing(connect_to(node)) as connection, explained(f"domains of {node}"):
-            active = connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)
-            return {
-                domain.name(): drain.passed_through(ET.fromstring(domain.XMLDesc()))
-                for domain in active
-                if domain.name() not in self.running and domain.name() not in self.params["storage_vms"]
+            found = {}
+            for domain in connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE):
+                name = domain.name()
                 # The test of a backup can go down with its node.
-                if not domain.name().startswith(PROOF)
-            }
+                if not (name in self.running or name in self.params["storage_vms"] or name.startswith(PROOF)):
+                    with unless_gone():
+                        found[name] = drain.passed_through(ET.fromstring(domain.XMLDesc()))
+            return found
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if Ceph can't do without these nodes' monitors (quorum) or OSDs (min_size)."""
