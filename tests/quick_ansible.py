@@ -54,6 +54,8 @@ if __name__ == "__main__":
     shared, command, *words = sys.argv[1:]
     keep_bytecode()
     program = importlib.import_module(f"ansible.cli.{command}")
+    # Ansible hands a password to ssh through the command "ansible" that lies beside the running program.
+    sys.argv[0] = os.path.join(os.path.dirname(sys.executable), f"ansible-{command}")
     keep_modules(shared)
     poll_seldom()
     program.main([command, *words])
