@@ -40,9 +40,10 @@ class Guest:
 
     def active(self) -> bool:
         """Whether the domain is running; a transient one disappears when it stops."""
+        active = False
         with unless_gone():
-            return bool(self.domain.isActive())
-        return False
+            active = bool(self.domain.isActive())
+        return active
 
     def power(self) -> str:
         """Return whether the domain is running, paused or stopped."""
