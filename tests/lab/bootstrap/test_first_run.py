@@ -29,7 +29,7 @@ def test_one_command_leads_to_the_console(room, record_property):
     secrets = (room.laptop.passphrase(), "admin-of-lab", room.on("node3", "/etc/pacemaker/cairn/bmc-node1"))
     assert [one for one in secrets if one in files + session.text] == []
     lines = [line for line in (room.laptop.inventory / "hosts").read_text().splitlines() if "# " not in line]
-    record_property("from the command to the console", f"{minutes:.1f} min")
+    record_property("from the command to the console, with the packages already on the servers", f"{minutes:.1f} min")
     record_property("questions", len(session.asked))
     record_property("lines of the inventory", len(lines))
 
