@@ -15,7 +15,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, unless_gone
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -40,10 +40,12 @@ class Guest:
 
     def active(self) -> bool:
         """Whether the domain is running; a transient one disappears when it stops."""
-        active = False
-        with unless_gone():
-            active = bool(self.domain.isActive())
-        return active
+        try:
+            return bool(self.domain.isActive())
+        except self.libvirt.libvirtError as error:
+            if error.get_error_code() != self.libvirt.VIR_ERR_NO_DOMAIN:
+                raise
+            return False
 
     def power(self) -> str:
         """Return whether the domain is running, paused or stopped."""
