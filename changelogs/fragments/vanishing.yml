@@ -2,5 +2,3 @@
 bugfixes:
   - >-
     ``destroy.yml``, a drain, and the modules ``domain`` and ``node_info`` no longer fail with "Domain not found" if a VM shuts down or migrates just then.
-  - >-
-    A VM starts although one of its disks lacks the feature ``exclusive-lock``.

@@ -26,7 +26,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     GUESTS,
     ceph_client,
     libvirt,
-    lock_holders,
     pacemaker_status,
     rados,
     rbd,
@@ -183,7 +182,7 @@ def take_disks(ceph: rados.Rados, name: str, images: list[tuple[str, str]]) -> N
     online, runs = cache(peers), cache(runs_at)
     for pool, image in images:
         with ceph.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
-            owners = lock_holders(opened)
+            owners = list(opened.lock_get_owners())
             watchers = {one["addr"] for one in opened.watchers_list() if one["id"] != ceph.get_instance_id()}
             for client in {one["owner"] for one in owners} | watchers:
                 node = online().get(client.rpartition(":")[0].strip("[]"))
