@@ -52,6 +52,16 @@ def start(vm: str, mac: str, place: str) -> None:
         lease = f"ip netns exec {vm} busybox udhcpc -i {vm} -O mtu -n -q -t 100 -T 1 -s {LEASE}"
         subprocess.run(lease.split(), check=True, env=os.environ | {"VM": vm})
     run(f"systemd-run --quiet --collect --unit=stand-in-{vm} ip netns exec {vm} python3 {__file__} serve {vm}")
+    await_ports(vm)
+
+
+def await_ports(vm: str) -> None:
+    """Wait until it listens: before that, a connection is refused at once."""
+    deadline = time.monotonic() + 60
+    while len(subprocess.check_output(["ip", "netns", "exec", vm, "ss", "-Hlnt"]).splitlines()) < len(PORTS):
+        if time.monotonic() > deadline:
+            sys.exit(f"{vm} does not listen")
+        time.sleep(0.05)
 
 
 def stop(vm: str) -> None:
