@@ -5,6 +5,7 @@ Needs no lab. The data is scaled so that hbal minimizes the same sum as we do, a
 
 from __future__ import annotations
 
+import cProfile
 import random
 import re
 import subprocess
@@ -108,6 +109,13 @@ def compare(bench: Bench, name: str, clusters: list[Cluster]) -> int:
     return sum(ours > theirs + 1e-5 or own > count for theirs, ours, count, own in rows)
 
 
+def calls(nodes: list[NodeSize], groups: list[VmGroup]) -> float:
+    """Return the millions of function calls that a plan takes. Unlike its time, they don't depend on the machine."""
+    with cProfile.Profile() as profile:
+        balancing_moves(nodes, groups)
+    return sum(entry.callcount for entry in profile.getstats()) / 1e6
+
+
 def main() -> None:
     """Run the benchmark; fail if hbal is ever better, or a plan takes too long. Its seconds are processor time."""
     bench, worse, slowest = Bench("balance"), [], 0.0
@@ -127,6 +135,8 @@ def main() -> None:
                 sys.exit(f"{count} nodes, {vms} VMs, {kind}: the plan leaves an imbalance of {after:.1f}")
             note = f"{len(moves)} migrations, imbalance from {before:.1f} to {after:.1f}"
             bench.add(f"{count} nodes, {vms} VMs, {kind}", [seconds], "s", target=f"{SECONDS} s", note=note)
+    work = [calls(*cluster(count, vms, kind, 0)) for count, vms in LARGE for kind in KINDS]
+    bench.add("most function calls for a plan", work, "million", of=max)
     bench.finish()
     total = len(KINDS) * sum(seeds for _count, _vms, seeds in COMPARED)
     print(f"hbal is better on {sum(worse)} of {total} clusters; up to {vms} VMs on {count} nodes in {slowest:.1f} s")

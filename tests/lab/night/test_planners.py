@@ -19,21 +19,20 @@ def test_pacemaker_would_restart_only_the_vms_of_a_lost_node():
 
 @pytest.fixture(scope="module")
 def balance():
-    """The exit status of the benchmark, and its figures."""
+    """The figures of the benchmark. Its exit status also judges seconds, which depend on the machine."""
     file = ROOT / "build/bench/balance.json"
     file.unlink(missing_ok=True)
-    done = subprocess.run((sys.executable, "benchmarks/balance.py"), cwd=ROOT, check=False)
+    subprocess.run((sys.executable, "benchmarks/balance.py"), cwd=ROOT, check=False)
     assert file.exists(), "the benchmark has ended early, as it does if a plan leaves an imbalance"
-    return done.returncode, {one["metric"]: one["value"] for one in json.loads(file.read_text())}
+    return {one["metric"]: one["value"] for one in json.loads(file.read_text())}
 
 
 @pytest.mark.number(322)
 def test_the_planner_is_no_worse_than_hbal_and_evens_out_100_nodes(balance):
-    _status, figures = balance
-    assert figures["clusters where hbal is better"] == 0
+    assert balance["clusters where hbal is better"] == 0
 
 
 @pytest.mark.number(322)
-def test_no_plan_takes_more_processor_time_than_the_benchmark_allows(balance):
-    status, figures = balance
-    assert not status, figures
+def test_no_plan_takes_more_work_than_fits_into_the_time_of_the_benchmark(balance):
+    # The machine of bench-balance's result makes about 4 million of these calls a second, and the target is 5 s.
+    assert balance["most function calls for a plan"] <= 20
