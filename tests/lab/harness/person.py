@@ -6,6 +6,7 @@ import io
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import termios
@@ -26,6 +27,12 @@ QUESTIONS = {
     "consent": r'(everything as it is|"yes" to go on|"yes" to do this):',
 }
 ANSWERS = {"user": "admin", "password": "admin-of-lab", "root": "cairn", "consent": "yes"}
+
+
+def heed_signals() -> None:
+    """React to Ctrl-C and a closed terminal, which tests under nohup or in the background would pass on as ignored."""
+    for number in (signal.SIGINT, signal.SIGHUP):
+        signal.signal(number, signal.SIG_DFL)
 
 
 class Screen(io.StringIO):
@@ -108,7 +115,8 @@ class Laptop:
         words = [word for one in (f"inventory={self.inventory}", *variables) for word in ("-e", one)]
         command = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
         options = {"cwd": ROOT, "env": self.environment, "timeout": self.patience, "encoding": "utf-8"}
-        return Session(pexpect.spawn(command[0], command[1:], dimensions=(50, 120), **options), ANSWERS | answers)
+        terminal = pexpect.spawn(command[0], command[1:], dimensions=(50, 120), preexec_fn=heed_signals, **options)
+        return Session(terminal, ANSWERS | answers)
 
     def run(self, *command: str) -> str:
         """Run a command, and return its output. Raise Failure if it fails."""

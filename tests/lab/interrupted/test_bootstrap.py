@@ -39,7 +39,7 @@ def test_an_interrupted_bootstrap_is_finished_by_the_next(lab, monkeypatch):
         assert session.terminal.isalive(), f"the run ended by itself after {text}"
         how = chance.choice([signal.SIGKILL, signal.SIGINT, signal.SIGHUP])
         session.terminal.kill(how)
-        session.finish()
+        assert session.finish(), f"{how.name} after {text} has not ended the run"
         print(f"\n---- {how.name} after {text}", flush=True)
         room.check_precious()
     room.bootstrap().succeed()
