@@ -14,7 +14,7 @@ RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
-  backup mirror networks manager day brought adoption ceph-ansible bootstrap installer fourth release night services rooms second-year)
+  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
@@ -213,7 +213,7 @@ test-selftest: venv ## test that selftest.yml finds planted faults and leaves no
 test-edits: venv ## test bad input, edits of the inventory, and changes by hand
 test-operations: venv ## test the operator's playbooks
 test-reinstall: venv ## test that no second cluster comes about by accident
-test-interrupted: venv ## test first runs that are killed
+test-interrupted: venv ## test first runs of site.yml that are killed
 test-joining: venv ## test servers that are added, and that differ
 test-removal: venv ## test servers that are removed and replaced
 test-disks: venv ## test snapshots, clones, imports and disks that move
@@ -226,6 +226,7 @@ test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on
 test-adoption: venv ## test that a running Ceph with the layout of ceph-ansible is adopted
 test-ceph-ansible: venv ## test the checkout of ceph-ansible in CEPH_ANSIBLE, also on emulated nodes
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
+test-resumed: venv ## test that bootstrap.yml finishes what interrupted runs have begun
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
 test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console
 test-random: venv ## test FAULTS faults that are drawn from SEED, beside migrations and backups
@@ -240,7 +241,7 @@ SELECTED = $(if $(ONLY),--only='$(ONLY)',-m 'not long')
 FAULT_SUITES := test-outages test-migrations test-partial
 # ONLY also finds tests in a neighbouring suite.
 test-field: ALSO = $(FAULT_SUITES)
-test-bootstrap: ALSO = test-interrupted
+test-bootstrap: ALSO = test-resumed
 test-networks: ALSO = test-ovn
 test-nodes: ALSO = test-vlans
 
