@@ -6,6 +6,7 @@ import json
 import re
 import time
 from contextlib import contextmanager
+from datetime import datetime
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -29,15 +30,34 @@ def converge():
     return build
 
 
+def everywhere(cluster: Cluster, command: str) -> str:
+    """Return the output of a command on all nodes that have power."""
+    return "".join(cluster.on(node, command).stdout.decode() for node in cluster.nodes if node not in cluster.off())
+
+
+def booted(cluster: Cluster, since: int) -> list[str]:
+    """Return the VMs for which libvirt has started a QEMU that did not wait for a migration.
+
+    Pacemaker's starts don't tell: if it is interrupted in a move to a remote node, it starts the guest that runs there.
+    """
+    logs = everywhere(cluster, "find /var/log/libvirt/qemu -name '*.log' ! -name '*-console.log' -exec cat {} +")
+    parts = re.split(r"(?m)^(.*): starting up libvirt", logs)
+    return [
+        re.findall(r"-name guest=([^,]+)", text)[0]
+        for moment, text in zip(parts[1::2], parts[2::2], strict=True)
+        if datetime.fromisoformat(moment).timestamp() >= since and "-incoming" not in text
+    ]
+
+
 @contextmanager
 def only_migrations(cluster: Cluster):
     """Fail if a VM restarts or a node is fenced meanwhile, or if no VM migrates."""
     since, before = int(time.time()), cluster.homes()
     yield
-    command = f"journalctl -u pacemaker --since @{since}"
-    log = "".join(cluster.on(node, command).stdout.decode() for node in cluster.nodes if node not in cluster.off())
+    log = everywhere(cluster, f"journalctl -u pacemaker --since @{since}")
     assert re.search("Result of migrate_from operation for vm-", log), "the journals show no migration"
-    assert re.findall(rf"Result of start operation for vm-(?:{'|'.join(before)}) .*|Requesting fencing.*", log) == []
+    assert re.findall("Requesting fencing.*", log) == []
+    assert booted(cluster, since) == []
     assert before.keys() <= cluster.homes().keys()
 
 
@@ -100,11 +120,12 @@ def test_one_command_gives_an_empty_node_its_share(cluster, play, record_propert
 
 @pytest.mark.number(223)
 def test_a_new_vm_starts_where_the_planner_says(cluster, site, play):
-    before = cluster.homes()
+    since, before = int(time.time()), cluster.homes()
     site.tree["vms"]["hosts"]["new"] = {}
     said = re.search(r"new starts on (node\d), which keeps .*?\)\.", play("site", "--tags", "vm"))
     assert said, "the placement is not explained"
     assert cluster.homes() == before | {"new": said[1]}
+    assert booted(cluster, since) == ["new"]
     assert "cairn-place" not in cluster.run("node1", "cibadmin --query")
 
 
