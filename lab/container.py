@@ -17,11 +17,10 @@ import host
 import network
 import rootfs
 import switch
-from driver import MODULE_CACHE, Driver
+from driver import MODULE_CACHE, Driver, change_processor, raise_limit
 from plan import Machine, Node
 
 SYSTEM_SIZE = "32G"
-EMULATOR = "/usr/bin/qemu-system-x86_64"
 
 ENVIRONMENT = {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1", "SYSTEMD_SECCOMP": "0"}
 # These limits are per user, and root runs systemd, libvirt and Ceph of all nodes.
@@ -66,22 +65,15 @@ def _packages() -> dict[str, str]:
     }
 
 
-def _raise_limit(name: str, least: int) -> None:
-    path = Path("/proc/sys", name)
-    # Only the host's own network namespace has the limits of the ARP table.
-    if path.exists() and int(path.read_text()) < least:
-        path.write_text(str(least))
-
-
 class ContainerDriver(Driver):
     """Nodes that share this machine's kernel."""
 
     def create(self, machines: Sequence[Machine], gateway: ipaddress.IPv4Address) -> None:
         """Create the disks and root file systems of machines, without starting them."""
-        _raise_limit("fs/inotify/max_user_instances", INOTIFY_INSTANCES)
-        _raise_limit("fs/aio-max-nr", AIO_REQUESTS)
+        raise_limit("fs/inotify/max_user_instances", INOTIFY_INSTANCES)
+        raise_limit("fs/aio-max-nr", AIO_REQUESTS)
         for name in ("gc_thresh2", "gc_thresh3"):
-            _raise_limit(f"net/ipv4/neigh/default/{name}", NEIGHBOURS)
+            raise_limit(f"net/ipv4/neigh/default/{name}", NEIGHBOURS)
         super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
@@ -94,7 +86,7 @@ class ContainerDriver(Driver):
         cache = MODULE_CACHE if os.environ.get("LAB_MODULE_CACHE") else {}
         self.configure(directory / "root", node, gateway, more | cache)
         if node.cpu:
-            _change_processor(directory / "root", node.cpu)
+            change_processor(directory / "root", node.cpu)
         self.write_spec(node, self._command(node, loops), environment=ENVIRONMENT)
 
     def attach(self, node: Machine) -> None:
@@ -191,15 +183,6 @@ class ContainerDriver(Driver):
                 host.run("losetup", "--detach", loop["name"])
         for path in Path("/run/systemd/nspawn").glob(f"*/lab-{self.plan.lab_id}-*"):
             shutil.rmtree(path, ignore_errors=True)
-
-
-def _change_processor(root: Path, features: str) -> None:
-    """Change the processor that a node's QEMU emulates, which libvirt takes for the node's own."""
-    host.run("chroot", root, "dpkg-divert", "--rename", EMULATOR)
-    options = " ".join(f"-global max-x86_64-cpu.{feature}" for feature in features.split(","))
-    wrapper = root / EMULATOR.lstrip("/")
-    wrapper.write_text(f'#!/bin/sh\nexec {EMULATOR}.distrib "$@" {options}\n')
-    wrapper.chmod(0o755)
 
 
 def _system_disk(image: Path) -> None:

@@ -14,12 +14,14 @@ from pathlib import Path
 import bmc
 import dhcp
 import host
+import monitor
 import network
 import power
 from plan import BMC_PORT, LabError, Machine, Node, Plan
 from stock import accounts
 
 KILL_SECONDS = 60.0
+EMULATOR = "/usr/bin/qemu-system-x86_64"
 MODULE_CACHE = {
     "usr/lib/python3/dist-packages/usercustomize.py": Path(__file__).with_name("module_cache.py").read_text(),
 }
@@ -88,6 +90,13 @@ class Driver(ABC):
     @abstractmethod
     def attach(self, node: Machine) -> None:
         """Prepare a node whose files exist for its start."""
+
+    def create_disks(self, node: Machine) -> None:
+        """Create the files of a node's disks, if they are missing."""
+        for number, _ in enumerate(node.disks):
+            path = self.directory(node) / "disks" / str(number)
+            if not path.exists():
+                host.run("truncate", "--size", self.disk_size, path)
 
     def drop_disk(self, path: Path) -> None:
         """Remove a disk."""
@@ -218,13 +227,38 @@ class Driver(ABC):
         kept = {name: how for name, how in network.cables(marker).items() if name not in segments}
         kept |= {} if cable == network.IN else dict.fromkeys(sorted(segments), cable)
         marker.write_text("".join(f"{name} {how}\n" for name, how in kept.items()))
-        for nic in json.loads((directory / "node.json").read_text())["nics"]:
-            if nic["segment"] in segments and Path("/sys/class/net", nic["link"]).exists():
+        for nic in node.nics:
+            if nic.segment in segments:
+                self.plug(node, nic.name, cable)
+
+    def plug(self, node: Machine, name: str, cable: str) -> None:
+        """Plug in or pull the cable of one NIC, until the node boots again."""
+        spec = json.loads((self.directory(node) / "node.json").read_text())
+        for nic in spec["nics"]:
+            if nic["name"] == name and Path("/sys/class/net", nic["link"]).exists():
                 network.plug(nic["link"], nic["bridge"], cable)
+                monitor.set_link(spec, nic, up=cable != network.OUT)
 
     def unplugged(self, node: Machine) -> list[str]:
         """Return the segments that the node is cut off from."""
         return list(network.cables(self.directory(node) / "unplugged"))
+
+
+def raise_limit(name: str, least: int) -> None:
+    """Raise a limit of this machine's kernel."""
+    path = Path("/proc/sys", name)
+    # Only the host's own network namespace has the limits of the ARP table.
+    if path.exists() and int(path.read_text()) < least:
+        path.write_text(str(least))
+
+
+def change_processor(root: Path, features: str) -> None:
+    """Change the processor that a node's QEMU emulates, which libvirt takes for the node's own."""
+    host.run("chroot", root, "dpkg-divert", "--rename", EMULATOR)
+    options = " ".join(f"-global max-x86_64-cpu.{feature}" for feature in features.split(","))
+    wrapper = root / EMULATOR.lstrip("/")
+    wrapper.write_text(f'#!/bin/sh\nexec {EMULATOR}.distrib "$@" {options}\n')
+    wrapper.chmod(0o755)
 
 
 def _interfaces(node: Machine, gateway: ipaddress.IPv4Address) -> str:

@@ -23,8 +23,9 @@ from container import ContainerDriver
 from driver import Driver
 from plan import CLUSTER, MANAGEMENT, STORAGE, LabError, Machine, Node, Plan
 from qemu import QemuDriver
+from uml import UmlDriver
 
-DRIVERS: dict[str, type[Driver]] = {"container": ContainerDriver, "qemu": QemuDriver}
+DRIVERS: dict[str, type[Driver]] = {"container": ContainerDriver, "uml": UmlDriver, "qemu": QemuDriver}
 
 
 def read_settings(inventory: Path) -> dict[str, Any]:
@@ -48,15 +49,24 @@ class Lab:
         self.plan: Plan = planning.build(listed, name, disks, prefix)
         self.state = host.CACHE / "labs" / self.plan.lab_id
         self.snapshots = host.CACHE / "snapshots" / self.plan.lab_id
-        driver = os.environ.get("LAB_DRIVER", "container")
-        if driver not in DRIVERS:
-            raise LabError(f"LAB_DRIVER={driver} is unknown; use {' or '.join(DRIVERS)}")
+        self.wanted = os.environ.get("LAB_DRIVER")
+        if self.wanted and self.wanted not in DRIVERS:
+            raise LabError(f"LAB_DRIVER={self.wanted} is unknown; use {' or '.join(DRIVERS)}")
+        # A lab keeps its driver, so that later commands don't need the variable.
+        self.kind: str = self._description().get("driver") or self.wanted or "container"
         options = self.plan, self.state, os.environ.get("LAB_RELEASE", "trixie"), os.environ.get("LAB_OSD_SIZE", "8G")
-        self.driver, self.qemu = DRIVERS[driver](*options), QemuDriver(*options)
+        self.driver = DRIVERS[self.kind](*options)
+        self.containers, self.qemu = ContainerDriver(*options), QemuDriver(*options)
 
     def driver_of(self, machine: Machine) -> Driver:
-        """Return the driver of a machine: a container can't boot an installer."""
-        return self.qemu if machine.empty else self.driver
+        """Return the driver of a machine: only QEMU boots an installer, and Ansible is slow in User Mode Linux."""
+        if machine.empty:
+            return self.qemu
+        return self.containers if self.kind == "uml" and machine in self.plan.managers else self.driver
+
+    def _description(self) -> dict[str, str]:
+        """Return what was noted when the lab was created; nothing if it doesn't exist."""
+        return json.loads((self.state / "lab.json").read_text()) if self.exists() else {}
 
     def select(self, name: str) -> list[Machine]:
         """Return the machine with a name, or every machine for ``all``."""
@@ -77,6 +87,8 @@ class Lab:
 
     def up(self) -> None:
         """Create and boot the lab; if it exists, only create and boot the machines that are missing or off."""
+        if self.wanted not in (None, "", self.kind):
+            raise LabError(f"the lab has the driver {self.kind}; remove it with 'make clean' to get {self.wanted}")
         if self.exists():
             off = [machine.name for machine in self.plan.machines if not self.driver.running(machine)]
             host.say(f"booting {', '.join(off)}" if off else "the lab is already up")
@@ -90,7 +102,7 @@ class Lab:
         self.down()
         gateway = network.create(self.plan)
         create(gateway)
-        description = {"inventory": str(self.inventory), "gateway": str(gateway)}
+        description = {"inventory": str(self.inventory), "gateway": str(gateway), "driver": self.kind}
         (self.state / "lab.json").write_text(json.dumps(description, indent=1))
 
     def snapshot(self, name: str) -> None:
@@ -122,7 +134,7 @@ class Lab:
     @property
     def gateway(self) -> ipaddress.IPv4Address:
         """This machine's address on the management network of an existing lab."""
-        return ipaddress.IPv4Address(json.loads((self.state / "lab.json").read_text())["gateway"])
+        return ipaddress.IPv4Address(self._description()["gateway"])
 
     def reinstall(self, nodes: Sequence[Machine], *, keep_disks: bool) -> None:
         """Reinstall and boot nodes."""
@@ -154,7 +166,8 @@ class Lab:
 
     def down(self) -> None:
         """Remove the machines and networks of the lab, in whatever state they are."""
-        self.driver.remove()
+        # It does what all drivers do, and also detaches the loop devices.
+        self.containers.remove()
         network.remove(self.plan.lab_id)
 
     def status(self) -> str:

@@ -18,7 +18,6 @@ import boot_disk
 import host
 import network
 import power
-import qmp
 import rootfs
 from driver import MODULE_CACHE, Driver
 from plan import MANAGEMENT, LabError, Machine, Node
@@ -130,10 +129,7 @@ class QemuDriver(Driver):
             empty.create(node.empty, directory, SYSTEM_SIZE)
         else:
             self._install_system(node, gateway)
-        for number, _ in enumerate(node.disks):
-            path = directory / "disks" / str(number)
-            if not path.exists():
-                host.run("truncate", "--size", self.disk_size, path)
+        self.create_disks(node)
         self._write_spec(node)
 
     def _install_system(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
@@ -174,13 +170,6 @@ class QemuDriver(Driver):
         if not self.running(node):
             self._write_spec(node)
         super().start(node)
-
-    def connect(self, node: Machine, segments: set[str], cable: str) -> None:
-        """Plug in or pull the node's cables to some segments; the node sees the link state."""
-        super().connect(node, segments, cable)
-        for nic in self.cables(node):
-            if nic["segment"] in segments:
-                qmp.execute(self._monitor(node), "set_link", name=nic["link"], up=cable != network.OUT)
 
     def _monitor(self, node: Machine) -> Path:
         return self.directory(node) / "monitor"

@@ -1,4 +1,4 @@
-"""Run a node until it is powered off: start systemd-nspawn or QEMU, plug in its links, and repeat on reboot.
+"""Run a node until it is powered off: start its driver's command, plug in its links, and repeat on reboot.
 
 power.py starts this as a separate process, with the node's directory as argument.
 """
@@ -15,32 +15,27 @@ from pathlib import Path
 from types import FrameType
 from typing import Any
 
+import monitor
 import network
 import power
-import qmp
 
 REBOOTED = 133  # EXIT_FORCE_RESTART: exit status of systemd-nspawn --keep-unit when the container reboots
-PLUG_TIMEOUT = 20.0
+PLUG_TIMEOUT = 120.0
 
 
-def plug_all(
-    nics: list[dict[str, str]], unplugged: Path, process: subprocess.Popen[bytes], monitor: str | None
-) -> None:
-    """Plug in each link when systemd-nspawn or QEMU has created it, except to segments in ``unplugged``.
-
-    An unplugged cable must be reported to QEMU through its monitor (QMP), or the guest doesn't notice.
-    """
+def plug_all(spec: dict[str, Any], unplugged: Path, process: subprocess.Popen[bytes]) -> None:
+    """Plug in each link when the process has created it, except to segments in ``unplugged``."""
     cables = network.cables(unplugged)
     deadline = time.monotonic() + PLUG_TIMEOUT
-    for nic in nics:
+    for nic in spec["nics"]:
         while not Path("/sys/class/net", nic["link"]).exists():
             if process.poll() is not None or time.monotonic() > deadline:
                 return
             time.sleep(0.02)
         cable = cables.get(nic["segment"], network.IN)
         network.plug(nic["link"], nic["bridge"], cable)
-        if monitor and cable == network.OUT:
-            qmp.execute(Path(monitor), "set_link", name=nic["link"], up=False)
+        if cable == network.OUT:
+            monitor.set_link(spec, nic, up=False)
 
 
 def supervise(directory: Path) -> int:
@@ -50,9 +45,7 @@ def supervise(directory: Path) -> int:
     process: subprocess.Popen[bytes] | None = None
 
     def power_off(_signal: int, _frame: FrameType | None) -> None:
-        if process and spec.get("qmp"):
-            qmp.execute(Path(spec["qmp"]), "system_powerdown")
-        elif process:
+        if process and not monitor.press_power_button(spec):
             process.terminate()
 
     if (delay := directory / power.FIRMWARE).exists():
@@ -62,7 +55,7 @@ def supervise(directory: Path) -> int:
         for nic in spec["nics"]:
             network.discard(nic["link"])
         process = subprocess.Popen(spec["command"], env={**os.environ, **spec.get("environment", {})})
-        plug_all(spec["nics"], directory / "unplugged", process, spec.get("qmp"))
+        plug_all(spec, directory / "unplugged", process)
         code = process.wait()
         if code != REBOOTED:
             return code

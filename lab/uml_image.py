@@ -1,0 +1,59 @@
+"""Build what all nodes of the driver ``uml`` share: Debian's User Mode Linux, and a system disk with its modules."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import host
+
+SYSTEM_SIZE = "16G"
+# Debian's installer adds AppArmor, because the kernel recommends it.
+PACKAGES = ("user-mode-linux", "apparmor", "e2fsprogs")
+KERNEL, DISK = "linux.uml", "system.img"
+
+
+@contextmanager
+def mounted(disk: Path) -> Iterator[Path]:
+    """Mount a system disk beside its file."""
+    root = disk.with_name("root")
+    root.mkdir(exist_ok=True)
+    host.run("mount", "-o", "loop,noatime", disk, root)
+    try:
+        yield root
+    finally:
+        host.run("umount", root)
+
+
+def ensure(root: Path) -> Path:
+    """Return the folder with the kernel and the disk for a root file system; build it if it isn't cached."""
+    recipe = hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:12]
+    folder = host.CACHE / "uml" / f"{root.name}-{recipe}"
+    with host.locked(host.CACHE / "uml.lock"):
+        if not folder.exists():
+            host.say("building the system disk for User Mode Linux (once per machine)")
+            temporary = folder.with_suffix(".new")
+            if (temporary / "root").is_mount():
+                host.run("umount", temporary / "root")
+            host.remove(temporary)
+            temporary.mkdir(parents=True)
+            _build(root, temporary)
+            temporary.rename(folder)
+    return folder
+
+
+def _build(source: Path, folder: Path) -> None:
+    host.run("mke2fs", "-q", "-t", "ext4", "-m", "1", "-d", source, folder / DISK, SYSTEM_SIZE)
+    with mounted(folder / DISK) as root:
+        apt = ("chroot", root, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "--yes")
+        # The lists are as old as the root file system, and Debian's mirrors drop a kernel that was replaced.
+        host.run(*apt, "update")
+        host.run(*apt, "install", "--no-install-recommends", *PACKAGES)
+        shutil.copy(root / "usr/bin" / KERNEL, folder)
+        (modules,) = (root / "usr/lib/uml/modules").iterdir()
+        (root / "usr/lib/modules").mkdir(exist_ok=True)
+        (root / "usr/lib/modules" / modules.name).symlink_to(f"../uml/modules/{modules.name}")
+        host.run("chroot", root, "depmod", modules.name)
