@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import changelog
-import results
+import results_page
 import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -265,7 +265,7 @@ def files() -> dict[Path, str]:
     made = {
         ROOT / "docs/variables.md": variables_page(),
         ROOT / "docs/handbook/playbooks.md": verbs_page(),
-        ROOT / "docs/results.md": f"{MADE}\n{results.page()}",
+        ROOT / "docs/results.md": f"{MADE}\n{results_page.page()}",
         ROOT / "CHANGELOG.md": f"{MADE}\n{changelog.page()}",
         ROOT / "meta/runtime.yml": runtime(),
     }

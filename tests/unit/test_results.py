@@ -1,4 +1,4 @@
-"""The page of results: how figures get there, and that other pages agree with it."""
+"""The results: how a run records them, that nobody else can, and what their page says."""
 
 from __future__ import annotations
 
@@ -6,79 +6,210 @@ import json
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 import results
+import results_page
 
 ROOT = Path(__file__).resolve().parents[2]
+PAGE = ROOT / "docs/results.md"
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+RECORDS = sorted(results.KEPT.glob("*.json"))
 MEASURES = """
-import sys
+import json, sys
 from tests.lab.harness.basics import record
-record("a | b", 1234.5, "s", "2 s", "slow")
-sys.exit(int(sys.argv[1]))
+for figure in json.loads(sys.argv[1]):
+    record(*figure)
+sys.exit(int(sys.argv[2]))
+"""
+SUITES = """\
+| `test` | The basics. |
+| `test-changed` | Chooses suites. |
+| `test-faults` | The next one. |
+| `test-x` | Faults. |
+| `bench-x` | Speed. |
+| `bench-y` | More speed. |
 """
 
 
-@pytest.mark.parametrize(("status", "word"), [(0, "passed"), (3, "failed")])
-def test_a_run_replaces_the_figures_of_its_suite(tmp_path, monkeypatch, status, word):
-    monkeypatch.setattr(results, "KEPT", tmp_path)
-    monkeypatch.setattr(results, "FRESH", tmp_path / "fresh")
+def git(*words):
+    command = ("git", "-c", "user.name=A", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false", *words)
+    return subprocess.check_output(command, cwd=results.ROOT, text=True).strip()
+
+
+@pytest.fixture
+def clone(tmp_path, monkeypatch):
+    """A repository with a few suites and no results."""
+    for name, path in (("ROOT", "."), ("KEPT", "docs/results"), ("FRESH", "build/results")):
+        monkeypatch.setattr(results, name, tmp_path / path)
     monkeypatch.setattr(results.signal, "signal", lambda *_: None)
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
-    (tmp_path / "bench-x.json").write_text(json.dumps({"machine": "old", "result": "passed", "figures": []}))
-    assert results.run("bench-x", [sys.executable, "-c", MEASURES, str(status)]) == status
+    results.KEPT.mkdir(parents=True)
+    (tmp_path / "docs/tests.md").write_text(SUITES)
+    (tmp_path / ".gitignore").write_text("build\n")
+    git("init", "-q")
+    git("add", ".")
+    git("commit", "-qm", "Begin")
+    return tmp_path
+
+
+def measure(suite, *figures, status=0):
+    assert results.run(suite, [sys.executable, "-c", MEASURES, json.dumps(figures), str(status)]) == status
     results.collect()
-    page = results.page()
-    assert f"`make bench-x` {word}" in page
-    assert f"Machine: {results.machine()}." in page
-    assert "No result is recorded for `test`, " in page
-    assert ("`test-outages`" in page, "`test-faults`" in page) == (True, False), "the second only runs others"
-    assert "| a \\| b | 1,234.5 s | 2 s | slow |" in page
+
+
+def row(suite):
+    """The cells of a suite's row, after its name."""
+    (line,) = re.findall(rf"^\| \[?`{suite}`.*", results_page.page(), re.MULTILINE)
+    return [cell.strip() for cell in line.split("|")[2:-1]]
+
+
+@pytest.mark.parametrize(("status", "word"), [(0, "passed"), (3, "**failed**")])
+def test_a_run_replaces_the_record_of_its_suite(clone, status, word):
+    days = {time.strftime("%Y-%m-%d", time.gmtime())}
+    measure("bench-x", ("old", 1))
+    measure("bench-x", ("new", 1234.5678, "s"), status=status)
+    days.add(time.strftime("%Y-%m-%d", time.gmtime()))
+    result, _tests, _minutes, date, commit = row("bench-x")
+    assert (result, date in days, commit) == (word, True, f"`{git('rev-parse', 'HEAD')[:8]}`")
+    lines = (results.KEPT / "bench-x.json").read_text().splitlines()
+    assert [line for line in lines if "metric" in line] == ['  {"metric": "new", "value": 1234.5678, "unit": "s"}']
+    assert results.machine() in " ".join(results_page.page().split())
 
 
 @pytest.mark.parametrize(
-    ("endings", "status", "sentences"),
+    ("before", "during"),
+    [("touch new.py", ":"), ("echo >> .gitignore", "git checkout -q ."), (":", "echo >> .gitignore")],
+)
+def test_a_run_with_uncommitted_changes_says_so(clone, before, during):
+    subprocess.run(("sh", "-c", before), cwd=clone, check=True)
+    results.run("test-x", ["sh", "-c", f"cd {clone} && {during}"])
+    results.collect()
+    assert row("test-x")[-1].endswith("` with uncommitted changes")
+
+
+def test_a_run_needs_no_git(clone):
+    (clone / ".git/HEAD").unlink()
+    measure("test-x")
+    assert row("test-x")[-1] == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [('"failed"', '"passed"'), ("9.3", "6.3"), (" cores", " slow cores"), ('"digest"', '"note"'), ("{", "")],
+)
+def test_an_edited_record_is_refused(clone, old, new):
+    measure("bench-x", ("failover", 9.3), status=1)
+    path = results.KEPT / "bench-x.json"
+    path.write_text(path.read_text().replace(old, new))
+    with pytest.raises(SystemExit, match=r"bench-x\.json is not as a run wrote it.*`make bench-x`"):
+        results_page.page()
+
+
+def test_the_record_of_another_suite_is_not_collected(clone):
+    measure("bench-x")
+    (results.KEPT / "bench-x.json").rename(results.FRESH / "bench-y.json")
+    with pytest.raises(SystemExit, match="is not as a run wrote it"):
+        results.collect()
+    assert [*results.KEPT.iterdir()] == []
+
+
+def test_a_target_that_only_runs_others_has_no_result(clone):
+    measure("test-faults")
+    measure("test-changed")
+    assert [*results.KEPT.iterdir()] == []
+    assert results.suites() == ["test", "test-x", "bench-x", "bench-y"]
+    assert row("test")[0] == "no result"
+
+
+@pytest.mark.parametrize(
+    ("endings", "status", "cells"),
     [
-        (["", "<skipped/>"], 0, ["passed in", "1 of 2 tests on a lab passed; `test_1` skipped."]),
-        (
-            ["<failure/>", "<error/>"],
-            1,
-            ["failed in", "0 of 2 tests on a lab passed; `test_0` failed; `test_1` failed."],
-        ),
-        (["<skipped/>"], 0, ["was skipped in"]),
+        (["", "<skipped/>"], 0, ["passed", "1 of 2"]),
+        (["<failure/>", "<error/>"], 1, ["**failed**", "0 of 2"]),
+        (["<skipped/>"], 0, ["skipped", "0 of 1"]),
     ],
 )
-def test_the_page_names_the_tests_that_did_not_pass(tmp_path, monkeypatch, endings, status, sentences):
-    monkeypatch.setattr(results, "FRESH", tmp_path)
-    monkeypatch.setattr(results.signal, "signal", lambda *_: None)
+def test_the_page_counts_the_tests_that_passed(clone, endings, status, cells):
     cases = "".join(f'<testcase name="test_{n}" time="1.5">{ending}</testcase>' for n, ending in enumerate(endings))
-    write = f"mkdir {tmp_path}/x && echo '<testsuite>{cases}</testsuite>' > {tmp_path}/x/lab.xml; exit {status}"
-    results.run("x", ["sh", "-c", write])
-    section = results.section("x", json.loads((tmp_path / "x.json").read_text()) | {"seconds": 1})
-    assert [sentence for sentence in sentences if sentence not in section] == []
+    folder = results.FRESH / "test-x"
+    write = f"mkdir -p {folder} && echo '<testsuite>{cases}</testsuite>' > {folder}/lab.xml; exit {status}"
+    results.run("test-x", ["sh", "-c", write])
+    results.collect()
+    assert row("test-x")[:2] == cells
 
 
-def test_every_result_has_a_suite():
-    suites = re.findall(r"^\| `((?:test|bench)[a-z-]*)`", (ROOT / "docs/tests.md").read_text(), re.MULTILINE)
-    assert {path.stem for path in results.KEPT.glob("*.json")} - set(suites) == set()
+@pytest.mark.parametrize(
+    ("value", "target", "missed"),
+    [
+        (9.3, "6.5 s", True),
+        (6.5, "6.5 s", False),
+        (8.004, "8", True),
+        (0.0, "0", False),
+        (1.0, "at most 2", False),
+        (0.496, "at least 0.7", True),
+        (0.9, "at least 0.9", False),
+        ("1,200 s", "1,000 s", True),
+        ("never", "5 s", True),
+        (9.3, "", False),
+    ],
+)
+def test_a_figure_is_compared_with_its_target(value, target, missed):
+    assert results_page.misses({"metric": "x", "value": value, "target": target}) is missed
 
 
-def test_the_readme_repeats_the_results():
-    figures = {one["metric"]: one for one in json.loads((results.KEPT / "bench-failover.json").read_text())["figures"]}
-
-    def seconds(metric):
-        return re.findall(r"(?:median|longest) ([\d.]+) s", figures[metric]["note"])
-
-    section = (ROOT / "README.md").read_text().partition("## When a server fails")[2].partition("\n## ")[0]
-    rows = [re.findall(r"([\d.]+) s\b", line) for line in section.splitlines() if re.match(r"\|.*\d", line)]
-    faults = ("killed", "cut", "stall")
-    assert rows == [[*seconds(f"{fault}_p95"), seconds(f"baseline_{fault}_p95")[0]] for fault in faults]
+@pytest.mark.parametrize(("value", "text"), [(15.8554, "15.9"), (3170.84, "3,170"), (0.03912, "0.0391"), (0.0, "0")])
+def test_a_figure_has_at_most_three_digits(value, text):
+    assert results_page.rounded(value) == text
 
 
-def test_no_page_names_a_commit():
+def test_every_missed_target_is_a_headline_once(clone):
+    figures = ("a | b", 1234.5, "s", "2 s"), ("fast", 1, "s", "2 s"), ("plain", 3)
+    measure("bench-x", *figures)
+    measure("test-x", *figures)
+    measure("bench-y", ("other", 1, "s", "2 s"))
+    page = results_page.page()
+    assert "**Benchmarks that miss a target: 1 of the 2 with a result** (`bench-x`)" in page
+    assert page.count("| a \\| b | 1,230 s | at most 2 s | **missed** |") == 1
+    assert [row(suite)[0] for suite in ("bench-x", "test-x", "bench-y")] == [
+        "**1 of 2 targets missed**",
+        "passed; **1 of 2 targets missed**",
+        "passed",
+    ]
+
+
+@pytest.mark.parametrize("path", RECORDS, ids=lambda path: path.stem)
+def test_a_record_is_as_the_run_of_a_suite_wrote_it(path):
+    assert results.read(path)
+    assert path.stem in results.suites()
+
+
+def test_the_page_is_that_of_the_records():
+    assert PAGE.read_text().endswith(results_page.page()), "run `make docs`"
+
+
+@pytest.mark.parametrize("headline", results_page.HEADLINES, ids=lambda headline: headline.title)
+def test_a_suite_that_has_passed_has_its_headline_figure(headline):
+    assert headline.suite in results.suites()
+    path = results.KEPT / f"{headline.suite}.json"
+    if path.exists() and (record := results.read(path))["result"] == "passed":
+        assert headline.metric in results_page.figures_of(record)
+
+
+def test_the_readme_repeats_headline_figures():
+    def rows(page, heading):
+        section = page.read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
+        return [line.split("|")[2] for line in section.splitlines() if line.startswith("| ")][1:]
+
+    repeated = rows(ROOT / "README.md", "When a server fails")
+    assert repeated
+    assert set(repeated) <= set(rows(PAGE, "Headline figures"))
+
+
+def test_only_the_results_name_a_commit():
     commits = subprocess.check_output(("git", "log", "--format=%H"), cwd=ROOT, text=True).split()
     short = {commit[:7] for commit in commits}
     named = [(page, word) for page in PAGES for word in re.findall(r"\b[0-9a-f]{7,40}\b", page.read_text())]
-    assert [(page, word) for page, word in named if word[:7] in short] == []
+    assert [(page, word) for page, word in named if word[:7] in short and page != PAGE] == []
