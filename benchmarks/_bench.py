@@ -60,7 +60,7 @@ class Bench:
     ) -> Object:
         """Add a figure: the median of `values`, or the result of `of`. With `against`, compare it with that figure.
 
-        `remarks` may be `target` and `note`.
+        `remarks` may be `target` and `note`. A target is an upper bound of the value, unless it begins with "at least".
         """
         figure: Object = {"metric": metric, "value": round(of(values), 4), "unit": unit}
         figure["runs"] = [round(value, 4) for value in values]
@@ -72,13 +72,18 @@ class Bench:
         print(f"  {metric}: {figure['value']} {unit}", file=sys.stderr, flush=True)
         return figure
 
+    def add_gain(self, metric: str, figure: Object, other: Object, *, least: float) -> None:
+        """Add how many times as fast a duration is as another one, with `least` as its target."""
+        self.add(metric, [other["value"] / figure["value"]], "times as fast", target=f"at least {least:g}")
+
     def finish(self) -> None:
         """Print the table and save the figures."""
         print(f"\n{self.name}, on {os.cpu_count()} cores, Python {platform.python_version()}\n")
         print(table(self.figures))
         for figure in self.figures:
             ratio = f"factor {figure['factor']:g} against {figure['compared_with']}" if "factor" in figure else ""
-            note = "; ".join(filter(None, (ratio, figure.get("note"))))
+            runs = f"from {len(figure['runs'])} values" if len(figure["runs"]) > 1 else ""
+            note = "; ".join(filter(None, (ratio, figure.get("note"), runs)))
             record(figure["metric"], figure["value"], figure["unit"], figure.get("target", ""), note)
         OUTPUT.mkdir(parents=True, exist_ok=True)
         path = OUTPUT / f"{self.name}.json"

@@ -13,10 +13,9 @@ def main() -> None:
     bench = Bench("backup")
     found = script("backup_node.py")
     stdin = bench.add("second backup by restic --stdin", [found["stdin"]], "s")
-    export = bench.add("rbd export", [found["export"]], "s")
+    bench.add("rbd export", [found["export"]], "s")
     bench.add("first backup", found["first"], "s")
     bench.add("second backup, 1 % changed", [found["second"]], "s", against=stdin)
-    bench.add("second backup, 1 % changed ", [found["second"]], "s", against=export)
     ratio = [found["read"] / found["changed"]]
     bench.add("objects read for each that has changed", ratio, "", target="at most 2")
     before = bench.add("p99 of 4 KiB writes before", [found["before"]], "ms")

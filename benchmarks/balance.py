@@ -25,7 +25,7 @@ COMPARED = ((3, 30, 5), (5, 100, 3), (16, 320, 1))
 LARGE = ((32, 1000), (100, 3000), (100, 10000))
 SECONDS = 5
 # How the cluster got out of balance.
-KINDS = ("returned", "grown", "drifted")
+KINDS = {"returned": "one node is empty", "grown": "a third of the nodes is new", "drifted": "placed at random"}
 # GiB, vcpus, and how common the size is.
 SIZES = ((1, 1, 4), (2, 1, 6), (2, 2, 6), (4, 2, 8), (8, 2, 4), (8, 4, 4), (4, 8, 1), (16, 4, 2), (32, 8, 1))
 Cluster = tuple[list[NodeSize], list[VmGroup]]
@@ -124,7 +124,7 @@ def main() -> None:
         worse.append(compare(bench, f"{len(clusters)} clusters of {count} nodes, {vms} VMs", clusters))
     bench.add("clusters where hbal is better", [sum(worse)], "", target="0")
     for count, vms in LARGE:
-        for kind in KINDS:
+        for kind, cause in KINDS.items():
             nodes, groups = cluster(count, vms, kind, 0)
             start = time.process_time()
             moves = balancing_moves(nodes, groups)
@@ -134,7 +134,8 @@ def main() -> None:
             if after > TOLERANCE:
                 sys.exit(f"{count} nodes, {vms} VMs, {kind}: the plan leaves an imbalance of {after:.1f}")
             note = f"{len(moves)} migrations, imbalance from {before:.1f} to {after:.1f}"
-            bench.add(f"{count} nodes, {vms} VMs, {kind}", [seconds], "s", target=f"{SECONDS} s", note=note)
+            metric = f"plan to balance {vms:,} VMs on {count} nodes ({cause})"
+            bench.add(metric, [seconds], "s", target=f"{SECONDS} s", note=note)
     work = [calls(*cluster(count, vms, kind, 0)) for count, vms in LARGE for kind in KINDS]
     bench.add("most function calls for a plan", work, "million", of=max)
     bench.finish()

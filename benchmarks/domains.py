@@ -62,15 +62,18 @@ def measure(bench: Bench) -> None:
     by_loop = bench.add(f"{COUNT} domains, loop over community.libvirt.virt", [made], "s", note=note)
     kept = repeat(2, lambda: seconds(LOOP) / SAMPLE * COUNT)
     by_loop_again = bench.add(f"{COUNT} unchanged domains, the same loop", kept, "s", note=note)
-    bench.add(f"{COUNT} domains, domain", repeat(2, fresh), "s", against=by_loop)
+    bench.add(f"{COUNT} domains, defined in one task", repeat(2, fresh), "s", against=by_loop)
     floor = bench.add(f"{COUNT} domains, listed by libvirt-python", repeat(5, listed), "s", note="in the process")
     again = repeat(5, lambda: seconds(PRESENT, domains=DOMAINS))
-    bench.add(f"{COUNT} unchanged domains, domain", again, "s", against=by_loop_again, target="100x")
+    task = bench.add(f"{COUNT} unchanged domains, in one task", again, "s")
+    bench.add_gain(f"{COUNT} unchanged domains, one task against the loop", task, by_loop_again, least=100)
     runs = [process("domain", PRESENT, domains=DOMAINS) for _ in range(5)]
     own = [run.seconds for run in runs]
-    bench.add(f"{COUNT} unchanged domains, the module's process alone", own, "s", against=floor, target="0.125x")
-    bench.add(f"peak memory of domain, {COUNT} domains", [runs[0].memory], "MB", target="150 MB")
-    bench.add(f"{COUNT} domains removed, domain", [remove()], "s")
+    alone = bench.add(f"{COUNT} unchanged domains, the module's process alone", own, "s")
+    ratio = [alone["value"] / floor["value"]]
+    bench.add(f"{COUNT} unchanged domains, the module against libvirt-python", ratio, "times as long", target="8")
+    bench.add(f"peak memory of the module, with {COUNT} domains", [runs[0].memory], "MB", target="150 MB")
+    bench.add(f"{COUNT} domains, removed in one task", [remove()], "s")
 
 
 def main() -> None:

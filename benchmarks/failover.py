@@ -38,7 +38,14 @@ WITHIN_SECONDS = 300.0
 # A server's firmware takes minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.
 FIRMWARE_SECONDS = 8.0
 TITLES = {"ours": "cairn.hci", "baseline": "defaults"}
-TARGETS = {"killed_p95": "6.5 s", "cut_p95": "15 s", "power_p95": "15 s", "stall_p95": "5 s"}
+# The name and the target of the figure for each fault that moves VMs.
+FAILOVERS = {
+    "killed": ("failover after a loss of power", "6.5 s"),
+    "cut": ("failover after a node falls silent", "15 s"),
+    "power": ("failover after a node and its BMC lose power", "15 s"),
+}
+STALL = ("stall of the disks of VMs on other nodes", "5 s")
+WITH_DEFAULTS = ", with the defaults"
 # Log messages on a surviving node (from corosync's totemsrp.c and pacemaker-fenced).
 DETECTED = re.compile(r"TOTEM.*A new membership")
 FENCED = re.compile(r"Operation '(?:reboot|off)'.*targeting (\S+).*: (?:OK|complete)", re.IGNORECASE)
@@ -74,7 +81,6 @@ def events(cluster: Cluster, trial: Trial) -> dict[str, float]:
             if sighting.time > trial.start and sighting.nodes - trial.places[guest]:
                 found["VM process"] = max(found.get("VM process", 0.0), sighting.time - trial.start)
                 break
-    # Until December 2026, this counted as the moment at which the VM runs.
     began = [when for guest in trial.hit if (when := cluster.sampler.began(guest, trial.start)) is not None]
     found |= {"virtual CPU": max(began) - trial.start} if began else {}
     if away - set(trial.targets["busy"]):
@@ -114,20 +120,23 @@ def kept(kind: str) -> Path:
     return OUTPUT / f"failover-{kind}.json"
 
 
-def add(bench: Bench, prefix: str, found: dict[str, list[Object]]) -> None:
+def add(bench: Bench, kind: str, found: dict[str, list[Object]]) -> None:
     """Add the figures of one kind of lab. Call this for the baseline first."""
+    suffix = WITH_DEFAULTS if kind == "baseline" else ""
     # A VM that didn't start elsewhere in time counts as WITHIN_SECONDS.
-    values = {f"{name}_p95": [each["elsewhere"] or WITHIN_SECONDS for each in of] for name, of in found.items()}
-    values = {metric: each for metric, each in values.items() if metric in TARGETS}
-    values["stall_p95"] = [each["stall"] for of in found.values() for each in of]
-    for metric, each in values.items():
-        against = next((figure for figure in bench.figures if figure["metric"] == f"baseline_{metric}"), None)
+    values = {
+        FAILOVERS[name]: [each["elsewhere"] or WITHIN_SECONDS for each in of]
+        for name, of in found.items()
+        if name in FAILOVERS
+    }
+    values[STALL] = [each["stall"] for of in found.values() for each in of]
+    for (title, target), each in values.items():
+        metric = f"{title}, 95th percentile"
+        against = next((figure for figure in bench.figures if figure["metric"] == metric + WITH_DEFAULTS), None)
         note = f"median {statistics.median(each):.1f} s, longest {max(each):.1f} s"
-        bench.add(
-            prefix + metric, each, "s", of=p95, against=against, target="" if prefix else TARGETS[metric], note=note
-        )
+        bench.add(metric + suffix, each, "s", of=p95, against=against, target="" if suffix else target, note=note)
     wrong = [float(len(each["wrong"])) for of in found.values() for each in of]
-    bench.add(f"{prefix}violations", wrong, "", of=sum, target="0", note="failed checks")
+    bench.add(f"failed checks in all failovers{suffix}", wrong, "", of=sum, target="" if suffix else "0")
 
 
 def timelines(title: str, found: dict[str, list[Object]]) -> dict[str, dict[str, float]]:
@@ -170,7 +179,7 @@ def main() -> None:
     found = {kind: json.loads(kept(kind).read_text()) for kind in TITLES if kept(kind).exists()}
     bench = Bench("failover")
     for kind in reversed(found):
-        add(bench, "baseline_" if kind == "baseline" else "", found[kind])
+        add(bench, kind, found[kind])
     bench.finish()
     rows = {key: value for kind in found for key, value in timelines(TITLES[kind], found[kind]).items()}
     (OUTPUT / "failover.svg").write_text(svg("From the fault until the guest answers, medians in seconds", rows))

@@ -95,7 +95,8 @@ def repeat(bench: Bench, count: int) -> None:
     floor = bench.add(f"{count} nodes, ping", [measure("ansible", "nodes", "-m", "ansible.builtin.ping")[0]], "s")
     seconds, busy = measure("ansible-playbook", "playbooks/site.yml")
     bench.add(f"{count} nodes, second run", [seconds], "s", against=floor, note=f"the controller: {busy:.0f} s of CPU")
-    bench.add(f"{count} nodes and {VMS} VMs, second run in Ansible pings", [seconds / floor["value"]], "", target="8")
+    metric = f"site.yml that changes nothing on {count} nodes with {VMS} VMs, against Ansible's ping"
+    bench.add(metric, [seconds / floor["value"]], "times as long", target="8")
 
 
 def main() -> None:

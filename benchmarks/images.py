@@ -82,9 +82,9 @@ def creation(bench: Bench, copies: int, turns: int) -> None:
     note = f"scaled from {SAMPLE} images"
     by_loop = bench.add(f"{what}, Ansible loop over rbd create", samples, "s", note=note)
     floor = bench.add(f"{what}, librbd alone", floors, "s", note="in the process")
-    bench.add(f"{what}, rbd_image", made, "s", against=by_shell, target="8x")
-    bench.add(f"{what}, rbd_image, against the Ansible loop", made, "s", against=by_loop, target="50x")
-    bench.add(f"{what}, rbd_image, against librbd alone", made, "s", against=floor)
+    task = bench.add(f"{what}, in one task", made, "s", against=floor)
+    bench.add_gain(f"{what}, one task against the shell loop", task, by_shell, least=8)
+    bench.add_gain(f"{what}, one task against the Ansible loop", task, by_loop, least=50)
 
 
 def measure(bench: Bench) -> None:

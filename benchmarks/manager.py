@@ -34,8 +34,8 @@ NEW = "bench-new"
 SETTINGS = {"vm_memory": "384MiB", "vm_disks": [{}], "vm_shutdown_timeout": 5, "vm_wait": 0}
 EDITS = {
     "a new VM": Edit(host=NEW, new=True, settings=SETTINGS),
-    "memory": Edit(host=NEW, settings={"vm_memory": "512MiB"}),
-    "a disk": Edit(host=NEW, settings={"vm_disks": [{}, {"size": "1GiB"}]}),
+    "a change of memory": Edit(host=NEW, settings={"vm_memory": "512MiB"}),
+    "a new disk": Edit(host=NEW, settings={"vm_disks": [{}, {"size": "1GiB"}]}),
 }
 Wait = Callable[[], None]
 
@@ -125,10 +125,11 @@ class Site(Machines):
             rounds.append({what: self.edit(edit) for what, edit in EDITS.items()})
             self.edit(Edit(host=NEW, remove=True, settings={"vm_delete_disks": True}))
         for what in EDITS:
-            for place, title, target in ((1, f"edit to prediction of {what}", "2"), (2, f"Apply to {what}", "6")):
+            for place, title, target in ((1, f"predicting {what}", "2"), (2, f"applying {what}", "6")):
                 times = [one[what] for one in rounds]
                 bench.add(title, [one[place] for one in times], "s")
-                bench.add(f"{title}, in Ansible pings", [one[place] / one[0] for one in times], "", target=target)
+                ratios = [one[place] / one[0] for one in times]
+                bench.add(f"{title}, against Ansible's ping", ratios, "times as long", target=target)
 
     def news(self) -> float:
         """Return the seconds from an event in the cluster to the open page."""
@@ -173,11 +174,11 @@ def main() -> None:
     bench.add(f"cluster page with {VMS} VMs", many(), "ms", target="200 ms")
     with find_manager(INVENTORY).log_in() as cairn:
         site = Site(cairn)
-        bench.add("watching a node", [site.watching()], "% of a core", target="2 %")
-        bench.add("event to open page", repeat(RUNS, site.news), "s", target="2 s")
+        bench.add("load on a node that the manager watches", [site.watching()], "% of a core", target="2 %")
+        bench.add("an event shows on an open page", repeat(RUNS, site.news), "s", target="2 s")
         site.edits(bench)
-        click = bench.add("click on Stop to shutdown signal", repeat(RUNS, site.stop), "s", target="3 s")
-        bench.add("the same through site.yml", [site.stop_with_site()], "s", against=click)
+        click = bench.add("from a click on Stop to the shutdown signal", repeat(RUNS, site.stop), "s", target="3 s")
+        bench.add("stopping a VM through site.yml", [site.stop_with_site()], "s", against=click)
     bench.finish()
 
 

@@ -25,6 +25,7 @@ from tests.lab.harness.gateways import gather_on
 RUNS, LONG = int(os.environ.get("RUNS", "10")), 300
 # A server's firmware takes minutes. A node of the lab would boot at once, on the cores that do the failover.
 FIRMWARE_SECONDS = 30.0
+FAULTS = {"killed": "after a loss of power", "cut": "after a node falls silent"}
 LOOP = b"""while sleep 0.5; do
   name=$(date +%s%N)
   timeout 2 nfs-cp /etc/hosts "$1/$name?version=4" >&2 && echo $name $(date +%s.%N)
@@ -75,7 +76,7 @@ def main() -> None:
         cluster.lab.driver.delay_boot(cluster.nodes[node], FIRMWARE_SECONDS)
         try:
             for number in range(RUNS):
-                fault = ("killed", "cut")[number % 2]
+                fault = list(FAULTS)[number % len(FAULTS)]
                 found.setdefault(fault, []).append(outage(cluster, here, f"nfs://{address}/pool", node, fault))
                 print(f"{number + 1:2} {fault}: {found[fault][-1][0]:.1f} s", file=sys.stderr, flush=True)
         finally:
@@ -83,8 +84,8 @@ def main() -> None:
     for fault, runs in found.items():
         seconds = [one for one, _lost in runs]
         note = ", ".join(f"{one:.1f}" for one in seconds)
-        bench.add(f"{fault}_longest", seconds, "s", of=max, target="45 s", note=f"single runs: {note}")
-    bench.add("files_lost", [float(lost) for runs in found.values() for _one, lost in runs], "", of=sum, target="0")
+        bench.add(f"longest wait {FAULTS[fault]}", seconds, "s", of=max, target="45 s", note=f"single runs: {note}")
+    bench.add("files lost", [float(lost) for runs in found.values() for _one, lost in runs], "", of=sum, target="0")
     bench.finish()
 
 

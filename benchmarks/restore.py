@@ -105,12 +105,13 @@ def main() -> None:
         backup = back_up(store, Path(place, "vm"))
         (release, old), (_now, new) = versions(Path(place)).items()
         for (reader, (clusters, depth)), delay in product(READERS.items(), DELAYS):
-            store.delay, name = delay / 1000, f"{reader}, {delay} ms"
+            store.delay, name = delay / 1000, f"{reader}, from a store that takes {delay} ms"
             before, note = measure(store, old, backup, clusters[:FEW], depth)
-            bench.add(f"{name}: {release}", [before], "MiB/s", note=note)
+            bench.add(f"{name}, with {release}", [before], "MiB/s", note=note)
             after, note = measure(store, new, backup, clusters, depth)
             bench.add(name, [after], "MiB/s", note=note)
-            bench.add(f"{name}: gain", [after / before], "times as fast", target="at least 8" if reader == COPY else "")
+            target = "at least 8" if reader == COPY else ""
+            bench.add(f"{name}, against {release}", [after / before], "times as fast", target=target)
     bench.finish()
 
 

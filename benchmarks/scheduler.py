@@ -30,7 +30,8 @@ def main() -> None:
                     sys.exit(f"Of {nodes} nodes, the loss of {node} would not restart exactly its VMs.")
             text = subprocess.check_output((tool("crm_simulate"), "--profile", folder), text=True)
             seconds = [float(one) for one in re.findall(r"([\d.]+) secs", text)]
-            bench.add(f"{nodes} nodes, {vms} VMs", seconds, "s", note=f"CIB: {cluster.file.stat().st_size >> 20} MiB")
+            note = f"CIB: {cluster.file.stat().st_size >> 20} MiB"
+            bench.add(f"Pacemaker's scheduler with {nodes} nodes and {vms:,} VMs", seconds, "s", note=note)
     bench.finish()
 
 

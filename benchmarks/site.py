@@ -21,7 +21,7 @@ from tests.lab.harness.repository import Repository
 from tests.lab.harness.site import Site
 
 RUNS = int(os.environ.get("RUNS", "5"))
-TARGETS = {"unchanged run": "8", "run that changes one VM": "11", "status.yml": "3"}
+TARGETS = {"site.yml that changes nothing": "8", "site.yml that changes one VM": "11", "status.yml": "3"}
 
 
 def seconds(*command: str) -> float:
@@ -65,7 +65,8 @@ def in_pings(bench: Bench, site: Site, playbook: str, title: str, edit: Callable
         ping = seconds("ansible", "nodes", "-i", str(site.path), "-m", "ansible.builtin.ping")
         pairs.append((ping, seconds("ansible-playbook", "-i", str(site.path), f"playbooks/{playbook}.yml")))
     bench.add(title, [run for _ping, run in pairs], "s")
-    bench.add(f"{title}, in Ansible pings", [run / ping for ping, run in pairs], "", target=TARGETS[title])
+    ratios = [run / ping for ping, run in pairs]
+    bench.add(f"{title}, against Ansible's ping", ratios, "times as long", target=TARGETS[title])
 
 
 def main() -> None:
@@ -80,10 +81,10 @@ def main() -> None:
         else:
             Repository(site)
     site.unchanged()
-    in_pings(bench, site, "site", "unchanged run")
+    in_pings(bench, site, "site", "site.yml that changes nothing")
     in_pings(bench, site, "status", "status.yml")
     vm, priorities = site.tree["vms"]["hosts"]["web2"], itertools.cycle((11, 12))
-    in_pings(bench, site, "site", "run that changes one VM", lambda: vm.update(vm_priority=next(priorities)))
+    in_pings(bench, site, "site", "site.yml that changes one VM", lambda: vm.update(vm_priority=next(priorities)))
     site.path.unlink()
     bench.finish()
 

@@ -94,7 +94,7 @@ def measure(bench: Bench, count: int) -> None:
     again = repeat(3, lambda: seconds(vms(), present=present))
     bench.add(f"{count} unchanged VMs", again, "s", target="10 s")
     run = process("vm", vms(), present=present)
-    bench.add("peak memory of vm", [run.memory], "MiB", target="150 MiB")
+    bench.add("peak memory of the module vm", [run.memory], "MiB", target="150 MiB")
     own = bench.add(f"CPU cores per node, monitors of {count} VMs, ocf:cairn:vm", [watched()], "cores", against=idle)
     each = bench.add("CPU of one monitor, ocf:cairn:vm", [cost(own, idle, count)], "ms")
     names = [spec["name"] for spec in present[:PEER_COUNT]]

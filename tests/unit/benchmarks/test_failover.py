@@ -9,7 +9,8 @@ import pytest
 from _bench import Bench
 from _defaults import corosync_conf, resources
 from _timeline import EVENTS, svg
-from failover import journal, p95
+from failover import add, journal, p95
+from results_page import HEADLINES
 
 
 def lines(*messages: tuple[float, str]) -> str:
@@ -25,9 +26,26 @@ def test_p95_is_by_nearest_rank(count: int, value: float) -> None:
 
 def test_a_figure_may_be_another_than_the_median() -> None:
     bench = Bench("x")
-    floor = bench.add("baseline_cut_p95", [40.0, 20.0], "s", of=max)
-    figure = bench.add("cut_p95", [8.0, 4.0], "s", of=max, against=floor)
+    floor = bench.add("theirs", [40.0, 20.0], "s", of=max)
+    figure = bench.add("ours", [8.0, 4.0], "s", of=max, against=floor)
     assert (figure["value"], figure["factor"], figure["runs"]) == (8.0, 5.0, [8.0, 4.0])
+
+
+def test_a_gain_is_a_figure_with_a_lower_bound() -> None:
+    bench = Bench("x")
+    bench.add_gain("gain", bench.add("ours", [2.0], "s"), bench.add("theirs", [9.0], "s"), least=8)
+    assert (bench.figures[-1]["value"], bench.figures[-1]["target"]) == (4.5, "at least 8")
+
+
+def test_the_figures_are_those_that_the_page_of_results_awaits() -> None:
+    bench = Bench("failover")
+    for kind, seconds in (("baseline", 30.0), ("ours", 6.0)):
+        runs = [{"elsewhere": seconds, "stall": seconds, "wrong": []}]
+        add(bench, kind, {"killed": runs, "cut": runs, "pause_deaf": runs})
+    awaited = {(one.metric, one.target, 5.0) for one in HEADLINES if one.suite == "bench-failover"}
+    assert awaited
+    assert awaited <= {(one["metric"], one["target"], one.get("factor")) for one in bench.figures}
+    assert [one for one in bench.figures if "defaults" in one["metric"] and one["target"]] == []
 
 
 def test_the_times_of_detection_and_fencing_are_in_the_journal() -> None:
