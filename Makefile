@@ -12,11 +12,15 @@ LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
 RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
+ALL_CORES := --numprocesses=auto --maxprocesses=8 --dist=worksteal
+# Prints and records the minutes of a part of a suite.
+PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
   backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
+MOLECULE := $(QUICK) $(LIMITED) molecule
 PLAYBOOK := ansible-playbook -i $(INVENTORY)
 SUDO := $(if $(filter root,$(shell id -un)),,sudo)
 APT := $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get -y -qq -o DPkg::Lock::Timeout=300
@@ -33,16 +37,17 @@ export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 unexport PYTHONDONTWRITEBYTECODE
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything quick ci-verbs ci-faults ci-evening nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything quick ci-nodes ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 ##### A cluster on this machine
 
-demo: venv ## create the lab, install a cluster on it and start some VMs
+# An emulated node has KVM, but lacks features of the inventory's CPU model.
+demo: venv ## create the lab, install a cluster on it and start some VMs; LAB_DRIVER=uml gives the nodes their own kernels
 	$(MAKE) lab
-	$(PLAYBOOK) playbooks/site.yml
+	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
 	@echo 'Next steps: docs/handbook/first-evening.md'
 
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
@@ -68,18 +73,24 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 
 ##### Tests
 
-# Packages are installed first, because two apt processes would block each other. The faults need the processors for themselves.
-# The other checks run while a lab waits, and should end before it does, because even an idle lab takes half a core.
-test: venv $(CONSOLE)/.stamp ## run everything that CI runs
+# Packages are installed first, because two apt processes would block each other.
+test: venv $(TOOLS) $(NEWEST)/.stamp ## run what CI runs: linters, types, unit tests, and the life of a VM on a new cluster
 	$(RECORDED) $(MAKE) everything SUITE=test
 
-# Make would begin with other targets while the lab waits for "quick".
+# Nodes without a cluster are idle, so they are built beside the checks that use one core.
 everything: quick
-	$(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-verbs lint types collection-units
-	$(MAKE) ci-faults
-	$(MAKE) --jobs=2 --output-sync=target ci-evening manager-units console
+	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types
+	$(PART) 'unit tests' $(MAKE) units
+	$(PART) 'unit tests with the newest ansible-core' $(MAKE) newest
+	$(MAKE) --assume-old=quick --assume-old=ci-nodes molecule
 
-# With these, "make test" would need more than CI's 90 minutes on a slow machine.
+# The faults need the processors for themselves. The browser's tests run while the lab waits for its Debian guest.
+test-wide: venv $(CONSOLE)/.stamp ## test the console in a browser, and 25 verbs, the self-test, five faults and the first evening on a cluster
+	$(RECORDED) $(MAKE) --jobs=1 ci-verbs ci-faults ci-last SUITE=test-wide
+
+ci-last:
+	$(MAKE) --jobs=2 --output-sync=target ci-evening console
+
 shippable: venv ## check what is published: the artifact, the site, and the upgrade from the last release
 	$(MAKE) --jobs=2 --output-sync=target last-release galaxy sanity site
 
@@ -104,7 +115,8 @@ types: venv ## run mypy
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
-units: collection-units manager-units ## run the unit tests; add --jobs=2 to use two cores
+units: venv $(TOOLS) ## run the unit tests, on all cores
+	$(PYTEST) $(ALL_CORES)
 
 collection-units: venv $(TOOLS)
 	$(PYTEST) --ignore=tests/unit/manager
@@ -173,23 +185,31 @@ test-api: venv ## send thousands of generated requests to the manager's API
 	  --exclude-path /api/v1/events --exclude-checks positive_data_acceptance,negative_data_rejection --max-examples 50 \
 	  --phases examples,coverage,fuzzing --request-timeout 60
 
-# Only tests that run Ansible and don't need libvirt-python, which Debian packages for its own Python only.
-newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of modules and roles with the newest ansible-core
-	$(NEWEST)/bin/python -m pytest tests/unit/plugins/{action,modules,module_utils/test_resource.py} tests/unit/roles/test_alone.py
+# Not the nodes' code that needs libvirt-python, which Debian packages for its own Python only.
+newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
+newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of the controller's code, modules and roles with the newest ansible-core
+	$(PYTEST) $(ALL_CORES) --ignore=tests/unit/plugins/module_utils tests/unit/plugins \
+	  tests/unit/plugins/module_utils/test_resource.py tests/unit/roles/test_alone.py
 
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
-molecule: venv $(TOOLS) ## install a cluster on a separate lab, check idempotence, and test it
-	$(MAKE) --jobs=1 ci-verbs ci-faults ci-evening
+molecule: ci-nodes ## install a cluster on a separate lab, check idempotence, and test the life of a VM
+	$(PART) 'stock nodes become a cluster' $(MOLECULE) converge
+	$(PART) 'a second run changes nothing' $(MOLECULE) idempotence
+	$(PART) 'checks of the cluster, and the life of a VM' $(LAB_TESTS) --as-is --exitfirst tests/lab/story
+	$(LAB) down -i molecule/default/hosts
 
-# The parts share one lab, which Molecule builds. It stays if a part fails.
-CI_FAULTS := tests/lab/ci/test_faults.py
-ci-verbs: quick $(CONSOLE)/.stamp
+# The following parts share one lab, which stays if one of them fails.
+ci-nodes: quick
 	rm -rf build/lab-default
 	molecule destroy
-	$(QUICK) $(LIMITED) molecule test --destroy=never
-	$(LAB_TESTS) --as-is --exitfirst tests/lab/ci --ignore=$(CI_FAULTS)
+	$(MOLECULE) create
+
+CI_FAULTS := tests/lab/wide/test_faults.py
+ci-verbs: ci-nodes $(CONSOLE)/.stamp
+	$(MOLECULE) converge
+	$(LAB_TESTS) --as-is --exitfirst tests/lab/wide --ignore=$(CI_FAULTS)
 
 ci-faults: venv
 	$(LAB_TESTS) --as-is --exitfirst $(CI_FAULTS)
@@ -267,12 +287,15 @@ test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 2
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
 test-passthrough: venv ## test storage VMs on three emulated nodes
-test-kernel: venv ## test LVM and watchdogs on emulated nodes
-test-vlans: venv ## test bonds, VLANs, PCI devices and the names of network cards on emulated nodes
-test-ovn: venv ## test the kernel's Open vSwitch on emulated nodes
+test-pci: venv ## test PCI devices, the names of network cards, and KVM's CPU models on emulated nodes
+test-kernel: venv ## test LVM, AppArmor and watchdogs on User Mode Linux
+test-vlans: venv ## test bonds, VLANs and jumbo frames on User Mode Linux
+test-ovn: venv ## test the kernel's Open vSwitch on User Mode Linux
 
 SCENARIO = $(notdir $(call folders,$@))
-passthrough-smoke test-passthrough test-kernel test-vlans test-ovn:
+test-pci: SCENARIO = vlans
+test-pci: export LAB_DRIVER = qemu
+passthrough-smoke test-passthrough test-pci test-kernel test-vlans test-ovn:
 	rm -rf build/lab-$(SCENARIO)
 	molecule destroy --scenario-name $(SCENARIO)
 	$(RECORDED) $(LIMITED) sh -c "molecule test --destroy=never --scenario-name $(SCENARIO) && $(LAB_TESTS) --as-is $(SELECTED) $(call folders,$@)"

@@ -1,6 +1,7 @@
 """Record what tests and benchmarks measure. results_page.py makes docs/results.md of the records.
 
     python docs/results.py run SUITE COMMAND...   # run a suite, and write build/results/SUITE.json
+    python docs/results.py part NAME COMMAND...   # run a part of a suite, and add its minutes to the figures
     python docs/results.py collect                # move those files to docs/results
 
 The programs of a suite append each figure as a line of JSON to the file that CAIRN_FIGURES names; see `record` in
@@ -172,6 +173,19 @@ def run(suite: str, command: list[str]) -> int:
     return status
 
 
+def part(name: str, command: list[str]) -> int:
+    """Run a part of a suite, and say how long it took. Return its exit status."""
+    start = time.monotonic()
+    signal.signal(signal.SIGINT, lambda *_: None)
+    status = subprocess.run(command, close_fds=False, check=False).returncode
+    minutes = round((time.monotonic() - start) / 60, 1)
+    print(f"{name}: {minutes} min", flush=True)
+    if path := os.environ.get("CAIRN_FIGURES"):
+        with Path(path).open("a", encoding="utf-8") as file:
+            print(json.dumps(Figure(metric=name, value=minutes, unit="min")), file=file)
+    return status
+
+
 def collect() -> None:
     """Let the results of this checkout's runs replace those of the same suites."""
     for suite in suites():
@@ -185,6 +199,8 @@ def main() -> int:
     match sys.argv[1:]:
         case ["run", suite, *command] if command:
             return run(suite, command)
+        case ["part", name, *command] if command:
+            return part(name, command)
         case ["collect"]:
             collect()
             return 0

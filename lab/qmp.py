@@ -33,16 +33,3 @@ def execute(monitor: Path, command: str, **arguments: Any) -> Any:
             return None
         with client.makefile("rw", encoding="utf-8") as stream:
             return (_ask(stream, "qmp_capabilities") and _ask(stream, command, **arguments)).get("return")
-
-
-def event(monitor: Path, names: set[str], seconds: float) -> str:
-    """Wait for the first of some events and return its name. Raise TimeoutError if none arrives in time."""
-    with socket.socket(socket.AF_UNIX) as client:
-        client.settimeout(seconds)
-        client.connect(str(monitor))
-        with client.makefile("rw", encoding="utf-8") as stream:
-            _ask(stream, "qmp_capabilities")
-            for line in stream:
-                if (name := str(json.loads(line).get("event"))) in names:
-                    return name
-    raise OSError("the machine was switched off")

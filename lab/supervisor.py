@@ -20,6 +20,8 @@ import network
 import power
 
 REBOOTED = 133  # EXIT_FORCE_RESTART: exit status of systemd-nspawn --keep-unit when the container reboots
+# In the console's log.
+RESET = "lab: the machine is reset"
 PLUG_TIMEOUT = 120.0
 
 
@@ -59,6 +61,7 @@ def supervise(directory: Path) -> int:
         code = process.wait()
         if code != REBOOTED:
             return code
+        print(RESET, flush=True)
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ import host
 import network
 import rootfs
 import uml_image
-from driver import MODULE_CACHE, Driver, change_processor, raise_limit
+from driver import EMULATOR, MODULE_CACHE, Driver, change_processor, raise_limit
 from plan import LabError, Machine
 from supervisor import REBOOTED
 
@@ -51,6 +51,8 @@ FILES = {
     # Debian's kernel for servers has IPv6 built in. The software watchdog stands in for the board's.
     "etc/modules-load.d/lab.conf": "ipv6\nsoftdog\n",
     "etc/modprobe.d/lab.conf": "options softdog nowayout=0\n",
+    # For lab_cpu, which wraps the emulator.
+    "etc/apparmor.d/abstractions/libvirt-qemu.d/lab": f"{EMULATOR}.distrib rmix,\n",
     **MODULE_CACHE,
 }
 # This machine's cache outlasts a node's power cut, so a flush would only cost time.

@@ -13,7 +13,9 @@ import host
 SYSTEM_SIZE = "16G"
 # Debian's installer adds AppArmor, because the kernel recommends it.
 PACKAGES = ("user-mode-linux", "apparmor", "e2fsprogs")
-KERNEL, DISK = "linux.uml", "system.img"
+KERNEL = "linux.uml"
+DISK = "system.img"
+NFTABLES = Path(__file__).with_name("uml_nftables.sh")
 
 
 @contextmanager
@@ -30,8 +32,7 @@ def mounted(disk: Path) -> Iterator[Path]:
 
 def ensure(root: Path) -> Path:
     """Return the folder with the kernel and the disk for a root file system; build it if it isn't cached."""
-    recipe = hashlib.sha256(Path(__file__).read_bytes()).hexdigest()[:12]
-    folder = host.CACHE / "uml" / f"{root.name}-{recipe}"
+    folder = host.CACHE / "uml" / f"{root.name}-{_digest(Path(__file__), NFTABLES)}"
     with host.locked(host.CACHE / "uml.lock"):
         if not folder.exists():
             host.say("building the system disk for User Mode Linux (once per machine)")
@@ -53,7 +54,28 @@ def _build(source: Path, folder: Path) -> None:
         host.run(*apt, "update")
         host.run(*apt, "install", "--no-install-recommends", *PACKAGES)
         shutil.copy(root / "usr/bin" / KERNEL, folder)
-        (modules,) = (root / "usr/lib/uml/modules").iterdir()
+        (own,) = (root / "usr/lib/uml/modules").iterdir()
         (root / "usr/lib/modules").mkdir(exist_ok=True)
-        (root / "usr/lib/modules" / modules.name).symlink_to(f"../uml/modules/{modules.name}")
-        host.run("chroot", root, "depmod", modules.name)
+        (root / "usr/lib/modules" / own.name).symlink_to(f"../uml/modules/{own.name}")
+        shutil.copytree(_nftables(root, folder), own / "updates")
+        host.run("chroot", root, "depmod", own.name)
+
+
+def _nftables(root: Path, folder: Path) -> Path:
+    """Return the folder of the modules that the kernel lacks; build them if they aren't cached."""
+    modules = folder.with_name(f"nftables-{_digest(folder / KERNEL, NFTABLES)}")
+    if not modules.exists():
+        host.say("building modules of nftables for User Mode Linux (once per machine)")
+        work = folder / "work"
+        for name in ("upper", "overlay", "root"):
+            (work / name).mkdir(parents=True)
+        layers = f"lowerdir={root},upperdir={work}/upper,workdir={work}/overlay,volatile"
+        script = 'mount -t overlay lab -o "$1" "$2" && mount -t proc proc "$2/proc" && chroot "$2" bash -c "$3"'
+        host.run("unshare", "--mount", "sh", "-c", script, "-", layers, work / "root", NFTABLES.read_text())
+        (work / "upper/modules").rename(modules)
+        shutil.rmtree(work)
+    return modules
+
+
+def _digest(*paths: Path) -> str:
+    return hashlib.sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()[:12]

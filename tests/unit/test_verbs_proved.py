@@ -1,4 +1,4 @@
-"""Each verb of the catalogue runs on a lab, and most of them in `make test`."""
+"""Each verb of the catalogue runs on a lab, and most of them in `make test-wide`."""
 
 from __future__ import annotations
 
@@ -57,8 +57,8 @@ def test_every_verb_has_a_lab_test():
     assert [verb["name"] for verb in VERBS if wanted(verb) not in found] == []
 
 
-def test_ci_runs_25_verbs():
-    found = played_in("tests/lab/ci") | played_in("tests/lab/evening")
+def test_the_wide_suite_runs_25_verbs():
+    found = played_in("tests/lab/wide") | played_in("tests/lab/evening")
     found |= played((ROOT / "tests/lab/harness/selftest.py").read_text())
     evening = (ROOT / "docs/handbook/first-evening.md").read_text()
     commands = re.findall(r"^    ansible-playbook playbooks/(\S+)\.yml(.*)", evening, re.MULTILINE)

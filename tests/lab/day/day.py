@@ -11,10 +11,10 @@ from cairn.errors import Refused, Unavailable
 from cairn.models import UNDER_WAY, Change, ChangeState, Edit, NodeState, Run, RunState
 from login import Manager, find_manager
 
-from tests.lab.ci.guests import CALM_PERIOD
 from tests.lab.harness.basics import expect, wait
 from tests.lab.harness.changes import predicted
 from tests.lab.harness.cluster import INSTALL_IN_TINY
+from tests.lab.harness.guests import CALM_PERIOD
 from tests.lab.harness.life import LOG
 from tests.lab.harness.machines import Machines
 

@@ -17,10 +17,10 @@ from cairn.errors import NotLoggedIn
 from cairn.models import Edit, NewAccount, Role
 from selenium.webdriver.common.keys import Keys
 
-from tests.lab.ci.guests import calm_down
-from tests.lab.ci.handbook import Reader
 from tests.lab.day import media
 from tests.lab.harness.changes import of_vms
+from tests.lab.harness.guests import calm_down
+from tests.lab.harness.handbook import Reader
 
 pytestmark = pytest.mark.lab("default")
 VM, PLAIN, CLONE = "app1", "app2", "web3"

@@ -9,9 +9,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
 from cairn.models import Edit, RunState
 from login import find_manager
 
-from tests.lab.ci.guests import calm_down, expect_as_declared
-from tests.lab.ci.handbook import STEPS, Reader
 from tests.lab.harness.basics import wait
+from tests.lab.harness.guests import calm_down, expect_as_declared
+from tests.lab.harness.handbook import STEPS, Reader
 from tests.lab.harness.machines import Machines
 
 pytestmark = [pytest.mark.lab("default"), pytest.mark.story]
@@ -35,7 +35,7 @@ def ill(shown):
 def test_the_status_shows_nodes_storage_and_vms(reader, lab, site, pytestconfig):
     assert len(STEPS) == 6, "the page has a step without a test"
     calm_down(lab.inventory)
-    # In `make test`, the lab has just been through faults, which Ceph remembers.
+    # In `make test-wide`, the lab has just been through faults, which Ceph remembers.
     if shaken := pytestconfig.getoption("as_is"):
         wait(lambda: ill(site.play("status").text), HEALTHY_SECONDS)
     reader.follow("Get a cluster")

@@ -58,6 +58,7 @@ def targets(cluster: Cluster) -> dict[str, list[str]]:
     places = cluster.places()
     by_guests = sorted(cluster.nodes, key=lambda name: -sum(name in where for where in places.values()))
     known = dict(zip(["busy", "second", "third"], ([name] for name in by_guests), strict=False))
+    known |= {name: [name] for name in cluster.nodes}
     known |= {"all": by_guests, "dc": [cluster.dc()], "leader": [cluster.leader()]}
     return known | {"guest": [guest for guest, where in places.items() if by_guests[0] in where][:1]}
 

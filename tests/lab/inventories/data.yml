@@ -25,6 +25,7 @@ vms:
     web1: {ansible_host: 10.94.0.101, ansible_user: root, vm_disks: [{size: 1GiB}]}
     db1: {ansible_host: 10.94.0.103, ansible_user: root, vm_disks: [{size: 1GiB}, {size: 2GiB}]}
   vars:
+    vm_cpu_model: Nehalem
     ansible_user: debian
     vm_image: tiny
     vm_vcpus: 1

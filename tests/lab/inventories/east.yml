@@ -28,6 +28,7 @@ vms:
     # Its system is a boot sector that writes to both disks; tests/lab/mirror/counter.py creates it.
     db1: {ansible_host: 10.95.0.101, vm_mirror: true, vm_wait: 0}
   vars:
+    vm_cpu_model: Nehalem
     vm_memory: 64MiB
     vm_shutdown_timeout: 5 # It can't be asked to shut down.
     # The BIOS only shows a disk to its system if it has a place in the boot order.

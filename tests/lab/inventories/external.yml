@@ -27,6 +27,7 @@ vms:
     web1: {ansible_host: 10.111.0.101, vm_image: tiny, vm_memory: 128MiB, vm_backup: never, vm_wait: 0}
     small: {ansible_host: 10.111.0.102, vm_disks: [{size: 16MiB}], vm_memory: 64MiB, vm_power: stopped}
   vars:
+    vm_cpu_model: Nehalem
     ansible_user: root
     vm_vcpus: 1
     vm_nics: [{network: lan}]

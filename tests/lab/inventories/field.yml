@@ -24,6 +24,7 @@ vms:
     web2: {ansible_host: 10.82.0.102}
     db1: {ansible_host: 10.82.0.103, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
   vars:
+    vm_cpu_model: Nehalem
     ansible_user: root
     vm_image: tiny
     vm_vcpus: 1

@@ -29,7 +29,7 @@ nodes:
 vms:
   hosts:
     vm[1:10]:
-  vars: {vm_memory: 64MiB, vm_disks: [{size: 16MiB}], vm_wait: 0}
+  vars: {vm_cpu_model: Nehalem, vm_memory: 64MiB, vm_disks: [{size: 16MiB}], vm_wait: 0}
 manager:
   hosts:
     console: {ansible_host: 10.116.0.10, ansible_user: root}

@@ -23,6 +23,7 @@ vms:
     web1: {ansible_host: 10.132.0.101, vm_disks: [{size: 4GiB}]}
     web2: {ansible_host: 10.132.0.102}
   vars:
+    vm_cpu_model: Nehalem
     ansible_user: debian
     vm_image: debian-13
     vm_vcpus: 1

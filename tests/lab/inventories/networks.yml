@@ -44,4 +44,4 @@ vms:
     alone1: {vm_nics: [{network: lonely}]}
     open1: {vm_nics: [{network: open}]}
     lan1: {vm_nics: [{network: lan, address: 10.97.0.101, groups: [web]}]}
-  vars: {ansible_user: root, vm_power: stopped, vm_vcpus: 1, vm_memory: 128MiB, vm_disks: [{size: 1GiB}]}
+  vars: {vm_cpu_model: Nehalem, ansible_user: root, vm_power: stopped, vm_vcpus: 1, vm_memory: 128MiB, vm_disks: [{size: 1GiB}]}

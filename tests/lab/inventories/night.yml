@@ -30,6 +30,7 @@ vms:
   hosts:
     vm[1:6]:
   vars:
+    vm_cpu_model: Nehalem
     vm_memory: 64MiB
     vm_disks: [{size: 16MiB}]
     vm_shutdown_timeout: 1

@@ -25,6 +25,7 @@ vms:
     vm[1:2]:
     vm3: {vm_power: stopped}
   vars:
+    vm_cpu_model: Nehalem
     vm_memory: 64MiB
     vm_disks: [{size: 16MiB}]
     vm_nics: [{network: lan}]

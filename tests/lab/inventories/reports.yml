@@ -30,6 +30,7 @@ vms:
       hosts:
         wiki: {vm_disks: [{size: 1GiB}], vm_power: stopped}
   vars:
+    vm_cpu_model: Nehalem
     vm_memory: 64MiB
     vm_guest_agent: false
     vm_wait: 0

@@ -27,6 +27,7 @@ vms:
     # It runs on node1, and must be able to go back. Emulated guests otherwise get all that their QEMU offers, as with host-passthrough.
     db1: {ansible_host: 10.120.0.103, vm_cpu_model: qemu64, vm_disks: [{size: 4GiB}, {size: 2GiB}]}
   vars:
+    vm_cpu_model: Nehalem
     ansible_user: root
     vm_image: tiny
     vm_vcpus: 1

@@ -26,6 +26,7 @@ vms:
     # Its disks come from the other cluster. Only its address differs, because the clusters are in different networks.
     db1: {ansible_host: 10.96.0.101, vm_mirror: true, vm_wait: 0}
   vars:
+    vm_cpu_model: Nehalem
     vm_memory: 64MiB
     vm_shutdown_timeout: 5 # It can't be asked to shut down.
     vm_disks: [{size: 64MiB, boot_order: 1}, {size: 64MiB, boot_order: 2}]

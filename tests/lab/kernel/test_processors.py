@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.lab.harness.basics import wait
@@ -9,13 +11,13 @@ from tests.lab.harness.cluster import Cluster
 
 pytestmark = [pytest.mark.lab("kernel", guests="guests", slow=4), pytest.mark.timeout(4 * 3600)]
 
-# An emulated node takes minutes for everything.
 SECONDS = 1800.0
+FEATURES = "virsh domcapabilities | virsh hypervisor-cpu-baseline --features /dev/stdin | grep require"
 
 
 def features(cluster: Cluster, node: str) -> set[str]:
-    """Return the features of a node's processor."""
-    return set(cluster.on(node, "grep -m 1 ^flags /proc/cpuinfo").stdout.decode().split())
+    """Return the features of the processor that a node can give to its guests."""
+    return set(re.findall(r"name='(\S+)'", cluster.run(node, FEATURES)))
 
 
 def test_a_guest_moves_everywhere_and_back(cluster, play):

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import pytest
-import qmp
 from network import OUT
+from supervisor import RESET
 
 from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import Cluster
@@ -18,12 +16,12 @@ from tests.lab.harness.locks import returned
 
 pytestmark = [pytest.mark.lab("kernel", guests="guests", slow=4), pytest.mark.timeout(4 * 3600)]
 
-# An emulated node takes minutes to boot, and so does its guest.
 SECONDS = 1800.0
 # The time until the others consider it dead: twice ha_token_ms, the attempts at its BMC, twice ha_watchdog_timeout.
 RESET_SECONDS = 300.0
-# The identity of the watchdog that sbd uses.
-IDENTITY = '. /etc/default/sbd && cat "/sys/class/watchdog/${SBD_WATCHDOG_DEV##*/}/identity"'
+# sbd has the watchdog open, and what the kernel prints when that resets the node.
+FED = ". /etc/default/sbd && for pid in $(pidof sbd); do readlink /proc/$pid/fd/*; done | grep -x $SBD_WATCHDOG_DEV"
+WATCHDOG = "softdog: Initiating system reboot"
 # From the next boot on, the network takes longer than the 90 s that systemd gives a service to start.
 LATE_NETWORK = (
     r"printf '[Service]\nTimeoutStartSec=200\nExecStartPre=sleep 100\n' |"
@@ -31,21 +29,26 @@ LATE_NETWORK = (
 )
 
 
-def resets_itself(cluster: Cluster, fault: Callable[[str], object], events: set[str]) -> str:
+def resets_itself(cluster: Cluster, fault: Callable[[str], object], event: str) -> str:
     """Inject a fault into a guest's node, and check the order of reset and failover. Return the figures."""
     cluster.install_witness()
     wait(cluster.ill, SECONDS)
     guest = next(iter(cluster.guests))
     node, run = cluster.holder(guest), cluster.acks.runs(guest)
-    assert b"i6300ESB" in cluster.on(node, IDENTITY).stdout
-    monitor = Path(json.loads((cluster.lab.driver.directory(cluster.nodes[node]) / "node.json").read_text())["qmp"])
+    cluster.run(node, FED)
+    console = cluster.lab.driver.directory(cluster.nodes[node]) / "console.log"
+    known = console.stat().st_size
+
+    def missing() -> list[str]:
+        return [] if event.encode() in console.read_bytes()[known:] else [f"the console does not say {event!r}"]
+
     start = time.monotonic()
     fault(node)
     with ThreadPoolExecutor() as pool:
-        reset = pool.submit(lambda: (qmp.event(monitor, events, RESET_SECONDS), time.monotonic() - start))
+        reset = pool.submit(lambda: (wait(missing, RESET_SECONDS), time.monotonic() - start)[1])
         wait(lambda: [] if cluster.acks.first(guest, start, run) else [f"{guest} does not answer"], SECONDS)
         answered = (cluster.acks.first(guest, start, run) or 0) - start
-        event, after = reset.result(timeout=0)
+        after = reset.result(timeout=0)
     elsewhere = next(
         owner.time - start
         for owner in cluster.locks.of[guest]
@@ -56,7 +59,7 @@ def resets_itself(cluster: Cluster, fault: Callable[[str], object], events: set[
     assert after < elsewhere
     assert cluster.lost(guest) == []
     assert returned(cluster.locks.of[guest], start) == []
-    return f"{event} after {after:.0f} s; its guest runs after {elsewhere:.0f} s, and answers after {answered:.0f} s"
+    return f"reset after {after:.0f} s; its guest runs after {elsewhere:.0f} s, and answers after {answered:.0f} s"
 
 
 def test_a_node_cut_off_with_its_bmc_dead_resets_itself(cluster, record_property):
@@ -64,7 +67,7 @@ def test_a_node_cut_off_with_its_bmc_dead_resets_itself(cluster, record_property
         cluster.kill_bmc(node)
         cluster.cable(OUT, (node,))
 
-    record_property("a node that is cut off", resets_itself(cluster, fault, {"RESET", "WATCHDOG"}))
+    record_property("a node that is cut off", resets_itself(cluster, fault, RESET))
 
 
 def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(cluster, record_property):
@@ -75,4 +78,4 @@ def test_the_watchdog_itself_resets_a_node_that_does_not_feed_it(cluster, record
         cluster.kill_bmc(node)
         cluster.on(node, "pkill -STOP -x sbd")
 
-    record_property("a node whose sbd hangs", resets_itself(cluster, fault, {"WATCHDOG"}))
+    record_property("a node whose sbd hangs", resets_itself(cluster, fault, WATCHDOG))

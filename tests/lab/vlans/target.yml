@@ -1,6 +1,6 @@
 ---
 # test_modules.py runs it with -e target=NAME.
-- name: Test modules on the node that has an IOMMU
+- name: Test modules on the node that has an IOMMU when it is emulated
   hosts: theta
   gather_facts: false
   tasks:

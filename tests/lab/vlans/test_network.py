@@ -2,8 +2,7 @@
 
 The nodes have bond0 (eno1 and eno3) in the bridge lan, and the VLAN-aware bridge dmz without addresses. The last node
 has a single network card instead, and no dmz. The storage network is a VLAN of lan, with an MTU of 9000. Guests are
-only network namespaces, connected to the bridge as libvirt does it, because real ones take minutes to boot under
-emulation.
+only network namespaces, connected to the bridge as libvirt does it, because this lab has no Ceph.
 """
 
 from __future__ import annotations
@@ -15,15 +14,13 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
-from pathlib import Path
 from typing import Any
 
 import pytest
-import qmp
-from host import CACHE
-from plan import lab_id
+from network import IN, OUT
 from testinfra.host import Host
 
+from lab import Lab
 from tests.lab.harness.basics import extra_inventory
 from tests.lab.harness.machines import Machines
 
@@ -114,20 +111,20 @@ def test_vlans_keep_guests_apart(nodes):
         assert here.run(f"{ping} 198.18.20.3").rc == 1
 
 
-def test_a_bond_survives_the_loss_of_an_interface(nodes, variables):
-    machine = json.loads((CACHE / "labs" / lab_id("vlans") / "nodes/eta/node.json").read_text())
-    monitor, nic = Path(machine["qmp"]), next(one["link"] for one in machine["nics"] if one["name"] == "eno1")
+def test_a_bond_survives_the_loss_of_an_interface(lab, nodes, variables):
+    hardware = Lab(lab.inventory)
+    (eta,) = hardware.select("eta")
     address = variables["eta"]["ansible_host"]
     with ThreadPoolExecutor() as pool:
         ping = pool.submit(nodes[1].check_output, f"ping -q -c {PINGS} -i {PAUSE} -W 2 {address}")
         while nodes[1].run("pgrep -x ping").rc:
             assert not ping.done()
-        qmp.execute(monitor, "set_link", name=nic, up=False)
+        hardware.driver.plug(eta, "eno1", OUT)
         try:
             output = ping.result()
             assert link(nodes[0], "bond0")["linkinfo"]["info_data"]["active_slave"] == "eno3"
         finally:
-            qmp.execute(monitor, "set_link", name=nic, up=True)
+            hardware.driver.plug(eta, "eno1", IN)
     received = int(output.split(" received")[0].rpartition(" ")[2])
     assert received >= PINGS - LOST_AT_MOST
 

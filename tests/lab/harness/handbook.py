@@ -63,3 +63,10 @@ class Reader:
         assert not done.returncode, line
         self.printed[command] = done.stdout
         return done.stdout
+
+
+def set_up_backups(site, *options):
+    """Give the backups a place as the page does, unless they have one. The options are for site.yml."""
+    if "backup_repository" not in site.tree["nodes"]["vars"]:
+        Reader(site).follow("Back it up", until="site.yml")
+        site.succeed("site", *options)

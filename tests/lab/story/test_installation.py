@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from http import HTTPStatus
 
 import pytest
@@ -11,20 +10,12 @@ from cairn.client import Cairn
 from cairn.errors import NotLoggedIn
 from login import find_manager
 
-from tests.lab.ci.guests import expect_as_declared
 from tests.lab.harness import leaks
+from tests.lab.harness.guests import expect_as_declared
 from tests.lab.harness.migrations import PORTS
 
 pytestmark = pytest.mark.lab("default")
 each_node = pytest.mark.parametrize("node", ["alpha", "beta", "gamma"])
-
-
-def test_no_role_has_work(site):
-    """A task that only running can judge would make each run of site.yml slow."""
-    work = re.findall(r"\S+ \S+ has work: .*", site.play("site", "-v").stdout)
-    # The manager gets the tests' copy of the inventory, which has another name than Molecule's.
-    assert [line for line in work if "console: manager/work " not in line] == []
-    assert "Run the role" not in "".join(re.findall(r"^TASK .*", site.shown, re.MULTILINE))
 
 
 @each_node

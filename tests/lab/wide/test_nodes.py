@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.lab.ci.guests import calm_down
+from tests.lab.harness.guests import calm_down
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.migrations import process, refuse_migrations
 
