@@ -10,7 +10,7 @@
     # An adoption changes the nodes between the roles. Without an answer from Ceph, questions would only delay its repair.
     work_unsure: >-
       {{ groups['nodes'] | difference(ansible_play_hosts) | length > 0 or cairn_plan.adoption.nodes | length > 0 or cairn_plan.adoption.disks | length > 0
-         or hostvars[cairn_plan.speaker].ansible_facts.cairn_node.images is none }}
+         or hostvars[cairn_plan.speaker].ansible_facts.cairn_node.images is none or lookup('cairn.hci.checked', 'preflight_all_roles') }}
   tasks:
     # The others need the keys and certificates that it gets from Ceph.
     - name: Compare the speaker and the cluster with the plan

@@ -483,7 +483,14 @@ verbs:
     page: setup/install
     role: change
     done: "Cluster: as declared"
-    questions: [*lock]
+    questions:
+      - name: preflight_all_roles
+        title: Run all roles
+        type: bool
+        default: false
+        help: Otherwise, only those run that have work. This takes longer; use it if a run leaves something unrepaired.
+        advanced: true
+      - *lock
 
   - name: status
     title: Show the cluster

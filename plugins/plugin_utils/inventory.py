@@ -83,6 +83,7 @@ CLUSTER_WIDE = (
     "backup_rate",
     "backup_check_days",
     "backup_memory",
+    "preflight_all_roles",
     "preflight_allow_few_nodes",
     "preflight_max_clock_skew",
 )

@@ -19,6 +19,7 @@
 - name: Find out whether the manager has work
   cairn.hci.work_info:
     parts: [manager/work, manager/start, monitoring/server]
+    unsure: "{{ lookup('cairn.hci.checked', 'preflight_all_roles', host=groups['nodes'] | first) }}"
   vars:
     ansible_pipelining: true # No key is written to a file on the controller.
   register: _manager_work

@@ -6,6 +6,12 @@ argument_specs:
       - Changes nothing. Reports all problems at once, a sentence each, before anything is changed.
       - Sets the facts C(cairn_node) (the state of the node) and C(cairn_plan) (what the other roles do).
     options:
+      preflight_all_roles:
+        type: bool
+        default: false
+        description: >-
+          Let C(site.yml) run all roles, instead of only those that have work. This takes longer, and should end with the same cluster. Pass it with C(-e)
+          if a run leaves something unrepaired.
       preflight_allow_few_nodes:
         type: bool
         default: false

@@ -48,6 +48,15 @@ CASES = {
         put(*WEB, "vm_memroy", "2GiB"),
         "web1: vm_memroy is unknown; did you mean vm_memory? Rename it if it is your own.",
     ),
+    "misspelled switch": (
+        put("nodes", "preflight_all_role", "true"),
+        "node1, node2, node3: preflight_all_role is unknown; did you mean preflight_all_roles? Rename it if it is "
+        "your own.",
+    ),
+    "switch that is neither on nor off": (
+        put("nodes", "preflight_all_roles", "ture"),
+        "node1, node2, node3: preflight_all_roles is 'ture', which is not true or false.",
+    ),
     "misspelled prefix": (
         put(*WEB, "vn_memory", "2GiB"),
         "web1: vn_memory is unknown; did you mean vm_memory? Rename it if it is your own.",

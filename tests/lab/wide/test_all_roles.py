@@ -1,0 +1,24 @@
+"""The search for work misses nothing: the roles that site.yml leaves out would change nothing."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import parts_of
+
+from tests.lab.harness import ROOT
+
+pytestmark = pytest.mark.lab("default")
+
+
+def test_all_roles_change_nothing_after_those_with_work(site):
+    site.succeed("site")
+    # Only -v shows the tasks that change nothing.
+    done = site.play("site", "-v", "-e", "preflight_all_roles=true")
+    assert (done.status, done.changed) == (0, [])
+    parts = parts_of(yaml.safe_load((ROOT / "playbooks/site.yml").read_text()))
+    assert re.findall(r"^TASK \[Run the role (\S+)\]", done.stdout, re.MULTILINE) == [part.name for part in parts]
+    assert re.search(r"^included: \S+/roles/manager/tasks/work\.yml for console", done.stdout, re.MULTILINE)
+    assert re.search(r"^included: cairn\.hci\.monitoring for console", done.stdout, re.MULTILINE)
