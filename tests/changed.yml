@@ -1,0 +1,350 @@
+---
+# What "make test-changed" runs for a file. tests/unit/test_changed.py holds this table complete.
+
+# Round estimates for two cores without KVM. SUITE:NAME is the file test_NAME.py of a suite, which runs with ONLY=NAME.
+minutes:
+  console: 5
+  execution-environment: 10
+  galaxy: 2
+  last-release: 15
+  lint: 5
+  newest: 5
+  passthrough-smoke: 30
+  sanity: 5
+  sanity-newest: 5
+  site: 2
+  types: 2
+  units: 10
+  test: 22
+  test-adoption: 10
+  test-api: 10
+  test-backup: 60
+  test-backup:backup: 40
+  test-backup:restore: 25
+  test-bootstrap: 40
+  test-brought: 30
+  test-ceph-ansible: 120
+  test-day: 30
+  test-disks: 75
+  test-disks:disks: 35
+  test-disks:guests: 30
+  test-disks:hardware: 10
+  test-disks:xen: 15
+  test-edits: 35
+  test-edits:bad_input: 15
+  test-evening: 15
+  test-field: 50
+  test-field:network: 15
+  test-field:power: 20
+  test-field:secrets: 20
+  test-fourth: 120
+  test-installer: 30
+  test-interrupted: 50
+  test-joining: 20
+  test-kernel: 45
+  test-long: 600
+  test-long:200_vms: 180
+  test-long:growth: 90
+  test-long:predictions: 60
+  test-long:upgrade: 90
+  test-manager: 65
+  test-manager:grafana: 25
+  test-manager:manager: 50
+  test-migrations: 40
+  test-mirror: 30
+  test-networks: 80
+  test-networks:connections: 25
+  test-networks:pools: 15
+  test-night: 75
+  test-night:night: 45
+  test-night:planners: 25
+  test-operations: 45
+  test-operations:disks: 20
+  test-operations:operations: 30
+  test-outages: 65
+  test-ovn: 25
+  test-partial: 25
+  test-passthrough: 130
+  test-pci: 20
+  test-random: 60
+  test-reinstall: 25
+  test-release: 25
+  test-removal: 40
+  test-resumed: 25
+  test-rooms: 30
+  test-rooms:reports: 15
+  test-second-year: 100
+  test-selftest: 25
+  test-servers: 20
+  test-services: 40
+  test-services:external: 20
+  test-services:services: 25
+  test-vlans: 15
+  test-wide: 50
+
+# A target that another one includes doesn't run twice.
+includes:
+  test-manager: [console, test-api]
+  test-release: [last-release]
+  test-wide: [console, test-evening]
+
+# "make test" has these. They only run if nothing but them and the cheap ones is selected, because they are then the only proof.
+left_to_test: [lint, types, units]
+cheap: [site]
+
+unknown: [test-wide]
+
+# A path is a file or a folder; * stays within one name, and braces work as in a shell. Each of these rows counts.
+also:
+  - what: plugins
+    run: [sanity]
+    paths: [plugins]
+  - what: what a cluster installs or stores
+    run: [last-release]
+    paths:
+      - roles/*/*/*
+      - plugins/module_utils/{formats,library}.py
+      - plugins/plugin_utils/{inherited,programs,renamed}.py
+      - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
+      - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
+
+# Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
+# After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
+first:
+  # Documentation, and what is published
+  - {what: a page that a test follows, run: [test-evening, site], paths: [docs/handbook/first-evening.md]}
+  - {what: a page that a test follows, run: ["test-services:external", site], paths: [docs/handbook/setup/external-ceph.md]}
+  - what: documentation
+    run: [lint, site]
+    paths: ["*.md", "{lab,manager,roles/*}/README.md", docs, changelogs, manager/cairn.1]
+  - {what: the artifact, run: [galaxy, sanity], paths: [LICENSE, galaxy.yml, tests/config.yml]}
+  - {what: the list of modules, run: [sanity], paths: [meta/runtime.yml, plugins/doc_fragments]}
+  - what: the image for AWX
+    run: [execution-environment]
+    paths: [execution-environment.yml, "meta/{ee-requirements.txt,execution-environment.yml}", tests/execution_environment.sh, collections/requirements.yml]
+  - {what: the newest ansible-core, run: [newest, sanity-newest], paths: ["requirements-newest.*"]}
+  - {what: settings of the linters, run: [lint], paths: [.ansible-lint, .gitignore]}
+
+  # Tests, and the lab
+  - what: '"make test" itself'
+    run: [test]
+    paths: [.ci, Makefile, pyproject.toml, tests/lab/story, tests/quick_ansible.py, inventories/lab, collections, .config, "molecule/*.yml"]
+  - {what: the tools and Ansible's settings, run: [test-wide], paths: ["requirements{.txt,-dev.*}", ansible.cfg]}
+  - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
+  - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
+  - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
+  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,scheduler}.py"]}
+  - what: what only unit tests check
+    run: [lint, types, units]
+    paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{awx_project,job_templates}.*"]
+  - {what: a long test, run: ["test-long:200_vms"], paths: [tests/lab/second_year/test_200_vms.py]}
+  - {what: a long test, run: ["test-long:growth"], paths: [tests/lab/night/test_growth.py, tests/lab/inventories/growth.yml]}
+  - {what: a long test, run: ["test-long:predictions"], paths: [tests/lab/manager/test_predictions.py]}
+  - {what: a long test, run: ["test-long:upgrade"], paths: [tests/lab/release/test_upgrade.py, tests/lab/inventories/upgrade.yml]}
+  - {what: its inventory, run: [test, test-wide, test-day, "test-long:predictions"], paths: [molecule/default]}
+  - {what: its inventory, run: [test-edits, test-interrupted, test-reinstall], paths: [tests/lab/inventories/acceptance.yml]}
+  - {what: its inventory, run: [test-adoption, test-ceph-ansible], paths: [tests/lab/inventories/adoption.yml]}
+  - {what: its inventory, run: [test-bootstrap, test-resumed], paths: [tests/lab/inventories/bootstrap.yml]}
+  - {what: its inventory, run: [test-brought], paths: [tests/lab/inventories/brought.yml]}
+  - {what: its inventory, run: [test-ceph-ansible], paths: [tests/lab/inventories/ceph_ansible.yml]}
+  - {what: its inventory, run: [test-backup, test-disks, test-mirror], paths: [tests/lab/inventories/data.yml]}
+  - {what: its inventory, run: [test-mirror], paths: ["tests/lab/inventories/{east,west}.yml"]}
+  - {what: its inventory, run: [test-services], paths: ["tests/lab/inventories/{external,external-ceph,services}.yml"]}
+  - {what: its inventory, run: [test-migrations, test-outages, test-partial, test-random], paths: [tests/lab/inventories/faults.yml]}
+  - {what: its inventory, run: [test-field], paths: [tests/lab/inventories/field.yml]}
+  - {what: its inventory, run: [test-fourth], paths: [tests/lab/inventories/fourth.yml]}
+  - {what: its inventory, run: [test-installer], paths: [tests/lab/inventories/installer.yml]}
+  - {what: its inventory, run: [test-manager], paths: [tests/lab/inventories/manager.yml]}
+  - {what: its inventory, run: [test-networks], paths: [tests/lab/inventories/networks.yml]}
+  - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
+  - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
+  - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
+  - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
+  - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
+  - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
+  - {what: its inventory, run: [test-selftest], paths: [tests/lab/inventories/selftest.yml]}
+  - {what: faults at random, run: [test-random], paths: ["tests/lab/harness/{drawing,files/request}.py"]}
+  - {what: nodes of User Mode Linux, run: [test-vlans], paths: [lab/uml.py]}
+
+  # Installation
+  - what: the installer (the suite is skipped without KVM)
+    run: [test-installer]
+    paths: [installer, roles/installer, "plugins/*/{installer,installation.py}"]
+  - what: servers that boot from the manager
+    run: [test-fourth]
+    paths: ["manager/cairn/server/{,web/pages/}newcomers.py", "roles/manager/*/*pxe*"]
+  - what: bootstrap.yml
+    run: [test-bootstrap]
+    paths:
+      - playbooks/{bootstrap.yml,first}
+      - plugins/*/{bootstrap,discovery,bmc_user.py,bmc_password.py,first_login.py,proposal.py,server_info.py,site_run.py}
+      - plugins/module_utils/node/bmc_user.py
+      - manager/cairn/cli/bootstrap.py
+      - tests/lab/harness/{person,room}.py
+  - what: the adoption of a Ceph
+    run: [test-adoption]
+    paths:
+      - playbooks/{adopt.yml,steps/adoption.yml,steps/consent.yml}
+      - plugins/*/{adoption,ceph_adoption*,ceph_ansible*}
+      - roles/ceph/tasks/{adopt*,ceph_ansible.yml}
+      - tests/lab/harness/adoption.py
+  - what: the upgrade of Debian
+    run: ["test-long:upgrade"]
+    paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", plugins/modules/debian_release.py, plugins/module_utils/node/release.py]
+  - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/ceph.py, plugins/module_utils/ceph/owner.py]}
+  - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
+  - what: the removal of nodes
+    run: [test-removal]
+    paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "plugins/modules/{ceph_host,ceph_purge}.py", "plugins/module_utils/ceph/host.py"]
+
+  # What needs a kernel or emulated hardware
+  - what: storage VMs
+    run: [passthrough-smoke]
+    paths: [roles/storage_vm, "playbooks/{storage_vm,steps/storage.yml,rolling/*storage_vm.yml}", "plugins/*/*/storage_vm*.py"]
+  - what: PCI devices and emulated nodes
+    run: [test-pci]
+    paths: ["plugins/*/pci*", "plugins/module_utils/node/{iommu.py,pci*}", tests/integration/targets/pci_device, "lab/{boot_disk,qemu,qmp}.py"]
+  - what: LVM and watchdogs
+    run: [test-kernel]
+    paths: ["plugins/module_utils/{disk/lvm*,osd/volumes.py,osd/db.py}", "roles/ha/{tasks/watchdog.yml,templates/sbd.j2}"]
+
+  # Networks
+  - what: the networks that servers bring
+    run: [test-brought]
+    paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/ansible_settings.py]
+  - {what: changes of a running network, run: ["test-field:network"], paths: ["playbooks/{rolling,steps}/network.yml"]}
+  - what: bridges, bonds and VLANs
+    run: [test-vlans]
+    paths: [roles/network, "plugins/*/{network,networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
+  - what: pools of addresses
+    run: ["test-networks:pools"]
+    paths: ["plugins/plugin_utils/guest_networks/pool*", plugins/lookup/pool_address.py, roles/vm/tasks/addresses.yml]
+  - what: isolated networks
+    run: ["test-networks:connections"]
+    paths:
+      - roles/{dns,ovn,vm/tasks/networks.yml}
+      - playbooks/trace.yml
+      - plugins/{vars,*/ovn*,*/guest_networks,*/trace.py}
+      - lab/switch.py
+      - tests/lab/harness/files/stand_in.py
+
+  # Data
+  - what: the second cluster
+    run: [test-mirror]
+    paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/*mirror*", plugins/plugin_utils/vm/mirror.py]
+  - what: restores
+    run: ["test-backup:restore"]
+    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{restore*,recovery.py}", "roles/backup/files/cairn-restore*"]
+  - what: backups
+    run: ["test-backup:backup"]
+    paths:
+      - roles/backup
+      - playbooks/vm/backup.yml
+      - tests/lab/harness/repository.py
+      - plugins/*/{backup,vm_backup.py,*/backups.py,agent/cairn_backup.py,vm/backup.py}
+  - what: imports from XCP-ng
+    run: ["test-disks:xen"]
+    paths: ["plugins/module_utils/*/{xapi*,xva*}", plugins/modules/xapi_vm.py, "playbooks/vm/foreign/*_pool.yml"]
+  - {what: the hardware of new VMs, run: ["test-disks:hardware"], paths: ["plugins/*/{secure_boot*,*/secure_boot.py,*/hardware.py}"]}
+  - what: guests without cloud-init
+    run: ["test-disks:guests"]
+    paths: ["plugins/*/{agent/tpm.py,vm/foreign*,vm_rename.py}", playbooks/vm/rename.yml]
+  - what: snapshots, clones, imports and exports
+    run: ["test-disks:disks"]
+    paths:
+      - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
+      - plugins/module_utils/{image,snapshot,transfer}
+      - plugins/*/{appliance_info.py,foreign*,import*,rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
+      - tests/lab/harness/pair.py
+  - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external.py,ceph_external_pool.py}"]}
+  - what: storage for others
+    run: ["test-services:services"]
+    paths: [roles/services, playbooks/client.yml, "plugins/*/{services,agent/start_nfs.py,ceph_fs.py,ceph_share.py,s3_user.py}", tests/lab/harness/gateways.py]
+  - what: OSDs and their disks
+    run: ["test-operations:disks"]
+    paths: ["playbooks/{osd,destroy.yml,remove_osd.yml,replace_disk.yml}", "plugins/*/{osd,disk,ceph_osd*,storage/disk*}", roles/ceph/tasks/osd.yml]
+
+  # Availability
+  - what: migrations
+    run: [test-migrations]
+    paths:
+      - playbooks/{,vm/,steps/}*migrat*
+      - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
+      - roles/ha/*/{*migrat*,cairn-move.service}
+      - tests/lab/harness/migrations.py
+  - what: faults between dead and alive
+    run: [test-partial]
+    paths:
+      - plugins/module_utils/agent/{causes,daemons,links,lookout,osds,partition,steering}.py
+      - roles/ha/*/*lookout*
+      - tests/lab/harness/{partial.py,files/hold_thread.py}
+  - what: balance and sleeping nodes
+    run: ["test-night:night"]
+    paths:
+      - playbooks/{balance,wake,steps/wake}.yml
+      - plugins/*/{balance*,schedule,awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/sleep.py}
+      - roles/ha/*/*schedule*
+  - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/{agent/power,ha/ups}.py", "roles/ha/*/ups*"]}
+  - what: fencing and the guard
+    run: [test-outages]
+    paths:
+      - plugins/module_utils/agent/{elections.py,fence_*,guard.py,membership.py,silence.py,unfence.py,vm.py}
+      - plugins/module_utils/{node/bmc,node/ipmi,node/redfish,rbd/lock}.py
+      - roles/ha/{files/vm.sh,templates/cairn-guard*,templates/corosync*}
+      - tests/lab/harness/{bad_line.py,injection.py,pauses.py,scenarios.py,trial.py,files/monitor.c}
+  - what: rooms and witnesses
+    run: [test-rooms]
+    paths: ["plugins/*/{ha/domains,ha/votes,ceph/crush,ceph_location}.py", "tests/lab/harness/{rooms,files/rbd_records}.py"]
+
+  # The operator's playbooks
+  - what: drains, reboots and updates
+    run: ["test-operations:operations"]
+    paths:
+      - playbooks/{rolling*,cluster_st*,*drain.yml,reboot.yml,steps/next_node.yml}
+      - plugins/*/{agent/maintenance.py,pacemaker/drain.py,cluster_node*,outdated*,node/outdated.py,node/updates.py}
+  - what: keys and certificates
+    run: ["test-field:secrets"]
+    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
+  - what: reports and the benchmark
+    run: ["test-rooms:reports"]
+    paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{benchmark*,*usage*,reports.py}"]
+  - what: the self-test
+    run: [test-selftest]
+    paths: [roles/selftest, playbooks/selftest.yml, "plugins/*/{selftest*,tiny*}", lab/tiny_image.py, tests/lab/harness/selftest.py]
+
+  # The manager
+  - what: logins, certificates, uploads and alerts
+    run: [test-servers]
+    paths: ["manager/cairn/server/{people,acme.py,uploads.py}", "plugins/*/*receivers.*", "roles/monitoring/*/{alertmanager*,mail.tmpl}"]
+  - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
+  - {what: the console, run: [console], paths: [manager/cairn/server/web]}
+  - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models.py}"]}
+  - {what: the command line, run: ["test-manager:manager"], paths: ["manager/cairn/{cli,client.py}"]}
+  - what: the manager
+    run: [test-day]
+    paths:
+      - manager/{pyproject.toml,cairn/*.py}
+      - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
+      - roles/{manager,monitoring}
+      - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
+      - plugins/*/{watch,manager.py,agent/*_metrics.py,vm/steps.py}
+      - tests/lab/harness/changes.py
+
+  # What every cluster uses
+  - {what: changes by hand, run: [test-edits], paths: [tests/lab/harness/drift.py, "plugins/*/{work,work_info.py}", "playbooks/steps/{role,work}.yml"]}
+  - what: the checks of the inventory
+    run: ["test-edits:bad_input"]
+    paths:
+      - roles/preflight
+      - plugins/plugin_utils/{duplicates,inventory,inventory_sources,ip,literals,nodes,notations,reader,schema,specs,values,variable_names,vars_files}.py
+  - {what: cloud-init, run: [test-evening], paths: ["plugins/*/{cloud_init_seed*,vm/cloud_init.py,rbd/seed.py}", lab/guest_image.py]}
+  - what: what every cluster uses
+    run: [test-wide]
+    paths:
+      - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
+      - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
+      - plugins/{action,callback,filter,inventory,lookup,modules}
+      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support}
+      - plugins/plugin_utils/{*.py,actions,ha,storage,support,verbs,vm}
+      - tests/integration
+  - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}
