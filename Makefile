@@ -30,7 +30,7 @@ NEWEST := build/newest
 CONSOLE := build/console
 APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
-OURS := $(wildcard benchmarks docs installer lab manager)
+OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
 export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 # With it, each process, and each fork of Ansible, would compile its modules again.
@@ -93,6 +93,9 @@ ci-last:
 
 shippable: venv ## check what is published: the artifact, the site, and the upgrade from the last release
 	$(MAKE) --jobs=2 --output-sync=target last-release galaxy sanity site
+
+test-changed: venv ## run the suites for what has changed since main, or SINCE a commit; DRY=1 only prints them
+	@python -m tests.changed --since='$(SINCE)' $(if $(filter-out 0,$(DRY)),--dry-run)
 
 quick: venv
 	rm -rf build/quick

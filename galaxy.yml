@@ -45,6 +45,7 @@ build_ignore:
   - pyproject.toml
   - requirements-*
   # These need the lab or the repository's history.
+  - tests/changed.*
   - tests/console
   - tests/execution_environment.sh
   - tests/lab

@@ -164,7 +164,7 @@ first:
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
   - {what: its inventory, run: [test-selftest], paths: [tests/lab/inventories/selftest.yml]}
   - {what: faults at random, run: [test-random], paths: ["tests/lab/harness/{drawing,files/request}.py"]}
-  - {what: nodes of User Mode Linux, run: [test-vlans], paths: [lab/uml.py]}
+  - {what: nodes of User Mode Linux, run: [test-vlans], paths: ["lab/uml*", lab/monitor.py]}
 
   # Installation
   - what: the installer (the suite is skipped without KVM)

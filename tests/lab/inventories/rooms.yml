@@ -27,5 +27,6 @@ nodes:
     ha_storage_timeout: 4
     verify_timeout: 600
 vms:
+  vars: {vm_cpu_model: Nehalem}
   hosts:
     idle: {vm_vcpus: 1, vm_memory: 64MiB, vm_disks: [{size: 16MiB}], vm_nics: [], vm_wait: 0}

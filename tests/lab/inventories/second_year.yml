@@ -29,5 +29,6 @@ nodes:
     ceph_timeout: 300
     verify_timeout: 900
 vms:
+  vars: {vm_cpu_model: Nehalem}
   hosts:
     idle: {vm_vcpus: 1, vm_memory: 64MiB, vm_disks: [{size: 16MiB}], vm_nics: [], vm_wait: 0}

@@ -21,6 +21,7 @@ nodes:
     backup_repository: rest:http://10.163.0.10:8000/
     backup_password: Backups-of-the-lab
 vms:
+  vars: {vm_cpu_model: Nehalem}
   hosts:
     # A bystander, named like a guest of the self-test.
     selftest-0a1b2c3d-main: {ansible_host: 10.163.0.101, vm_image: tiny, vm_memory: 128MiB, vm_wait: 0, vm_nics: [{network: lan}], vm_prefer: [node2]}

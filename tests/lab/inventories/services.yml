@@ -32,6 +32,7 @@ nodes:
       archive: {nfs: [10.112.0.0/24], nfs_read_only: [10.112.0.11]}
       private: {nfs: [10.112.0.99]}
 vms:
+  vars: {vm_cpu_model: Nehalem}
   hosts:
     guest:
       ansible_host: 10.112.0.101

@@ -13,6 +13,14 @@ from tests.lab.harness import ROOT
 pytestmark = pytest.mark.lab("default")
 
 
+def test_no_role_has_work(site):
+    """A task that only running can judge would make each run of site.yml slow."""
+    work = re.findall(r"\S+ \S+ has work: .*", site.play("site", "-v").stdout)
+    # The manager gets the tests' copy of the inventory, which has another name than Molecule's.
+    assert [line for line in work if "console: manager/work " not in line] == []
+    assert "Run the role" not in "".join(re.findall(r"^TASK .*", site.shown, re.MULTILINE))
+
+
 def test_all_roles_change_nothing_after_those_with_work(site):
     site.succeed("site")
     # Only -v shows the tasks that change nothing.
