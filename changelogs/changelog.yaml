@@ -402,9 +402,9 @@ releases:
         with a warning. Different values for both names are refused.
       known_issues:
       - Everything was tested on containers and emulated machines, and nothing on
-        real hardware. The README lists what to try before you rely on it.
+        real hardware. ``docs/limits.md`` lists what has not been tested.
       - The test that leads from three empty servers to a cluster has never run to
-        its end. ``docs/tests.md`` has the details.
+        its end, because it needs KVM.
       - backup - A wrong ``backup_password`` reaches the nodes before ``site.yml``
         fails on it. There are no backups until a run with the right one.
       - backup - Backups belong to a name. A new VM with the name of an earlier one
@@ -781,3 +781,344 @@ releases:
         name: isolated_vms
         namespace: null
     release_date: '2026-12-31'
+  1.1.0:
+    changes:
+      breaking_changes:
+      - An inventory that Ansible has read only in part is refused, such as one with
+        a syntax error, or with a host that an INI file defines twice. It used to
+        be applied that far. Correct the line that the message names.
+      - Playbooks create no groups, and ``status.yml`` no longer sets the facts of
+        ``steps/ask.yml``. If a playbook of yours needs these, or the groups ``answering``,
+        ``speakers`` and ``with_storage_vm``, import ``steps/ask.yml``.
+      - ceph - Refuses a new or larger disk in a pool that is nearly full. Delete
+        data or snapshots, or add disks.
+      - ceph - Refuses nodes with a Ceph that cairn.hci didn't create. ``site.yml``
+        used to replace its ``ceph.conf``, and ``destroy.yml`` erased it. Adopt one
+        of ceph-ansible with ``adopt.yml``; remove any other with the tool that made
+        it.
+      - ceph - Refuses two paths of one disk, and a disk that two nodes would take.
+        Set up multipath-tools, or name one path on one node. Patterns and filters
+        skip removable, read-only and remote disks; existing OSDs stay.
+      - ha - Refuses a Redfish BMC that lists several systems, or whose system has
+        the UUID of another node. Fencing used to switch off the last system and report
+        success. Set ``ha_bmc.system``, and test the fencing.
+      - ha - The VMs of a lost node start about 8 s later, unless its BMC says that
+        it has no power. Watchdogs get 12 s instead of 5 s from the next reboot on,
+        and remote nodes 14 s instead of 10 s. To keep the old times, set ``ha_silence_seconds``
+        to 0.
+      - ha - The new service ``cairn-lookout`` uses UDP port 5413. Let firewalls between
+        the nodes pass it.
+      - network - Refuses to take over an interface with a hook, firewall rule, mapping
+        or route that would lose its effect. "Taking over a server's network" in the
+        handbook has the remedy for each.
+      - preflight - Refuses a mistyped ``ansible_host``, a gateway with a prefix,
+        a path as SSH key, an empty variable that a role would fail on, a new VM that
+        is named by its address, and a VM with the address of a manager outside the
+        cluster. Correct the value that the message names.
+      - preflight - Refuses a near miss of one of our variables, and one on hosts
+        where it has no effect. Correct or move it. Doubtful cases get a warning.
+      - preflight - Refuses a node without KVM among nodes with it; a witness may
+        differ. Enable virtualization in its firmware, or set ``libvirt_domain_type``
+        to ``qemu``. A node on which apt finds a broken package source is refused,
+        too; correct it in ``/etc/apt``.
+      - preflight - Refuses a value that YAML or INI turns into another, such as ``0100``,
+        or a password ``1.10``. Put it in quotes, or leave out the leading zero of
+        a number.
+      - preflight - Refuses more than 256 nodes or 20,000 VMs. The manager refuses
+        an inventory file of more than 1 MiB, and a request with more than 1,000 edits
+        or 32 levels of nesting. Split the cluster, the file or the request.
+      - preflight - Refuses your own ``vm_flavour`` and ``vm_flavours`` in another
+        form than ours, on a VM without ``vm_vcpus`` or ``vm_memory``, unless a template
+        uses them. Rename them.
+      - services - The first run restarts NFS with a lease of 10 s instead of 30,
+        and an idle client may be too late to reclaim its locks. To avoid that, set
+        ``services_nfs_lease`` to 30, and lower it later.
+      - vm - A limit (``iops``, ``bandwidth``) that isn't in ``vm_disks`` is lifted.
+        Declare those that you have set by hand.
+      - vm/import.yml - Refuses a guest that is hibernated, or has an encrypted, shared
+        or truncated disk. Shut it down fully, give it a plain disk of its own, or
+        copy the file again.
+      bugfixes:
+      - A migration could leave a guest running on both nodes if its last answer got
+        lost, or start it twice if its node was lost just afterwards.
+      - A snapshot, backup or larger disk right after an outage of more than 30 s
+        cut the running VM off from its disk. A VM that Ceph has blocklisted is now
+        restarted, instead of staying paused.
+      - AWX - A job no longer undoes what people have changed in the console.
+      - Playbooks went on after a host had become unreachable. ``remove_node.yml``,
+        ``remove_osd.yml`` and ``replace_disk.yml`` could then stop OSDs or erase
+        a node before their data had moved.
+      - The migration of a large or busy VM could crash its QEMU, when TLS changed
+        its keys.
+      - With a timeout of 0, a drain, a rolling update, the removal of a node and
+        ``cluster_stop.yml`` went on while the VMs were still there.
+      - backup - A backup made by hand is kept for at least 14 days. Hourly backups
+        keep 24, unless ``vm_backup_keep.hourly`` is set.
+      - backup - A restore or a long backup made a healthy repository count as damaged,
+        and backups failed during the check. Wrong credentials and a server that is
+        down were reported as a missing repository.
+      - backup - Good backups could expire while damaged ones were kept. None expires
+        until the repository has passed its check.
+      - backup - Leftover snapshots made ``rbd trash rm`` and ``rbd trash purge``
+        fail.
+      - ceph - An OSD that has just stopped is not destroyed before the others serve
+        its data, and ``replace_disk.yml`` waits for that.
+      - ceph - Each node gets its own ``ceph_osd_memory``, in any unit. A pool without
+        the autoscaler keeps its placement groups. The cluster keeps its fsid if all
+        monitors are stopped and every ``ceph.conf`` is deleted.
+      - ceph - OSDs and managers start however long their node has heard no monitor,
+        and an OSD that is often marked down comes back.
+      - ha - After a power cut, the slowest server was switched off in the middle
+        of its boot. Pacemaker gave up fencing a node after ten attempts.
+      - ha - Fencing works with IPMI BMCs that need the administrator's level, and
+        with Redfish BMCs that lack ``On``.
+      - libvirt - VMs migrate between boards with the same SMBIOS UUID. libvirtd restarts
+        once for that; VMs keep running.
+      - libvirt - With ``libvirt_domain_type`` auto, existing VMs are never redefined
+        as emulated.
+      - manager - Forms no longer change values by themselves, or lose the disks and
+        interfaces of a VM's group. Of two simultaneous changes of networks, the second
+        no longer takes the first back.
+      - manager - OpenID claims may also come from the userinfo endpoint or the access
+        token, and may be paths such as ``realm_access.roles``.
+      - manager - Removing a VM keeps its disks if you choose that, also if a group
+        sets ``vm_delete_disks``. Detaching a disk or an interface no longer renames
+        the ones after it.
+      - manager - The prediction said "No restart" for a change that restarts a VM.
+        Opening the serial console typed into the guest.
+      - monitoring - Slack, Discord and mail on port 465 get their alerts. A node's
+        metrics go on while Ceph is down or a disk's statistics are invalid.
+      - network - A node with netplan waited 45 s at each boot, for which the others
+        could fence it.
+      - network - A takeover keeps the MTU, addresses, routes, rules, hooks and VLANs
+        of ifupdown, ifupdown2, netplan and systemd-networkd, and is rolled back if
+        anything is missing. cloud-init no longer undoes it at boot.
+      - preflight - A VM whose derived MAC address is taken gets another one. Existing
+        VMs keep theirs.
+      - vm - Cloud images without bash get a working login, and a static IPv6 gateway
+        works with cloud-init 22. The seeds of existing VMs are rewritten once, which
+        restarts nothing.
+      - vm - VMs start with 241 GiB of memory or more, and with huge pages of any
+        size. If a VM that has grown to exactly its maximum with an earlier release
+        doesn't start, raise ``vm_memory_max``.
+      - vm/import.yml - Reads VHD files whole, verifies each line of a manifest, and
+        keeps the boot disk, UEFI and the memory of a ballooned guest. It checks the
+        room before the old machine is shut down, and no longer takes unknown formats
+        as raw disks.
+      deprecated_features:
+      - The 13 ``_info`` modules of 0.1, such as ``vm_info``, work again. They return
+        no secrets and no ``sha256``. Like the old names of variables, they have no
+        date of removal.
+      - The playbooks ``migrate.yml`` and ``ask.yml`` of 0.1 work again. Prefer ``vm/migrate.yml``
+        and ``steps/ask.yml``.
+      known_issues:
+      - AWX doesn't list ``site.yml``, ``vm/demote.yml``, ``vm/resync.yml``, ``migrate.yml``
+        and ``ask.yml`` as playbooks, so it can't run them.
+      - See also the known issues of 1.0.0, below.
+      - network - ``nft flush ruleset`` on a node, with which Debian's ``/etc/nftables.conf``
+        begins, removes the rules of security groups. ``site.yml`` and ``verify.yml``
+        don't notice.
+      - vm - With KVM, new VMs cannot migrate between nodes with Debian 12 and 13, so ``upgrade.yml``
+        can stop halfway.
+      major_changes:
+      - A live migration that fails leaves its VM running where it was, and the run
+        says why. A drain, a balance or a rolling update stops there; with ``ha_drain_restarts``,
+        a drain restarts the VM elsewhere.
+      - The new service ``cairn-migrate`` carries out migrations instead of Pacemaker.
+        They delay no failover, have no time limit, show their progress, and can be
+        cancelled. ``crm_mon`` shows a VM as blocked during a move that Pacemaker
+        has decided.
+      - adopt.yml - Takes over a running Ceph that ceph-ansible has installed on the
+        same servers. With ``ceph_ansible``, ``site.yml`` lets ceph-ansible install
+        a new one.
+      - ha - A node that is silent for up to 8 s (``ha_silence_seconds``) keeps its
+        VMs.
+      - ha - ``cairn-lookout`` ends partial faults, such as a frozen OSD, a hanging
+        disk, or two nodes that can't reach each other. The status names the link,
+        MTU or disk at fault.
+      - network - A bridge can have a ``pool`` of IPv4 or IPv6 addresses. A new VM
+        gets a free one and keeps it, and Ansible reaches it there.
+      - selftest.yml - Tests BMCs, networks, migration, snapshots, backups and alerts
+        with tiny guests of its own, and names the cause of each failure. With ``cut_power``,
+        it also measures a failover.
+      minor_changes:
+      - Backups, snapshots, mirror records, the recovery file and the manager's data
+        carry the version of their format. A newer one is refused.
+      - Failing modules and playbooks return ``problems``, each with a ``code``. Playbooks
+        work without ``inject_facts_as_vars``.
+      - New playbooks - ``reboot.yml`` reboots one node, ``vm/cancel_migration.yml``
+        cancels migrations, and ``support.yml`` writes an archive for a bug report,
+        without secrets.
+      - The reference marks the modules and filters that are only steps of our playbooks.
+        New ones of that kind may change in any release.
+      - backup - Needs fewer reads and less time for large repositories, and restores
+        fetch up to 32 pieces at once. Each node keeps 256 MiB for restic for each
+        TiB of disks. See ``backup_memory``, ``backup_cache`` and ``backup_check_days``.
+      - backup - ``cairn-backup`` has the commands ``forget``, ``damaged`` and ``restic``,
+        and a man page.
+      - bootstrap.yml - Offers storage VMs where the hardware allows them, and proposes
+        disks in hot-plug bays.
+      - ceph - New are ``network_cluster``, ``ceph_local_config`` and ``ceph_overcommit``.
+        The first pool on a set of disks is created with about 100 placement groups
+        for each OSD. A plain ``poweroff`` or ``reboot`` sets ``noout`` for the node's
+        OSDs.
+      - ha - A migration raises the guest's pause in steps up to ``ha_migration_pause_ms``
+        (2 s, instead of 10 s after 15 minutes). On Debian 13, it uses several connections
+        on fast links (``ha_migration_streams``).
+      - libvirt - Nodes keep more memory from VMs, as Ceph advises. An existing cluster
+        whose VMs don't fit gets a warning, and keeps its room. ``libvirt_memory_overcommit``
+        promises more memory than a node has.
+      - manager - A VM's page has all power states, backup, restore, export and schedules,
+        and the list of VMs acts on a selection. One click adds an imported or restored
+        VM to the inventory.
+      - manager - A node's page shows disks with SMART, interfaces, BMC, updates and
+        journal. Charts show what slows a VM down, and the history shows fencings
+        and failovers.
+      - manager - Most changes of VMs are predicted without a playbook run, and reach
+        the VM before ``site.yml`` does the rest. INI and JSON inventories can be
+        edited.
+      - manager - Networks and security groups have forms and ``cairn network``. ISOs,
+        images and OVAs can be uploaded, or downloaded from a URL.
+      - manager - Users are managed in console, API and ``cairn user``, and can have
+        a second factor and tokens that expire. ``manager_ldap`` adds logins by LDAP
+        or Active Directory, and ``manager_acme`` a certificate by ACME.
+      - manager - Users with the role ``change`` can open a root shell on a node.
+        Set ``manager_shell`` to false to forbid that.
+      - monitoring - Alerts also go to Slack, Discord, Teams and ntfy, and ``cairn
+        alerts test`` tests each receiver. ``monitoring_grafana`` runs Grafana behind
+        the console's login.
+      - monitoring - ``RepositoryFails`` only means damage; a late check is the new
+        ``RepositoryUnchecked``. ``StorageWarning`` leaves out what Ceph only remembers,
+        such as ``RECENT_CRASH``.
+      - network - ``send`` in a security group limits what its VMs can send. Security
+        groups and NFS exports take ranges of addresses.
+      - services - A client of the type ``xcpng`` gets a storage repository for XCP-ng
+        or XenServer. NFS is back within 45 s after the loss of its node.
+      - site.yml - Runs only the roles that have work, and still repairs changes by
+        hand. ``--list-tasks`` shows one line for each role; the tags are the same.
+        Planning is several times quicker.
+      - vm - New VMs get version 2 of the virtual hardware, and Microsoft's Secure
+        Boot certificates of 2023 if a node runs Debian 13. Existing VMs keep theirs
+        until you set ``vm_hardware`` or ``vm_secure_boot_update``.
+      - vm - New are named sizes (``vm_flavours``), tagged ``vlans`` on an interface,
+        ``preload`` for images, and the power states ``powered_off`` and ``reset``.
+      - vm/import.yml - Imports from XCP-ng and XenServer (``xcpng://`` or XVA files),
+        exports of oVirt, and appliances with gzipped or split disks, CDs or several
+        machines. It keeps Secure Boot and the TPM device, and first names what it
+        doesn't carry over.
+      release_summary: "What you bring (a server's network, disks, BMCs, an inventory,
+        a guest) is kept as it is, or named before anything changes. A failed\nmigration
+        leaves its VM running, and a node that pauses for up to 8 s keeps its VMs.
+        New are address pools, a self-test, the adoption of\na Ceph of ceph-ansible,
+        imports from XCP-ng, and users, networks and uploads in the console.\n\n**Upgrade
+        soon.** With 1.0.0, fencing could switch off the wrong server, good backups
+        could expire, a migrated VM could run twice, and a\ntenant could get rights
+        for all VMs.\n\n**To upgrade**\n\n1. Read the breaking changes, and install
+        ``requirements.txt`` again.\n2. Run ``site.yml --check``, then ``site.yml``.
+        The fixes reach the nodes with that run. VMs keep running.\n3. If you use
+        AWX, see the known issues, and run ``awx.yml`` again. Only then does AWX refuse
+        an inventory that Ansible has read in part,\n   and put a hosts file of any
+        name into the cluster's backup.\n4. If your backup repository has ever failed
+        its check, repair it as \"When backups fail\" in the handbook says.\n5. A
+        cluster of 0.1 is asked once before defaults change its fencing or Ceph, or
+        start a manager or backups. See \"From 0.1\" in the\n   handbook, and ``preflight_new_defaults``.\n"
+      security_fixes:
+      - manager - A tenant whose name the OpenID provider wrote in another case, such
+        as ``Shop1`` for ``shop1``, got the provider's role for all VMs. They now
+        get the declared rights, or are refused if these are higher than the provider's.
+      - preflight - A message showed the part of a password that YAML cuts off at
+        a comma.
+      - vm/import.yml - The refusal of a source such as ``proxmox://root:PASSWORD@pve1/100``
+        showed the password.
+    fragments:
+    - 1.1.0.yml
+    modules:
+    - description: Check that an inventory takes nothing away from the Ceph that it
+        adopts
+      name: ceph_adoption_check
+      namespace: ''
+    - description: Describe a Ceph that another tool has installed
+      name: ceph_adoption_info
+      namespace: ''
+    - description: Propose an inventory for a Ceph of ceph\-ansible
+      name: ceph_adoption_proposal
+      namespace: ''
+    - description: Make sure that the disks for ceph\-ansible are empty
+      name: ceph_ansible_disks
+      namespace: ''
+    - description: Run ceph\-ansible for a new cluster
+      name: ceph_ansible_run
+      namespace: ''
+    - description: Return the state of a node and of its cluster in one call
+      name: health_info
+      namespace: ''
+    - description: Install the collection's library on a node
+      name: node_library
+      namespace: ''
+    - description: Add Microsoft's certificates of 2023 to the UEFI variables of VMs
+      name: secure_boot_certificates
+      namespace: ''
+    - description: Carry out one step of the self\-test
+      name: selftest
+      namespace: ''
+    - description: Let a node take part in the self\-test
+      name: selftest_probe
+      namespace: ''
+    - description: Show the state of the cluster as tables
+      name: status
+      namespace: ''
+    - description: Write the archive for a bug report
+      name: support_archive
+      namespace: ''
+    - description: Collect versions, status, journals and configuration of a machine
+      name: support_info
+      namespace: ''
+    - description: Build the disk image of the self\-test's guests
+      name: tiny_guest
+      namespace: ''
+    - description: Check whether a playbook may act, and choose its hosts
+      name: verb
+      namespace: ''
+    - description: Compare the state of the cluster with its plan
+      name: verification
+      namespace: ''
+    - description: Find the roles that have work on a host
+      name: work_info
+      namespace: ''
+    - description: Read or stop a virtual machine in a pool of XCP\-ng or XenServer
+      name: xapi_vm
+      namespace: ''
+    plugins:
+      filter:
+      - description: Convert the receivers of alerts to settings of Alertmanager
+        name: alert_receivers
+        namespace: null
+      - description: Name the RBD images for the CDs of an imported VM
+        name: import_cds
+        namespace: null
+      - description: List the files of a machine
+        name: import_files
+        namespace: null
+      - description: Name what an import does not carry over
+        name: import_notes
+        namespace: null
+      - description: Write a script that starts a program of the library
+        name: launcher
+        namespace: null
+      - description: Tell whether a node needs the library
+        name: outdated_library
+        namespace: null
+      lookup:
+      - description: Read a variable of this collection, checked and converted
+        name: checked
+        namespace: null
+      - description: Return what a check of a playbook has decided
+        name: decided
+        namespace: null
+      - description: Derive an option of node\_info from the inventory
+        name: node_option
+        namespace: null
+      - description: Return the address that a VM has from the pool of its bridge
+        name: pool_address
+        namespace: null
+    release_date: '2027-01-04'

@@ -14,13 +14,14 @@ output:
 prelude_section_name: release_summary
 prelude_section_title: Release Summary
 sanitize_changelog: true
+# What decides whether and how to upgrade comes first.
 sections:
+  - [security_fixes, Security Fixes]
+  - [breaking_changes, Breaking Changes / Porting Guide]
   - [major_changes, Major Changes]
   - [minor_changes, Minor Changes]
-  - [breaking_changes, Breaking Changes / Porting Guide]
   - [deprecated_features, Deprecated Features]
   - [removed_features, Removed Features (previously deprecated)]
-  - [security_fixes, Security Fixes]
   - [bugfixes, Bugfixes]
   - [known_issues, Known Issues]
 trivial_section_name: trivial

@@ -12,3 +12,6 @@
 - name: "1.0.0"
   commit: "0d436c96397863b9ba4d18a50ae034c83d15ffdf"
   formats: {inventory: 2, cluster: 2, snapshot: 1, backup: 1, mirror: 1, recovery: 1, manager: 1}
+- name: "1.1.0"
+  commit: "62faca8530bdac7a47e6c0eb774d542ea31dd731"
+  formats: {inventory: 2, cluster: 2, snapshot: 1, backup: 1, mirror: 1, recovery: 1, manager: 1}
