@@ -1,7 +1,7 @@
 ---
 namespace: cairn
 name: hci
-version: 1.1.0
+version: 1.2.0
 readme: README.md
 authors:
   - The cairn.hci authors (@cairn-hci)
