@@ -4,13 +4,14 @@ name: hci
 version: 1.2.0
 readme: README.md
 authors:
-  - The cairn.hci authors (@cairn-hci)
+  - The cairn.hci authors
 description: A hyper-converged cluster (KVM, libvirt, Ceph) and its virtual machines on stock Debian servers, from one inventory
 license:
   - GPL-3.0-or-later
 tags: [infrastructure, linux, storage, virtualization, kvm, libvirt, ceph, debian, cluster, hci]
 dependencies: {}
-repository: https://github.com/cairn-hci/cairn.hci
+# A placeholder, because Galaxy refuses a collection without this key. Before you publish it, write the URL of your repository.
+repository: https://git.example.com/cairn.hci.git
 # The artifact holds what a user of the collection needs; the links below collections/ must never be in it.
 build_ignore:
   - .ansible-lint

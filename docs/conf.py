@@ -9,9 +9,8 @@ from pathlib import Path
 from sphinx.application import Sphinx
 
 ROOT = Path(__file__).resolve().parent.parent
-SOURCE = "https://github.com/cairn-hci/cairn.hci/blob/main/"
 HANDBOOK = ROOT / "docs/handbook.md"
-LINK = re.compile(r"(?<=\]\()(?!\w+:)[^)#\s]+")
+LINK = re.compile(r"\[([^\[\]]*)\]\((?!\w+:)([^)#\s]+)[^)\s]*\)")
 
 project = html_title = "cairn.hci"
 extensions = ["myst_parser"]
@@ -47,12 +46,12 @@ def side_bar() -> str:
 
 
 def prepare(app: Sphinx, name: str, source: list[str]) -> None:
-    """Let links to code lead to the repository, and give the first page the side bar."""
+    """Replace links to files that the site lacks by their paths, and give the first page the side bar."""
 
     def target(link: re.Match[str]) -> str:
-        path = os.path.normpath(Path(name).parent / link[0])
+        path = os.path.normpath(Path(name).parent / link[2])
         inside = path.removesuffix(".md") in app.env.found_docs or path.endswith((".png", ".svg"))
-        return link[0] if inside else SOURCE + path
+        return link[0] if inside else f"{link[1]} (`{path}` in the source)"
 
     source[0] = LINK.sub(target, source[0])
     if name == root_doc:

@@ -10,7 +10,7 @@ name: brief
 type: stdout
 short_description: Show only what changes, fails or needs attention
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Like P(ansible.builtin.default#callback), but hides what is skipped or unchanged, except for messages to people.
   - With C(-v), it shows every task.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: alert_receivers
   short_description: Convert the receivers of alerts to settings of Alertmanager
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Gives each mail server, chat channel, topic of ntfy and webhook the format that it accepts. The result has their secrets.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: balance_table
   short_description: Format a plan for balancing as text tables
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the migrations, and the usage of each node before and after them.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: benchmark_table
   short_description: Format a benchmark as text tables
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the figures of each path, disk and pool beside its earlier ones.
   options:

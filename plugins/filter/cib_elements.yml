@@ -2,7 +2,7 @@ DOCUMENTATION:
   name: cib_elements
   short_description: Create the cluster-wide elements of Pacemaker's configuration
   version_added: 0.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Converts the high-availability plan into elements for M(cairn.hci.cib).
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: clone_problem
   short_description: Say which clones keep VMs from being removed
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns one sentence for all disks of the VMs, or an empty string if they have no clones.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: cluster_problems
   short_description: Find differences between the cluster and its plan
   version_added: 0.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Compares the state of Ceph, the nodes' domains and, optionally, Pacemaker with the plan that the role C(cairn.hci.preflight) created.
   positional: ceph, domains, ha

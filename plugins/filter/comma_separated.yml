@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: comma_separated
   short_description: Split a comma-separated value into names
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns each name once, without surrounding spaces. An empty value, such as an unanswered question of a survey, returns an empty list.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: declared_usage
   short_description: Collect the sizes of VMs and nodes for a report
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the VMs of the inventory with their groups, and the room that each node has for them.
   positional: groups

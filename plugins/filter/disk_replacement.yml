@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: disk_replacement
   short_description: Plan the replacement of a disk with OSDs
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Determines which steps of C(playbooks/replace_disk.yml) each OSD of a disk needs. After an interrupted run, the plan contains only the remaining steps.
   positional: hosts, request

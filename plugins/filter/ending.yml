@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: ending
   short_description: Find certificates that expire soon
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns which of the cluster's certificates have expired, or will expire within a number of days.
   positional: days

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: foreign_machine
   short_description: Read the description of a VM on another system
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the machine in the form of M(cairn.hci.appliance_info). Each disk has its C(place) on the other system.
   positional: kind, answers, host

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: import_cds
   short_description: Name the RBD images for the CDs of an imported VM
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the images in which the cluster looks for these CDs, for P(cairn.hci.import_disks#filter).
   positional: pool

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: import_disks
   short_description: Assign the disks of a machine to RBD images
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the option C(disks) of M(cairn.hci.rbd_import). Fails if there are not as many images as disks.
   positional: images, folder, shown

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: import_files
   short_description: List the files of a machine
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the files that have its disks and CDs. Fails if two have the same name.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: import_notes
   short_description: Name what an import does not carry over
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns a sentence for each difference that matters to the guest. Fails if the inventory gives the VM a firmware with which it would not boot.
   positional: variables, declared

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: import_source
   short_description: Find out where a VM to import is
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Splits a source, such as C(/srv/web9.ova), C(node1:/srv/web9.ova), C(https://example.com/web9.ova), C(libvirt://root@old1/web9),
       C(proxmox://root@pve1/100) or C(xcpng://root@xcp1/web9). Fails for anything else.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: imported_vm
   short_description: Convert a machine of another system to the variables of a VM
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns C(vm_memory), C(vm_vcpus), C(vm_firmware), C(vm_disks) and C(vm_nics). MAC addresses are kept.
     - If the machine needs them, it also returns C(vm_clock), C(vm_secure_boot), C(vm_tpm), C(vm_machine), C(vm_cdroms) and C(vm_images).

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: inventory_lines
   short_description: Write hosts and their variables as lines for an inventory
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns YAML that declares the hosts in a group. Merge it into the inventory to keep them.
     - C(vm_user_data) and C(vm_answer_files) may contain passwords, so a sentence stands for their content.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: job_templates
   short_description: Convert the operator's actions to job templates of AWX
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - C(playbooks/awx.yml) creates these templates.
   positional: cluster

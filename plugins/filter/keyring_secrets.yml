@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: keyring_secrets
   short_description: Read the keys in a keyring of Ceph
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Finds the key of each client in the output of C(ceph auth get), or of several such commands.
   options:

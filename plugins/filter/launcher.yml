@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: launcher
   short_description: Write a script that starts a program of the library
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns a Python script for a node. The program keeps the version of the library that is current when it starts.
   options:

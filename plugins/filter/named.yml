@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: named
   short_description: Convert names or a dictionary into a list for a module
   version_added: 0.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns one dictionary per name. It contains the name, under C(name) or another key, and the default options.
   positional: defaults, key

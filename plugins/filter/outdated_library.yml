@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: outdated_library
   short_description: Tell whether a node needs the library
   version_added: 1.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Compares the library of a node with that of this collection.
   options:

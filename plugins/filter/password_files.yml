@@ -2,7 +2,7 @@ DOCUMENTATION:
   name: password_files
   short_description: Create scripts that print the passwords of BMCs
   version_added: 0.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Creates a script for each node with a password in C(ha_bmc), in the format of M(cairn.hci.config_file). Fence agents run these scripts.
   positional: nodes

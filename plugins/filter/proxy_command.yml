@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: proxy_command
   short_description: Reach hosts behind the nodes with SSH
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the argument of C(ssh) with which a host is reached through a node. If a node is down, the next one is tried.
     - The plugin P(cairn.hci.isolated_vms#vars) sets it for all virtual machines that need it.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: restored_variables
   short_description: Choose the variables of a VM that is restored from a backup
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the variables that a VM had in the inventory when it was backed up. If it gets another name, it doesn't get the old addresses.
   positional: vm, name, connected

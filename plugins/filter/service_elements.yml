@@ -2,7 +2,7 @@ DOCUMENTATION:
   name: service_elements
   short_description: Create Pacemaker's resources for S3 and NFS
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Converts the plan of the services into elements for M(cairn.hci.cib).
   positional: files

@@ -2,7 +2,7 @@ DOCUMENTATION:
   name: shutdown_timeout
   short_description: Tell how long virtual machines may take to shut down
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description: Returns the longest C(vm_shutdown_timeout) of some VMs. One that isn't in the inventory has the default.
   positional: hostvars
   options:

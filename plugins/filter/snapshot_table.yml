@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: snapshot_table
   short_description: Format snapshots of VMs as a text table
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns a table of snapshots with the space that each one holds, and their sum.
   options:

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: started_before_key
   short_description: List the virtual machines that have an old key of their disks
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - A running virtual machine keeps the key that libvirt had when it was started.
     - Compares the PID files of a node's virtual machines with the file in which libvirt keeps the key.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: status_table
   short_description: Format the state of the cluster as text tables
   version_added: 0.1.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns readable tables of nodes, OSDs, pools and VMs.
     - Requires the results of M(cairn.hci.node_info), M(cairn.hci.ceph_info) and M(cairn.hci.ha_info) in the variables C(cairn_node),

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: unanswered
   short_description: Explain why nodes did not answer
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns why nodes did not answer playbooks/steps/ask.yml, with the remedy.
   positional: names

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: upgrade_order
   short_description: Choose the nodes that an upgrade of Debian works on
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - A node that an interrupted run has begun comes first, then those with a monitor, other members, and remote nodes.
   positional: old, begun, no_return

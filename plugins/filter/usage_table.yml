@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: usage_table
   short_description: Format a report of usage as text tables
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the usage of each group and of the largest VMs, and what will be full when.
   options:

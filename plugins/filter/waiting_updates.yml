@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: waiting_updates
   short_description: Find updates that wait for an administrator
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns which nodes and storage VMs have updates that aren't automatic, because they would disturb the cluster.
     - Requires the results of M(cairn.hci.node_info) with O(cairn.hci.node_info#module:updates) in the variables

@@ -2,7 +2,7 @@ DOCUMENTATION:
   name: with_user_data
   short_description: Add the user data of the inventory to parts of the plan
   version_added: 1.0.0
-  author: The cairn.hci authors (@cairn-hci)
+  author: The cairn.hci authors (!UNKNOWN)
   description:
     - Adds C(vm_user_data) of each VM to its seed. This data may contain passwords, so it is not part of the plan, which is displayed and cached.
     - Also adds C(vm_user_data) and C(vm_answer_files) to the variables of VMs, for their backups and for the second cluster.

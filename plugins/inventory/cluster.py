@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: cluster
 short_description: VMs and nodes of the living cluster
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Asks the cluster's manager for its VMs and nodes, so that other playbooks can choose them by state, node or group.
   - The file must be named C(cluster.yml) or C(cluster.yaml), or end with C(.cluster.yml) or C(.cluster.yaml).

@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: archive
 short_description: Pack a folder of the controller into an archive
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates a C(.tar) file that exists until the end of the run. The same files always make the same archive.
   - Hidden files and those that Python has compiled are left out. A link stands for its target.

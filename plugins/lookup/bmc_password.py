@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: bmc_password
 short_description: Return a new password that the BMCs of all makers accept
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Each call returns another random password, so keep the result in a fact.
 """

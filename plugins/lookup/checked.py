@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: checked
 short_description: Read a variable of this collection, checked and converted
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the value that M(cairn.hci.preflight) works with. It has the type of its option, however it was written in
     YAML, in INI or with C(-e), and the defaults of its suboptions. Suboptions without a value are left out.

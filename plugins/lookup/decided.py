@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: decided
 short_description: Return what a check of a playbook has decided
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of the playbooks, which may change in any release. The keyword C(hosts) can't read the variables of a host,
     so this finds a result of M(cairn.hci.verb) on the nodes.

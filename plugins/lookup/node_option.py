@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: node_option
 short_description: Derive an option of node_info from the inventory
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns what the role C(cairn.hci.preflight) passes to M(cairn.hci.node_info), or null if the option isn't needed.
   - A wrong variable counts as not set. M(cairn.hci.preflight) reports it later.

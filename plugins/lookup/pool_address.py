@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: pool_address
 short_description: Return the address that a VM has from the pool of its bridge
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - The plugin P(cairn.hci.isolated_vms#vars) makes this the C(ansible_host) of the VMs that need it.
   - Each run of Ansible asks a node once, over SSH, and only if it uses such a VM.

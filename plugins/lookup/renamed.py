@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: renamed
 short_description: Read a variable under its new or its old name
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Warns if the old name is used, and fails if the two names have different values.
   - C(docs/handbook/glossary.md) lists the old names. They work until cairn.hci 2.0.

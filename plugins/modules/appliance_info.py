@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: appliance_info
 short_description: Read a virtual machine that another system has exported
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Reads an OVA, an OVF description with its disks beside it, an XVA, or a single disk image. Nothing is written.
   - Fails if a disk is missing, damaged or depends on other files, and if the machine could not boot as a VM.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: awake_node
 short_description: Wake nodes that are switched off to save power
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Has the cluster switch on nodes that sleep because of C(ha_sleep), and waits until they can take VMs, for about 15
     minutes at most. They stay on until their next window begins, and so do those that were about to sleep.

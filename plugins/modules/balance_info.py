@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: balance_info
 short_description: Return the migrations that would even out the nodes
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Measures the load of the running VMs, and plans few live migrations that even out memory, vcpus and load among the
     nodes, and memory among the failure domains. It changes nothing.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: benchmark
 short_description: Find slow disks and links in a cluster that is in use
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Measures the paths between nodes, the disks of OSDs and a pool, one at a time and in short bursts.
   - Compares each with its peers, and with its own first five good runs, which the object C(cairn.benchmark) keeps.

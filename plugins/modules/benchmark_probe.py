@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: benchmark_probe
 short_description: Let a node take part in a benchmark of the network
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Starts a process of the user C(nobody) that sends and receives for M(cairn.hci.benchmark). It listens on the last
     free TCP port from 49152 to 49215.

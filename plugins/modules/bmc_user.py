@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: bmc_user
 short_description: Manage users of a server's own BMC
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, changes and removes users of the BMC through the server's IPMI device, C(/dev/ipmi0). It needs root, but
     neither a password of the BMC nor ipmitool.

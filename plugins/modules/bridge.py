@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: bridge
 short_description: Manage Linux bridges, bonds, VLANs, addresses and VXLAN overlays
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, changes and removes bridges, bonds and VLANs with their ports, addresses, routes and MTU, and stores their
     configuration for systemd-networkd in C(/etc/systemd/network/05-cairn-*).

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: bridge_info
 short_description: Return information about bridges, bonds and VLANs
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the bridges and bonds of a node, and the VLANs and other links that M(cairn.hci.bridge) configures.
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_adoption_check
 short_description: Check that an inventory takes nothing away from the Ceph that it adopts
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/adopt.yml). Needs the fact C(cairn_plan).
 extends_documentation_fragment: cairn.hci._attributes

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_adoption_info
 short_description: Describe a Ceph that another tool has installed
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/adopt.yml). Secrets are returned as null.
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_adoption_proposal
 short_description: Propose an inventory for a Ceph of ceph-ansible
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/adopt.yml). Fails for what cairn.hci can't run. An existing inventory is never replaced.
 extends_documentation_fragment: cairn.hci._attributes

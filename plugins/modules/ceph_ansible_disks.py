@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_ansible_disks
 short_description: Make sure that the disks for ceph-ansible are empty
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Erases the disks whose content O(wipe) names, keeps those of the cluster, and fails for any other content.
 extends_documentation_fragment: cairn.hci._attributes

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_ansible_run
 short_description: Run ceph-ansible for a new cluster
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/site.yml). Starts another C(ansible-playbook), with an inventory made from C(cairn_plan).
 extends_documentation_fragment: cairn.hci._attributes

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_config
 short_description: Manage the configuration database of a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Sets and removes options for all daemons and clients of a section.
   - Options that are not listed are left alone.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_config_info
 short_description: Get the options in Ceph's configuration database (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ceph_config) in check mode.
   - Returns the options that are set, by section. Values that may be secret are replaced with stars.

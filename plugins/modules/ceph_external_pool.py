@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_external_pool
 short_description: Check and claim pools of an external Ceph cluster
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Checks that both clients can use the pools from this node, and that blocklisting its address would fence the node.
   - Notes the addresses of all nodes in each pool. Fails if a pool has other people's images, or belongs to other nodes.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_flag
 short_description: Set and clear OSD flags of a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Sets and clears OSD flags, for example during maintenance. With V(noout), Ceph does not recreate the data of a node
     that is offline.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_flag_info
 short_description: Get the flags of Ceph's OSDs (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ceph_flag) in check mode.
   - Returns the flags that are set for all OSDs, or for those of a node.

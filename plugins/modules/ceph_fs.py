@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_fs
 short_description: Create, start and stop CephFS file systems
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Waits until the metadata servers have started or stopped serving the file system. It never removes one.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_host
 short_description: Remove servers from the maps of a Ceph cluster
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Removes the monitor, the manager with its key, the OSD flags and the CRUSH bucket of a server, which may be dead.
   - Fails if the server still has OSDs, or if the other monitors would have no quorum because some of them are down.

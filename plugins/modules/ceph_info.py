@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_info
 short_description: Return information about a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the health, monitors, managers, OSDs and pools of the cluster in one call.
   - Of an external cluster, it returns no daemons, only our pools, and as C(checks) only whether they are full.

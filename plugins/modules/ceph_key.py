@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_key
 short_description: Manage the keys and capabilities of Ceph clients
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates keys in the cluster, sets their capabilities and writes keyrings on the node.
   - Secrets are returned only with O(with_secret). In that case, set C(no_log) on the task.

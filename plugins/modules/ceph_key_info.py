@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_key_info
 short_description: Return information about the keys of Ceph clients
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns keys with their capabilities, and optionally their secrets.
 extends_documentation_fragment:

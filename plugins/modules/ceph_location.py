@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_location
 short_description: Put hosts into failure domains in Ceph's CRUSH map
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Puts hosts into buckets of the type C(zone) below the root C(default), also before they have OSDs.
   - Ceph moves data when a host with OSDs moves. A domain that only gets another name is renamed, which moves none.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_mgr
 short_description: Manage the Ceph manager of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates the manager's key and keyring, enables and starts its daemon, and waits until the monitors report it.
   - The packaged manager of Debian 13 (Ceph 18.2) can't load its own modules ("PyO3 modules do not yet support

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_mirror
 short_description: Link a Ceph pool to another cluster for RBD mirroring
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Links a pool to the pool of the same name in another cluster, so that RBD images can be mirrored in both directions.
   - Both clusters derive the key of the user C(client.cairn-mirror) from O(secret), so they can be set up in any order,

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_mon
 short_description: Manage the Ceph monitor of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates the store of a monitor, and enables and starts its daemon.
   - The first monitor of a cluster generates the key that all monitors share. Pass that key to the others with O(key),

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_mon_info
 short_description: Get the Ceph monitor of a node (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ceph_info).
   - Returns what the monitor of the node says of itself. This needs neither a key nor a quorum.

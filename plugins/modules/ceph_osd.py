@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd
 short_description: Manage the Ceph OSDs of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates OSDs on the disks of the node, and waits until the cluster reports them as up.
   - A device with an OSD of the cluster is kept. If the OSD is down, it is started, even on a reinstalled node.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd_daemon
 short_description: Manage the OSD daemons of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Starts and stops the daemon of an OSD, or removes what is left on a node of an OSD that the cluster no longer has.
   - OSDs are identified by their ID, so this works even if the disk has failed or is gone.

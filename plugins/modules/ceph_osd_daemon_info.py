@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd_daemon_info
 short_description: Return information about the OSD daemons of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the OSD daemons of a node and their disks, including daemons whose disk is gone.
 extends_documentation_fragment:

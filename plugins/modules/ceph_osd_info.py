@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd_info
 short_description: Get the Ceph OSDs of a node (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ceph_osd_map_info) and
     M(cairn.hci.ceph_osd_daemon_info).

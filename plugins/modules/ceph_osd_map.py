@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd_map
 short_description: Manage the OSDs in the map of a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Marks OSDs in or out, destroys them to reuse their IDs, and removes them from the map.
   - Fails if the other OSDs can't hold the data of an OSD that is to be marked out, or if an OSD that is to be removed

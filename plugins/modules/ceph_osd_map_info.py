@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_osd_map_info
 short_description: Return information about the OSDs in the map of a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the OSDs of all nodes. For OSDs named in O(id), also returns whether they can be stopped or removed.
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_pool
 short_description: Manage the pools of a Ceph cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, changes and removes pools.
   - A pool that contains images or other objects is removed only with O(force). The monitors' protection against

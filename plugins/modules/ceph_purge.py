@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_purge
 short_description: Remove a Ceph cluster and all its data from a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Stops the Ceph daemons, erases the OSDs of the cluster on this node, and removes its monitor, manager, keys and
     configuration. On all nodes, this destroys the cluster and every disk in it.

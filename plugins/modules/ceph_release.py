@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_release
 short_description: Finish an upgrade of Ceph
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Sets C(require-osd-release), which enables the features of a release and locks older OSDs out. It can't be undone.
   - Fails if an OSD, even one that is down, last ran an older release. Does nothing if a newer one is required.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_settle
 short_description: Wait until Ceph has finished moving data
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Waits until no data would be lost without certain OSDs, or until the cluster is healthy.
   - Displays the progress in the meantime, and fails if it takes longer than O(wait).

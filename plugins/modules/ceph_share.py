@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ceph_share
 short_description: Manage shares of a CephFS file system
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A share is a directory at the top of the file system. Everybody may write to a new one, as to C(/tmp).
   - Its data is in a RADOS namespace of its name, so that a key can be limited to it.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cib
 short_description: Manage elements of the Pacemaker configuration
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Adds, changes and removes elements of Pacemaker's CIB, such as properties, resources, constraints, fencing levels
     and node attributes.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cib_info
 short_description: Get elements of Pacemaker's configuration (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ha_info), or M(cairn.hci.cib) in check mode.
   - Returns elements of Pacemaker's CIB as XML. Values that may be secret are replaced with stars.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cloud_init_seed
 short_description: Manage cloud-init seeds for virtual machines
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Writes the data that cloud-init reads when a VM boots for the first time (data source NoCloud) to a
     file system labeled C(cidata), in an RBD image or a file. Attach it to the VM with the option C(cloud_init) of

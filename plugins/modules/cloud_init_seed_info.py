@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cloud_init_seed_info
 short_description: Get the cloud-init seeds that exist (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.cloud_init_seed) in check mode.
   - Returns the seeds that M(cairn.hci.cloud_init_seed) wrote, without their content or its digest.

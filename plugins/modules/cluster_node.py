@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cluster_node
 short_description: Drain and remove cluster nodes, and manage their attributes
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves all VMs off a node before maintenance, and back afterwards.
   - Before a node is drained, the module reports everything that prevents it. It asks Pacemaker where the VMs would go,

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: cluster_node_info
 short_description: Return information about cluster nodes
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the nodes of the Pacemaker cluster and the VMs that run on them.
 extends_documentation_fragment: cairn.hci._attributes.info

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: config_file
 short_description: Manage several small text files in one call
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Writes any number of configuration files in one task, each atomically.
   - For a single file or a large one, use M(ansible.builtin.copy). This module exists because a loop over

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: config_file_info
 short_description: Get mode and owner of text files (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(ansible.builtin.stat), or M(cairn.hci.config_file) in check
     mode.

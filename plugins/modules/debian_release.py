@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: debian_release
 short_description: Check and download the upgrade to Debian's next release
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Rehearses the upgrade with a copy of the node's package sources, also in check mode, and downloads the packages.
     Installs nothing, and leaves C(/etc/apt) alone; C(playbooks/upgrade.yml) does the rest.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: domain
 short_description: Manage libvirt domains
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, changes, starts, stops and removes libvirt domains, any number of them in one task and over one connection.
   - Options that are not set are left unchanged. A new domain gets the default that the description of the option

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: domain_info
 short_description: Return information about libvirt domains
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the domains of a node, with the same fields as the options of M(cairn.hci.domain).
 extends_documentation_fragment: [cairn.hci._attributes.info, cairn.hci._libvirt]

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: first_login
 short_description: Find out how to become root on new servers
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/bootstrap.yml). Runs on the controller, and changes nothing.
   - Tries root with a key, then a user with a key or a password, and C(sudo) or C(su). Asks for what it lacks.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ha_info
 short_description: Return information about the high-availability cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the nodes, resources and failures that Pacemaker reports, and stale locks on the disks of VMs.
 extends_documentation_fragment: [cairn.hci._attributes.info, cairn.hci._ceph]

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: health_info
 short_description: Return the state of a node and of its cluster in one call
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns what C(playbooks/status.yml) shows and what the role C(cairn.hci.verify) checks.
   - With O(node) or O(cluster.tolerant), a server that does not answer is a failure, not an unreachable host.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: image_file
 short_description: Manage disk images in files
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, grows and removes qcow2 images, either empty or from a source, for VMs that must not depend on
     the storage of the cluster. For all other VMs, use M(cairn.hci.rbd_image).

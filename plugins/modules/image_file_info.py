@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: image_file_info
 short_description: Get size and format of disk images in files (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.image_file) in check mode.
   - Returns size and format of disk images, and whether a guest has them open.

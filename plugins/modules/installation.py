@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: installation
 short_description: Copy the installer from a server's memory to its disks
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Installs Debian on a server that has booted the image of C(make installer). The disks boot by BIOS and by UEFI.
   - The new system has the same SSH host keys, keys of root, machine ID and DHCP lease. The module doesn't reboot.

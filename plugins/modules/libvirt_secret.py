@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: libvirt_secret
 short_description: Manage libvirt secrets with the keys of Ceph clients
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Defines secrets with the usage type C(ceph) and sets their values. The value of an existing secret is compared too.
   - The definition of a guest refers to the UUID of the secret, so the UUID must be the same on all nodes.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: libvirt_secret_info
 short_description: Get libvirt's secrets of Ceph clients (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.libvirt_secret) in check mode.
   - Returns UUID and usage of each secret, but neither its value nor a digest of that.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: migration
 short_description: Manage live migrations of virtual machines
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves any number of VMs to other nodes by live migration. A VM whose migration fails keeps running where it is.
   - Before the first VM moves, the module asks Pacemaker where each one would go, and reports all migrations that are

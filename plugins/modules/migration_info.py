@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: migration_info
 short_description: Get the migrations that have not been cleared (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.ha_info).
   - Returns the migrations that M(cairn.hci.migration) has begun and that have not been removed.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: mirrored_vm
 short_description: Move virtual machines between two clusters that mirror their disks
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Makes this cluster, or the second one, the owner of VMs whose disks are mirrored. Only the owner can write to the
     disks and start the VM. Run it on a node with a monitor, after the role C(cairn.hci.mirror).

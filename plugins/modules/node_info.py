@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: node_info
 short_description: Return information about a server
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns all information that the roles need about a server, before anything is installed on it.
   - Requires only Python and the packages that every Debian server has.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: node_library
 short_description: Install the collection's library on a node
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Installs the code of the node's programs in a folder below C(/usr/local/lib/cairn/library), compiles it, and then
     switches the link C(current) there. Programs that run keep their version.

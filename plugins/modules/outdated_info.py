@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: outdated_info
 short_description: Return whether a server needs a reboot or service restarts
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the reasons for a reboot, and the services that still run on files that an update has replaced.
   - A reboot is needed if a newer kernel is installed, or if a program or library of the init process or the message bus

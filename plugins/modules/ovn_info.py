@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ovn_info
 short_description: Return information about isolated networks
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns what OVN has decided itself, such as the addresses of VMs without a declared one, and the node of each
     router.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: ovn_network
 short_description: Manage isolated networks in OVN
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Configures the virtual switches, routers, security groups and load balancers of isolated networks, with DHCP and
     DNS.

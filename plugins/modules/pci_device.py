@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: pci_device
 short_description: Manage PCI devices for passthrough to guests
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Reserves devices for guests by detaching them from their kernel drivers, or returns them to the kernel. This takes
     effect at once and at every boot, with C(driverctl).

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: pci_device_info
 short_description: Return information about the PCI devices of a node
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns all devices except bridges, with their IOMMU groups and what the node uses them for.
 extends_documentation_fragment: cairn.hci._attributes.info

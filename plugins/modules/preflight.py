@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: preflight
 short_description: Validate the inventory and plan the cluster
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Checks the variables of all hosts in the groups C(nodes) and C(vms) against the argument specs of the collection's
     roles, against each other, and against the results of M(cairn.hci.node_info).

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: proposal
 short_description: Propose an inventory for new servers, and write it if people agree
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/bootstrap.yml). Runs on the controller, and changes no server.
   - Shows the servers, the inventory and what will happen, and asks for consent. Then it writes the inventory, its

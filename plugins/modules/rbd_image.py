@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: rbd_image
 short_description: Manage RBD images
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, clones, imports, grows and removes RBD images of a Ceph cluster, one or thousands in one call.
   - A new image is empty (O(size)), a clone of a protected snapshot (O(clone_of)), or a copy of a file (O(source)).

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: rbd_image_info
 short_description: Return information about RBD images
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the images of a pool, with their snapshots, their clones and the clients that have them open.
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: rbd_import
 short_description: Import the disks of a machine from another system into RBD
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates RBD images that a VM can use at once, on any node. Ceph fetches what the VM reads from this node, and copies
     the rest with O(disks[].copied=true), also while the VM runs.

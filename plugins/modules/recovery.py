@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: recovery
 short_description: Get the inventory of a lost manager back from the nodes
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/bootstrap.yml). Runs on the controller, and changes no server.
   - Logs in with the key in the recovery file, finds the newest copy of the inventory on any node, asks for consent, and

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: restored_vm
 short_description: Create the disks of virtual machines from backups
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates the disks of VMs from backups that the role C(cairn.hci.backup) has made. That takes seconds, whatever their
     size. A VM can be started at once, because RBD fetches what it reads, while the cluster copies the rest.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: s3_user
 short_description: Manage the users of Ceph's S3 gateway
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Each user has one key, whose secret Ceph generates. Other keys of the user are removed; buckets never are.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]

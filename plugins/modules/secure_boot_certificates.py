@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: secure_boot_certificates
 short_description: Add Microsoft's certificates of 2023 to the UEFI variables of VMs
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Adds Microsoft's certificates of 2023 to C(KEK) and C(db) in RBD images with the variables of UEFI. All other
     variables and certificates are kept.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: selftest
 short_description: Carry out one step of the self-test
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Use C(playbooks/selftest.yml), which runs the steps in their order. Each takes the state that the one before it has
     returned.

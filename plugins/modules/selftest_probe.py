@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: selftest_probe
 short_description: Let a node take part in the self-test
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - V(listen) starts a process of the user C(nobody) that holds the TCP ports 49152 to 49167 open. It ends with
     V(tidy), or after five minutes. It leaves out ports that are in use, and fails if it gets none.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: server_info
 short_description: Return how a new server is cabled, and which of its disks are empty
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Finds out what C(playbooks/bootstrap.yml) needs to propose an inventory, in addition to M(cairn.hci.node_info).
   - Run it on all servers at the same time. They send Ethernet frames to each other on all their ports. That takes up to

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: settle
 short_description: Wait until Pacemaker has finished all pending actions
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Waits until Pacemaker is idle and no VM migrates, for example after M(cairn.hci.cluster_node),
     M(cairn.hci.migration) or M(cairn.hci.cib).

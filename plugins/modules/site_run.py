@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: site_run
 short_description: Run site.yml with an inventory that was just written
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/bootstrap.yml). Starts another C(ansible-playbook) on the controller, and shows its output.
   - That run ends when this one does. It accepts clocks that are up to a minute apart, because it installs chrony.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: status
 short_description: Show the state of the cluster as tables
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - The last step of C(playbooks/status.yml). Runs once on the controller, and fails if no node has answered.
   - Reads the results of M(cairn.hci.health_info) from the variables C(_status_node) and C(cairn_status) of the nodes.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: support_archive
 short_description: Write the archive for a bug report
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - The last step of C(playbooks/support.yml). Takes the result of M(cairn.hci.support_info) from the variable
     C(support_found) of each machine, and adds the controller's versions and the inventory's variables.

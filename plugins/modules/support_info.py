@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: support_info
 short_description: Collect versions, status, journals and configuration of a machine
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/support.yml). Changes nothing, and does not fail if a command fails or hangs.
   - Hides the secrets that the machine stores. M(cairn.hci.support_archive) hides the others, so use C(no_log).

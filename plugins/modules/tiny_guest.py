@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: tiny_guest
 short_description: Build the disk image of the self-test's guests
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Builds a qcow2 image of 256 MiB with Debian's kernel, BusyBox and the QEMU guest agent. It boots with BIOS, needs
     128 MiB of memory, reads its addresses and SSH keys from the cloud-init seed, and writes records to C(/data).

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: tls_certificate
 short_description: Manage host certificates issued by the cluster's own CA
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Stores a certificate authority (CA), and a private key and certificate for each host, in Ceph's config-key store,
     which the monitors replicate. The CA is created with the first certificate.

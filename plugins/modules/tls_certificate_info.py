@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: tls_certificate_info
 short_description: Return information about the certificates issued by the cluster's CA
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the names, addresses, expiry dates and text of the certificates, but not their private keys.
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: trace
 short_description: Say whether a packet would reach a VM
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Follows a packet through networks, routers and security groups, and says in words what would stop it.
   - Nothing is sent. For isolated networks, OVN is asked, too.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: usage_report
 short_description: Report who uses how much, and what will be full when
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Adds up the sizes of VMs and the space of their RBD images by group, and forecasts when memory, vcpus, pools and
     OSDs run out.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: verb
 short_description: Check whether a playbook may act, and choose its hosts
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of the playbooks. It reads their answers, the nodes' facts and the results of earlier tasks from the
     variables, and fails with all refusals at once.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: verification
 short_description: Compare the state of the cluster with its plan
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - The last step of the role C(cairn.hci.verify). Runs once on the controller, and fails with a sentence for each
     problem.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm
 short_description: Manage highly available virtual machines
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Creates, changes, starts, stops and removes any number of VMs that Pacemaker keeps running, with one
     task on one node.

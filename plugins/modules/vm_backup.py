@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_backup
 short_description: Back up virtual machines now
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Backs up VMs now, whatever their schedule, and waits until it is done.
   - Such a backup is kept for at least 14 days, whatever C(vm_backup_keep) says.

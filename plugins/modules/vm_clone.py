@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_clone
 short_description: Create the disks of new virtual machines as clones of other machines
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Clones all disks of a VM, or of one of its snapshots. That takes no time and no space, whatever their size.
   - The other VM may be running. As long as a clone exists, the snapshot that it was made from can't be removed.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_disk
 short_description: Move the disks of VMs to other pools, or from a node into the cluster
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves each disk whose data is elsewhere. VMs that run keep running.
   - An old RBD image goes to the trash of its pool, a file or block device of a node is left alone.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_export
 short_description: Write a VM of the cluster to files
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Writes all disks as they are at one moment. The VM keeps running.
   - An existing file is replaced when the new one is complete, so an interrupted export leaves nothing behind.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_info
 short_description: Get the highly available VMs (deprecated)
 version_added: 0.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Deprecated, with no date of removal. In new tasks, use M(cairn.hci.domain_info) and M(cairn.hci.ha_info).
   - Returns VMs in the spelling of the options of M(cairn.hci.vm), each with the node that runs it.

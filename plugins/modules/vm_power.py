@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_power
 short_description: Start, stop, pause and restart virtual machines
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Changes the power of any number of VMs with one task on one node, and nothing else of them.
   - VMs that Pacemaker manages are started and stopped by Pacemaker, so that none runs twice. The others are domains of

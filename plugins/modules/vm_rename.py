@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_rename
 short_description: Rename virtual machines
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Shuts a VM down and renames it, together with its disks, snapshots and definition.
   - The VM stays off. The role C(cairn.hci.vm) starts it under its new name, with the settings of the inventory.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_snapshot
 short_description: Take and remove snapshots of virtual machines, and roll back to them
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A snapshot has all disks of a VM as they were at one moment. The guest agent freezes the file systems meanwhile.
   - If the VM has no guest agent, or it doesn't answer, the module warns, and the snapshot is as after a power cut.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: vm_snapshot_info
 short_description: Return the snapshots of virtual machines, and the space that they hold
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the snapshots of VMs, wherever they run, including those that backups and a second cluster keep.
 extends_documentation_fragment: [cairn.hci._attributes.info, cairn.hci._ceph]

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: work_info
 short_description: Find the roles that have work on a host
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - A step of C(playbooks/site.yml), after the role P(cairn.hci.preflight#role). Compares what the tasks of the roles
     ask for with the report of M(cairn.hci.node_info) and with the cluster, without running them.

@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 module: xapi_vm
 short_description: Read or stop a virtual machine in a pool of XCP-ng or XenServer
 version_added: 1.1.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Describes a VM that is to be imported, and fails if it can't be. The node must reach the hosts of the pool.
 extends_documentation_fragment:

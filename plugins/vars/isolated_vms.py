@@ -9,7 +9,7 @@ DOCUMENTATION = """
 name: isolated_vms
 short_description: Reach virtual machines in isolated networks and address pools
 version_added: 1.0.0
-author: The cairn.hci authors (@cairn-hci)
+author: The cairn.hci authors (!UNKNOWN)
 description:
   - Sets the variables with which Ansible reaches VMs in the networks of C(network_isolated), unless the inventory does.
   - A VM with a floating address gets that as C(ansible_host). Ansible reaches the others through a node, which knows

@@ -47,7 +47,6 @@ METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_bmc" shortdesc="Powers a node off and on through its BMC">
 <longdesc>Controls a BMC with IPMI or Redfish. A node that is powered off is always powered on again, even after
 Pacemaker's timeout.</longdesc>
-<vendor-url>https://github.com/cairn-hci/cairn.hci</vendor-url>
 <parameters>
 <parameter name="action" unique="0" required="1"><content type="string" default="off"/>
 <shortdesc lang="en">Fencing action</shortdesc></parameter>

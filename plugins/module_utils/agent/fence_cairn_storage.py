@@ -43,7 +43,6 @@ METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_storage" shortdesc="Cuts a node off from Ceph">
 <longdesc>Blocklists the Ceph clients of a node and marks its OSDs dead. The node lifts
 the fence when it is back.</longdesc>
-<vendor-url>https://github.com/cairn-hci/cairn.hci</vendor-url>
 <parameters>
 <parameter name="action" unique="0" required="1"><content type="string" default="off"/>
 <shortdesc lang="en">Fencing action</shortdesc></parameter>
