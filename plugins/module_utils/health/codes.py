@@ -36,7 +36,7 @@ CODES = {
     "quorum": Kind(ERROR, "recovery/availability#when-all-nodes-lose-each-other"),
     "maintenance": Kind(WARNING, BY_HAND),
     "schedule": Kind(NOTICE, "maintenance/sleep#when-a-migration-fails"),
-    "reserve": Kind(NOTICE, "recovery/availability", "ReserveLost"),
+    "reserve": Kind(NOTICE, "vms/placement", "ReserveLost"),
     "resource": Kind(ERROR, "recovery/availability#see-and-change-it"),
     "gateway": Kind(ERROR, "setup/storage"),
     # Nodes
@@ -65,7 +65,7 @@ CODES = {
     "paused": Kind(ERROR, "setup/storage", "VmDown"),
     "power": Kind(WARNING, "vms/virtual-machines"),
     "twice": Kind(ERROR, "recovery/availability#see-and-change-it"),
-    "misplaced": Kind(WARNING, "recovery/availability#where-vms-run"),
+    "misplaced": Kind(WARNING, "vms/placement"),
     "stuck": Kind(WARNING, "vms/migrate#when-a-migration-fails"),
     "lock": Kind(WARNING, "recovery/availability#see-and-change-it"),
     "held": Kind(NOTICE, BY_HAND),

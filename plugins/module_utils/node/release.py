@@ -59,7 +59,7 @@ def upgrade_obstacles(root: Path) -> Iterator[str]:
     if cards := unpinned_cards(root):
         yield (
             f"The new kernel may rename {', '.join(cards)}; run site.yml, and give cards that the inventory doesn't "
-            "mention a .link file, see docs/handbook/setup/networks.md."
+            "mention a .link file, see docs/handbook/maintenance/networks.md."
         )
     yield from full_file_systems(root)
 

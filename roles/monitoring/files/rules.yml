@@ -213,7 +213,7 @@ groups:
         annotations:
           summary: If a node were lost now, not all VMs could start on the others.
           action: Stop or shrink VMs, or add memory or a node. The console shows which VMs would stay off.
-          page: recovery/availability#where-vms-run
+          page: vms/placement
       - alert: ClusterProblem
         expr: cairn_problem{kind!~"off|paused|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|upkeep|cluster|mirror|selftest"}
         for: 5m

@@ -32,7 +32,7 @@
         msg: >-
           {{ ovn_lost | join(', ') }} could not be removed from OVN's databases, probably because too few of their servers respond. Check the
           storage network and 'systemctl status ovn-ovsdb-server-*' on {{ ovn_having | reject('in', ovn_lost) | join(', ') }}, or see
-          "When most of OVN's databases are lost for good" in docs/handbook/recovery/availability.md; then run this playbook again.
+          docs/handbook/recovery/ovn.md; then run this playbook again.
       run_once: true
 
 - name: Remove nodes that have left the cluster from the networks
