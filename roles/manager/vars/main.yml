@@ -37,7 +37,8 @@ manager_digest_key: "{{ preflight_digest_key | default('manager') }}"
 
 manager_collections: /usr/share/ansible/collections
 manager_collection: "{{ manager_collections }}/ansible_collections/cairn/hci"
-manager_archive: "{{ lookup('cairn.hci.archive', role_path ~ '/../..', parts=['docs', 'manager', 'meta', 'playbooks', 'plugins', 'roles']) }}"
+manager_collection_parts: [CHANGELOG.md, README.md, docs, manager, meta, playbooks, plugins, roles]
+manager_archive: "{{ lookup('cairn.hci.archive', role_path ~ '/../..', parts=manager_collection_parts) }}"
 manager_digests: "{{ dict(cairn_node.files | zip(cairn_node.files.values() | map(attribute='digest'))) }}"
 
 # The manager logs in as root to nodes, storage VMs and itself. Its key isn't bound to its address (from=), because it would lock itself out
