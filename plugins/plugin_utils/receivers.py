@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 MAIL, WEBHOOKS = "monitoring_mail", "monitoring_webhooks"
+CONSOLE_URL = "monitoring_console_url"
 # The variables that list addresses, each with its kind of receiver.
 LISTS = {
     "monitoring_slack": "slack",
@@ -37,6 +38,8 @@ _KNOWN = {
 _URL = re.compile(
     r"(?i)https?://([\w.~!$&'()*+,;=:@\[\]-]|%[0-9a-f]{2})+(/([^?%\0-\x1f]|%[0-9a-f]{2})*)?(\?[^\0-\x1f]*)?"
 )
+# The console needs a name of its own, without a path.
+_CONSOLE = re.compile(r"https?://([\w.-]+|\[[0-9a-fA-F:]+\])(:\d{1,5})?/?", re.ASCII)
 # So many alerts of each state fit into a message of every service.
 _MOST = 10
 _TITLE = (
@@ -49,6 +52,7 @@ _FOR_SLACK = ' | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceA
 _FOR_NTFY = (
     '{{range .alerts}}{{if eq .status "resolved"}}Solved: {{end}}{{printf "%.200s" .annotations.summary}}\n'
     '{{if and (eq .status "firing") (lt (len $.alerts) 5)}}{{with .annotations.action}}{{printf "%.400s" .}}\n'
+    "{{end}}{{with .annotations.page}}{{$.externalURL}}/handbook/{{.}}\n"
     "{{end}}{{end}}{{end}}{{with .truncatedAlerts}}The console shows {{.}} more.{{end}}"
 )
 
@@ -80,6 +84,12 @@ def receivers(get: Callable[[str], Any]) -> Iterator[Receiver]:
 
 def check(get: Callable[[str], Any]) -> Iterator[str]:
     """Check the addresses, without quoting them. With a wrong one, Alertmanager would not start."""
+    if (console := get(CONSOLE_URL)) and not (_CONSOLE.fullmatch(console) and _server(console)):
+        yield mistake(
+            CONSOLE_URL,
+            f"{CONSOLE_URL} is not the address of a server; write one such as https://cairn.example.com, without a "
+            "login or a path.",
+        )
     for variable, kind in LISTS.items():
         for number, url in enumerate(get(variable) or []):
             if not _server(url or ""):
@@ -145,7 +155,7 @@ def _posting(kind: str, url: str) -> Object:
 def _text(end: str, escape: str = "") -> str:
     """Return the template of a message in a chat, for what `end`s a line there."""
     summary, action = ("{{ .Annotations." + name + escape + " }}" for name in ("summary", "action"))
-    page = '{{ if .Annotations.page }}{{ template "cairn.page" . }}{{ end }}'
+    page = "{{ with .Annotations.page }}{{ $.ExternalURL }}/handbook/{{ . }}{{ end }}"
     lines = {"Firing": f"{summary}{end}{action} {page}\n\n", "Resolved": f"Solved: {summary}{end}"}
     return "".join(
         f"{{{{ range $place, $_ := .Alerts.{state} }}}}{{{{ if lt $place {_MOST} }}}}{line}"

@@ -55,6 +55,7 @@ USERS = (
         ("manager",),
     ),
     (("monitoring_slack", "monitoring_discord", "monitoring_teams", "monitoring_ntfy"), ("manager",)),
+    (("monitoring_console_url",), ("manager",)),
     (("base_",), ("nodes", "storage_vms", "manager")),
     (("ceph_config",), ("nodes", "storage_vms")),
 )

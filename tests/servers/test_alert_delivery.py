@@ -235,7 +235,7 @@ def test_a_problem_and_its_end_reach_every_service(world: dict[str, Any], workin
     post(working, [summary])
     for kind, text in arrived(world, summary).items():
         assert kind == "webhook" or "Replace it." in text
-        assert kind in ("webhook", "ntfy") or "handbook/maintenance/replace-disk.md" in text
+        assert kind == "webhook" or "https://console/handbook/maintenance/replace-disk" in text
     post(working, [summary], endsAt=datetime.now(UTC).isoformat())
     assert all(summary in text for text in arrived(world, "Solved:").values())
     counts = request_counts(httpx.get(f"{working}/metrics", trust_env=False).text)

@@ -72,6 +72,12 @@ argument_specs:
         no_log: true
         description:
           - URLs to which alerts are posted as JSON, in the format of Alertmanager's webhooks.
+      monitoring_console_url:
+        type: str
+        version_added: 1.2.0
+        description:
+          - Where people reach the console, such as V(https://cairn.example.com) behind a proxy. Alerts link to the handbook there.
+          - By default, it is the first name in C(manager_acme), or else the manager's address, with C(manager_port).
       monitoring_retention:
         type: int
         default: 35

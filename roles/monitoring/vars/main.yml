@@ -77,9 +77,16 @@ monitoring_guests: >-
 monitoring_prometheus: >-
   /usr/bin/prometheus --web.listen-address=127.0.0.1:9090
   --storage.tsdb.retention.time={{ lookup('cairn.hci.checked', 'monitoring_retention') }}d --log.level=warn
+# Where people reach the console. Alerts link to its handbook, and Alertmanager's templates have the address as ExternalURL.
+monitoring_link_host: >-
+  {{ (lookup('cairn.hci.checked', 'manager_acme') or {}).names | default([ansible_host | default(inventory_hostname)]) | first
+     | regex_replace('^(.*:.*)$', '[\1]') }}
+monitoring_link_base: >-
+  {{ (lookup('cairn.hci.checked', 'monitoring_console_url') or 'https://' ~ monitoring_link_host ~ ':' ~ lookup('cairn.hci.checked', 'manager_port'))
+     | regex_replace('/$', '') | regex_replace('^(https://.*):443$', '\1') }}
 monitoring_alertmanager: >-
   /usr/bin/prometheus-alertmanager --web.listen-address=127.0.0.1:9093 --cluster.listen-address= --log.level=warn
-  --enable-feature=receiver-name-in-metrics
+  --enable-feature=receiver-name-in-metrics --web.external-url={{ monitoring_link_base }}
 monitoring_notified:
   monitoring_mail: "{{ lookup('cairn.hci.checked', 'monitoring_mail') }}"
   monitoring_slack: "{{ lookup('cairn.hci.checked', 'monitoring_slack') }}"

@@ -54,3 +54,17 @@ def test_port_465_needs_no_starttls(server, tls, starttls):
 def test_what_is_no_topic(url):
     (sentence,) = check({"monitoring_ntfy": [url]}.get)
     assert sentence.startswith("monitoring_ntfy[0] ")
+
+
+@pytest.mark.parametrize("url", ["https://cairn.example.com", "https://[2001:db8::1]:8443/", "http://cairn", "", None])
+def test_an_address_of_the_console(url: str | None) -> None:
+    assert list(check({"monitoring_console_url": url}.get)) == []
+
+
+@pytest.mark.parametrize(
+    "url", ["cairn", "https://a/cairn", "https://me:S3cret@a", "https://a --flag", "https://a:99999", "https://a\n"]
+)
+def test_what_is_no_address_of_the_console(url: str) -> None:
+    (sentence,) = check({"monitoring_console_url": url}.get)
+    assert sentence.startswith("monitoring_console_url is not the address of a server")
+    assert "S3cret" not in sentence

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import socketserver
 import subprocess
 import threading
@@ -18,6 +19,8 @@ from typing import Any, ClassVar
 import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+
+from tests.unit.roles.common import evaluate
 
 from .conftest import ROLE, Render
 
@@ -44,10 +47,13 @@ class Hook(BaseHTTPRequestHandler):
     """A webhook that keeps what is posted."""
 
     posts: ClassVar[list[Any]] = []
+    chats: ClassVar[list[Any]] = []
 
     def do_POST(self) -> None:
         """Take a message."""
-        self.posts.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+        (self.chats if self.path == "/slack" else self.posts).append(
+            json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        )
         self.send_response(200)
         self.end_headers()
 
@@ -55,9 +61,15 @@ class Hook(BaseHTTPRequestHandler):
         """Say nothing."""
 
 
+def external_url(folder: Path, **variables: Any) -> str:
+    """The option with which the role tells Alertmanager where the console is."""
+    command = shlex.split(evaluate(folder, "monitoring", "monitoring_alertmanager", variables, "console"))
+    return next(word for word in command if word.startswith("--web.external-url="))
+
+
 @pytest.fixture(scope="module")
-def alertmanager(render: Render) -> Iterator[int]:
-    """The port of an Alertmanager with a mail server and a webhook on this machine."""
+def alertmanager(render: Render, tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
+    """The port of an Alertmanager with a mail server, a webhook and a chat on this machine."""
     with (
         socketserver.ThreadingTCPServer(("127.0.0.1", 0), Mailbox) as mail,
         HTTPServer(("127.0.0.1", 0), Hook) as web,
@@ -67,12 +79,14 @@ def alertmanager(render: Render) -> Iterator[int]:
         folder = render(
             monitoring_mail={"to": "ops@example.com", "smarthost": f"127.0.0.1:{mail.server_address[1]}", "tls": False},
             monitoring_webhooks=[f"http://127.0.0.1:{web.server_port}/"],
+            monitoring_slack=[f"http://127.0.0.1:{web.server_port}/slack"],
         )
         file = folder / "alertmanager.yml"
         file.write_text(file.read_text().replace("group_wait: 1m", "group_wait: 2s"))
         with socketserver.TCPServer(("127.0.0.1", 0), socketserver.BaseRequestHandler) as free:
             port = free.server_address[1]
         options = [f"--config.file={file}", f"--storage.path={folder}/data", f"--web.listen-address=127.0.0.1:{port}"]
+        options.append(external_url(tmp_path_factory.mktemp("command"), ansible_host="192.0.2.100"))
         with subprocess.Popen(["prometheus-alertmanager", "--cluster.listen-address=", *options]) as process:
             yield port
             process.terminate()
@@ -104,7 +118,7 @@ def send(port: int, *alerts: dict[str, Any]) -> None:
 def test_a_lost_node_is_one_message(alertmanager: int) -> None:
     consequences = [alert("OsdDown", node="node1"), alert("LinkDown", node="node1"), alert("StorageWarning")]
     send(alertmanager, alert("NodeDown", node="node1"), *consequences)
-    assert wait(lambda: bool(Mailbox.mails and Hook.posts), 300)
+    assert wait(lambda: bool(Mailbox.mails and Hook.posts and Hook.chats), 300)
     (mail,), (post,) = Mailbox.mails, Hook.posts
     assert mail["Subject"] == "node1 does not answer."
     assert mail["To"] == mail["From"] == "ops@example.com"
@@ -112,9 +126,29 @@ def test_a_lost_node_is_one_message(alertmanager: int) -> None:
     assert body is not None
     text = body.get_content()
     assert text.startswith("node1 does not answer.")
-    assert "docs/handbook/maintenance/nodes.md#restart-a-node" in text
+    link = "https://192.0.2.100/handbook/maintenance/nodes#restart-a-node"
+    assert link in text.splitlines()
+    assert link in Hook.chats[0]["attachments"][0]["text"].split()
+    assert f"{post['externalURL']}/handbook/{post['alerts'][0]['annotations']['page']}" == link
     assert "osd" not in text
     assert [one["labels"]["alertname"] for one in post["alerts"]] == ["NodeDown"]
+
+
+ACME = {"server": "https://acme.example.com/directory", "names": ["cairn.example.com", "other.example.com"]}
+
+
+@pytest.mark.parametrize(
+    ("variables", "url"),
+    [
+        ({}, "https://console"),
+        ({"ansible_host": "2001:db8::443"}, "https://[2001:db8::443]"),
+        ({"ansible_host": "192.0.2.100", "manager_port": 8443}, "https://192.0.2.100:8443"),
+        ({"ansible_host": "192.0.2.100", "manager_acme": ACME}, "https://cairn.example.com"),
+        ({"manager_acme": ACME, "manager_port": 8443, "monitoring_console_url": "https://proxy/"}, "https://proxy"),
+    ],
+)
+def test_alerts_link_to_where_people_reach_the_console(tmp_path: Path, variables: dict[str, Any], url: str) -> None:
+    assert external_url(tmp_path, **variables) == f"--web.external-url={url}"
 
 
 def test_the_configuration_is_accepted(render: Render) -> None:
