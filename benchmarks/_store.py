@@ -18,7 +18,7 @@ from typing import Any
 
 from _bench import ROOT
 
-from tests.unit.last_release import chosen_release
+from tests.unit.last_release import RELEASES, chosen_release
 from tests.unit.plugins.module_utils.backup.nights import new_repository
 
 
@@ -118,8 +118,8 @@ class Store(ThreadingHTTPServer):
 
 
 def versions(folder: Path) -> dict[str, Path]:
-    """Return the code of the last release, or of RELEASE, and then this one."""
-    release = chosen_release()
+    """Return the code of 1.0.0, against which the targets are set, or of RELEASE, and then this one."""
+    release = chosen_release() if os.environ.get("RELEASE") else next(one for one in RELEASES if one.name == "1.0.0")
     (folder / "release").mkdir()
     return {release.name: release.unpack(folder / "release"), "now": ROOT}
 

@@ -1,4 +1,4 @@
-"""Measure a night of backups with ten times the VMs, and with ten times the data, against the last release.
+"""Measure a night of backups with ten times the VMs, and with ten times the data, against release 1.0.0.
 
 Needs no lab: restic is real, and works with a store on loopback; Ceph is simulated. A chunk has 64 bytes instead of
 4 MiB, so what is left is the work that doesn't depend on what has changed. The third night counts, with its check and

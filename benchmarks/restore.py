@@ -1,4 +1,4 @@
-"""Measure the instant restore from a store that takes 50 ms for each request, against the last release.
+"""Measure the instant restore from a store that takes 50 ms for each request, against release 1.0.0.
 
 Needs no lab, but root and FUSE. The server and restic are the real ones. The client asks as librbd does: for clusters
 of the qcow2 file, on one connection, without waiting for the answers.
@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHU
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
 
 CHUNKS, DELAYS = 64, (50, 500)
-# The last release reads at a steady pace, so these clusters are enough.
+# Release 1.0.0 reads at a steady pace, so these clusters are enough.
 FEW = 24
 CLUSTERS = CHUNKS * CHUNK // CLUSTER
 DATA_AT = Qcow2(Chunks(CHUNKS * CHUNK, CHUNK, []), lambda _at, length: bytes(length)).data_at
