@@ -67,12 +67,10 @@ def _nftables(root: Path, folder: Path) -> Path:
     if not modules.exists():
         host.say("building modules of nftables for User Mode Linux (once per machine)")
         work = folder / "work"
-        for name in ("upper", "overlay", "root"):
-            (work / name).mkdir(parents=True)
-        layers = f"lowerdir={root},upperdir={work}/upper,workdir={work}/overlay,volatile"
-        script = 'mount -t overlay lab -o "$1" "$2" && mount -t proc proc "$2/proc" && chroot "$2" bash -c "$3"'
-        host.run("unshare", "--mount", "sh", "-c", script, "-", layers, work / "root", NFTABLES.read_text())
-        (work / "upper/modules").rename(modules)
+        host.run("cp", "--archive", root, work)
+        shutil.copy(NFTABLES, work)
+        host.run("chroot", work, "bash", f"/{NFTABLES.name}")
+        (work / "modules").rename(modules)
         shutil.rmtree(work)
     return modules
 
