@@ -12,7 +12,8 @@ LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
 RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
-ALL_CORES := --numprocesses=auto --maxprocesses=8 --dist=worksteal
+# One process more than cores, because many tests wait. MARKS selects by markers.
+UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dist=worksteal -m '$(MARKS)'
 # Prints and records the minutes of a part of a suite.
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
@@ -80,13 +81,13 @@ test: venv $(TOOLS) $(NEWEST)/.stamp ## run what CI runs: linters, types, unit t
 # Nodes without a cluster are idle, so they are built beside the checks that use one core.
 everything: quick
 	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types
-	$(PART) 'unit tests' $(MAKE) units
-	$(PART) 'unit tests with the newest ansible-core' $(MAKE) newest
+	$(PART) 'unit tests' $(MAKE) units MARKS='not slow'
+	$(PART) 'unit tests with the newest ansible-core' $(MAKE) newest MARKS='not slow'
 	$(MAKE) --assume-old=quick --assume-old=ci-nodes molecule
 
 # The faults need the processors for themselves. The browser's tests run while the lab waits for its Debian guest.
-test-wide: venv $(CONSOLE)/.stamp ## test the console in a browser, and 25 verbs, the self-test, five faults and the first evening on a cluster
-	$(RECORDED) $(MAKE) --jobs=1 ci-verbs ci-faults ci-last SUITE=test-wide
+test-wide: venv $(CONSOLE)/.stamp ## run the slow unit tests, the console in a browser, and 25 verbs, the self-test, five faults and the first evening on a cluster
+	$(RECORDED) $(MAKE) --jobs=1 units newest ci-verbs ci-faults ci-last MARKS=slow SUITE=test-wide
 
 ci-last:
 	$(MAKE) --jobs=2 --output-sync=target ci-evening console
@@ -119,7 +120,7 @@ types: venv ## run mypy
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
-	$(PYTEST) $(ALL_CORES)
+	$(UNIT_TESTS)
 
 collection-units: venv $(TOOLS)
 	$(PYTEST) --ignore=tests/unit/manager
@@ -191,7 +192,7 @@ test-api: venv ## send thousands of generated requests to the manager's API
 # Not the nodes' code that needs libvirt-python, which Debian packages for its own Python only.
 newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of the controller's code, modules and roles with the newest ansible-core
-	$(PYTEST) $(ALL_CORES) --ignore=tests/unit/plugins/module_utils tests/unit/plugins \
+	$(UNIT_TESTS) --ignore=tests/unit/plugins/module_utils tests/unit/plugins tests/unit/playbooks \
 	  tests/unit/plugins/module_utils/test_resource.py tests/unit/roles/test_alone.py
 
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
@@ -384,6 +385,8 @@ $(VENV)/.stamp: requirements-dev.txt manager/pyproject.toml
 $(NEWEST)/.stamp: requirements-newest.txt | venv
 	uv venv -q --clear --python $(firstword $(wildcard /usr/bin/python3.1[3-9] ~/.pyenv/versions/3.1[3-9].*/bin/python3) 3.13) $(NEWEST)
 	VIRTUAL_ENV=$(CURDIR)/$(NEWEST) uv pip install -q -r $<
+	# awx.yml needs the collection awx.awx.
+	cd $(NEWEST)/lib/python*/site-packages && mkdir ansible_collections && ln -s $(CURDIR)/$(VENV)/lib/python*/site-packages/ansible_collections/awx ansible_collections
 	# ansible-test would fetch a commit of dill from GitHub, which CI behind a package cache can't reach.
 	sed -i 's/^dill @ .*/dill/' $(NEWEST)/lib/python*/site-packages/ansible_test/_data/requirements/sanity.pylint.txt
 	touch $@

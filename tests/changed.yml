@@ -142,6 +142,7 @@ first:
   - {what: a long test, run: ["test-long:predictions"], paths: [tests/lab/manager/test_predictions.py]}
   - {what: a long test, run: ["test-long:upgrade"], paths: [tests/lab/release/test_upgrade.py, tests/lab/inventories/upgrade.yml]}
   - {what: its inventory, run: [test, test-wide, test-day, "test-long:predictions"], paths: [molecule/default]}
+  - {what: its inventory, run: [test-pci, test-vlans], paths: [molecule/vlans]}
   - {what: its inventory, run: [test-edits, test-interrupted, test-reinstall], paths: [tests/lab/inventories/acceptance.yml]}
   - {what: its inventory, run: [test-adoption, test-ceph-ansible], paths: [tests/lab/inventories/adoption.yml]}
   - {what: its inventory, run: [test-bootstrap, test-resumed], paths: [tests/lab/inventories/bootstrap.yml]}

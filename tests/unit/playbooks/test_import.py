@@ -18,6 +18,8 @@ from tests.unit.plugins.module_utils.image.pool import PASSWORD, Host
 from tests.unit.plugins.module_utils.image.xvas import xva
 from tests.unit.programs import ROOT
 
+pytestmark = pytest.mark.slow
+
 INVENTORY = {"nodes": {"hosts": {"node1": {"network_bridges": {"lan": {}}}}}}
 
 

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from .conftest import Play
+
+pytestmark = pytest.mark.slow
 
 NODES: dict[str, Any] = {"nodes": {"hosts": {f"node{n}": {} for n in (1, 2, 3)}}}
 PLANNED = {"valid": True, "plan": {"ceph": {"seed": "node3"}, "ha": None, "ha_vms": []}}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from pathlib import Path
 
@@ -65,6 +66,10 @@ def test_a_host_that_may_be_away_is_not_an_alarm(run_plays: Callable[..., str]) 
 def test_waiting_is_not_a_failure(run_plays: Callable[..., str], tmp_path: Path) -> None:
     late = f"test -e {tmp_path}/up || ! touch {tmp_path}/up"
     task = {"name": "Wait for it", "ansible.builtin.shell": late, "retries": 3, "delay": 0}
-    output = run_plays([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])
-    assert "not yet: [localhost] Wait for it (3 retries left)" in output
+    plays = [{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]
+    output = run_plays(plays)
+    (tmp_path / "up").unlink()
+    # Ansible's own output has the same number, which is one less in 2.22 than in 2.19.
+    (left,) = re.findall(r"RETRYING: .* (\(\d retries left\))", run_plays(plays, "-v"))
+    assert f"not yet: [localhost] Wait for it {left}" in output
     assert "FAILED" not in output

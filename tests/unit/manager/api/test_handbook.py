@@ -32,6 +32,7 @@ def examples(page: str, start: str) -> str:
         ("command-line.md", r"cairn (?!login)", ["bash", "-eux", "-c"]),
     ],
 )
+@pytest.mark.slow
 def test_examples(server: Server, page: str, start: str, command: list[str], tmp_path: Path) -> None:
     found = examples(page, start)
     assert len(found.splitlines()) > 5

@@ -112,6 +112,7 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
 @pytest.mark.parametrize(
     ("shared", "vm", "other"), [({}, "own", "plain"), (GROUP, "plain", "own")], ids=["own", "inherited"]
 )
+@pytest.mark.slow
 def test_every_form_as_it_appears(desk: Desk, vm: str, other: str) -> None:
     desk.imported("new9")
     found = list(forms(desk, (*ELSEWHERE, f"/vms/{other}/settings")))

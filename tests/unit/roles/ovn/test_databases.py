@@ -11,6 +11,8 @@ import yaml
 
 from tests.unit.programs import LOCAL, run_playbook
 
+pytestmark = pytest.mark.slow
+
 ROLE = Path(__file__).parents[4] / "roles/ovn"
 NODES = {f"node{number}": {"storage_ip": f"fd00::{number}"} for number in range(1, 5)}
 TOOL = '#!/bin/sh\necho "$(basename "$0") $*" >> "$CALLS"\n'

@@ -99,6 +99,7 @@ def test_the_last_good_backup_outlives_three_nights_and_the_repair(site: Site, c
 
 
 @pytest.mark.parametrize(("pick", "how"), [(-1, "cut"), (-1, "missing"), (0, "flipped")])
+@pytest.mark.slow
 def test_a_backup_that_cannot_be_healed_is_removed(site: Site, capfd: Capture, pick: int, how: str) -> None:
     good, pack = two_nights(site, pick)
     lost = site.restic.points("web1")[-1]["id"]

@@ -11,6 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry, re
 from .nights import Site
 
 
+@pytest.mark.slow
 def test_requested_backups_stay_for_two_weeks(site: Site) -> None:
     for hour in (14, 15):
         assert site.run(1, hour, request=True) == 0

@@ -132,6 +132,7 @@ def stranded(cluster: list[NodeSize], groups: list[VmGroup]) -> list[int]:
 
 
 @pytest.mark.parametrize("seed", range(60))
+@pytest.mark.slow
 def test_no_plan_breaks_a_rule_even_if_only_part_of_it_runs(seed: int) -> None:
     dice = random.Random(seed)
     cluster, groups = random_cluster(dice)

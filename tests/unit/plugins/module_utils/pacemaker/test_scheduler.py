@@ -198,6 +198,7 @@ def test_a_stopped_vm_stays_stopped_and_blocks_nobody(build: Build) -> None:
 
 
 @pytest.mark.parametrize(("nodes", "count"), [(5, 500), (16, 1000)])
+@pytest.mark.slow
 def test_many_vms(build: Build, nodes: int, count: int) -> None:
     # Without crm_verify, which would let the scheduler decide once more; that takes long for so many.
     cluster = build(many(count), nodes=nodes, room=256)
