@@ -33,7 +33,7 @@ vms:
 """
 
 
-def encrypted(text, password=b"open"):
+def encrypted(text, password=b"sesame"):
     return VaultLib().encrypt(text, VaultSecret(password)).decode()
 
 
@@ -42,7 +42,7 @@ def test_a_broken_inventory_and_silent_nodes_are_named(tmp_path):
     (tmp_path / "hosts").write_text(HOSTS.format(**{key: textwrap.indent(one, " " * 6) for key, one in values.items()}))
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/all.yml").write_text(encrypted("zone: Secret-four"))
-    (tmp_path / "password").write_text("open")
+    (tmp_path / "password").write_text("sesame")
     options = ("-e", f"to={tmp_path}/out", f"--vault-password-file={tmp_path}/password")
     done = ansible("playbook", "-i", tmp_path / "hosts", "playbooks/support.yml", *options)
     assert done.returncode == 0, done.stdout + done.stderr
