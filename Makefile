@@ -38,7 +38,7 @@ export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 unexport PYTHONDONTWRITEBYTECODE
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything quick ci-nodes ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything quick ci-nodes ci-cluster ci-story ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -78,12 +78,12 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 test: venv $(TOOLS) $(NEWEST)/.stamp ## run what CI runs: linters, types, unit tests, and the life of a VM on a new cluster
 	$(RECORDED) $(MAKE) everything SUITE=test
 
-# Nodes without a cluster are idle, so they are built beside the checks that use one core.
+# Nodes without a cluster are idle, so they are built beside the checks that use one core. The story kills a node, and runs alone.
 everything: quick
 	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types
 	$(PART) 'unit tests' $(MAKE) units MARKS='not slow'
-	$(PART) 'unit tests with the newest ansible-core' $(MAKE) newest MARKS='not slow'
-	$(MAKE) --assume-old=quick --assume-old=ci-nodes molecule
+	$(PART) 'the newest ansible-core, while the cluster is installed' $(MAKE) --jobs=2 --output-sync=target ci-cluster newest MARKS='not slow'
+	$(MAKE) ci-story
 
 # The faults need the processors for themselves. The browser's tests run while the lab waits for its Debian guest.
 test-wide: venv $(CONSOLE)/.stamp ## run the slow unit tests, the console in a browser, and 25 verbs, the self-test, five faults and the first evening on a cluster
@@ -198,17 +198,22 @@ newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of the controller's code
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core
 
-molecule: ci-nodes ## install a cluster on a separate lab, check idempotence, and test the life of a VM
-	$(PART) 'stock nodes become a cluster' $(MOLECULE) converge
-	$(PART) 'a second run changes nothing' $(MOLECULE) idempotence
-	$(PART) 'checks of the cluster, and the life of a VM' $(LAB_TESTS) --as-is --exitfirst tests/lab/story
-	$(LAB) down -i molecule/default/hosts
+molecule: venv ## install a cluster on a separate lab, check idempotence, and test the life of a VM
+	$(MAKE) --jobs=1 ci-nodes ci-cluster ci-story
 
 # The following parts share one lab, which stays if one of them fails.
 ci-nodes: quick
 	rm -rf build/lab-default
 	molecule destroy
 	$(MOLECULE) create
+
+ci-cluster:
+	$(PART) 'stock nodes become a cluster' $(MOLECULE) converge
+	$(PART) 'a second run changes nothing' $(MOLECULE) idempotence
+
+ci-story:
+	$(PART) 'checks of the cluster, and the life of a VM' $(LAB_TESTS) --as-is --exitfirst tests/lab/story
+	$(LAB) down -i molecule/default/hosts
 
 CI_FAULTS := tests/lab/wide/test_faults.py
 ci-verbs: ci-nodes $(CONSOLE)/.stamp

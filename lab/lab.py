@@ -112,12 +112,15 @@ class Lab:
         for machine in self.plan.machines:
             self.driver_of(machine).flush(machine)
         snapshots.save([self.driver.directory(machine) for machine in self.plan.machines], target)
+        (target / ".driver").write_text(self.kind)
 
     def restore(self, name: str) -> None:
         """Replace the lab, if there is one, with a snapshot, and boot it."""
         source = snapshots.folder(self.snapshots, name)
         if missing := [machine.name for machine in self.plan.machines if not (source / machine.name).exists()]:
             raise LabError(f"there is no snapshot {name} of {', '.join(missing)}; take one with 'lab.py snapshot'")
+        if (source / ".driver").exists() and (kind := (source / ".driver").read_text()) != self.kind:
+            raise LabError(f"{name} is of another driver; run 'down --keep-snapshots', and set LAB_DRIVER={kind}")
 
         def create(_gateway: ipaddress.IPv4Address) -> None:
             for machine in self.plan.machines:

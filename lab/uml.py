@@ -72,12 +72,12 @@ class UmlDriver(Driver):
                 raise LabError(f"{node.name}: User Mode Linux has no IPMI driver for lab_ipmi; use another LAB_DRIVER")
             if len(node.disks) > len(DISKS):
                 raise LabError(f"{node.name}: User Mode Linux has room for {len(DISKS)} disks; use fewer")
-        # Installing them in a node takes ten times as long.
-        os.environ.setdefault("LAB_PACKAGES", rootfs.ROLES)
         super().create(machines, gateway)
 
     def install(self, node: Machine, gateway: ipaddress.IPv4Address) -> None:
         """Copy and configure the system disk, and create the node's other disks if they are missing."""
+        # Installing them in a node takes ten times as long.
+        os.environ.setdefault("LAB_PACKAGES", rootfs.ROLES)
         directory, lower = self.directory(node), rootfs.ensure(self.release)
         (directory / "lower").write_text(str(lower))
         host.run("cp", "--reflink=auto", uml_image.ensure(lower) / uml_image.DISK, directory / "system.img")

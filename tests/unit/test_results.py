@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import results
@@ -213,3 +214,13 @@ def test_only_the_results_name_a_commit():
     short = {commit[:7] for commit in commits}
     named = [(page, word) for page in PAGES for word in re.findall(r"\b[0-9a-f]{7,40}\b", page.read_text())]
     assert [(page, word) for page, word in named if word[:7] in short and page != PAGE] == []
+
+
+@pytest.mark.parametrize("status", [0, 3])
+def test_a_part_says_and_records_its_minutes(tmp_path, monkeypatch, capsys, status):
+    monkeypatch.setattr(results.signal, "signal", lambda *_: None)
+    monkeypatch.setenv("CAIRN_FIGURES", str(tmp_path / "figures"))
+    monkeypatch.setattr(results, "time", SimpleNamespace(monotonic=iter((10, 100)).__next__))
+    assert results.part("linters", ["sh", "-c", f"exit {status}"]) == status
+    assert capsys.readouterr().out == "linters: 1.5 min\n"
+    assert json.loads((tmp_path / "figures").read_text()) == {"metric": "linters", "value": 1.5, "unit": "min"}

@@ -15,6 +15,8 @@ from tests.unit.programs import ROOT, ansible
 from .conftest import AWAY, PLAYBOOKS, Play
 from .test_lock import first_steps
 
+pytestmark = pytest.mark.slow
+
 HOSTS = {
     "nodes": {"hosts": {"node1": None, "node2": None}},
     "vms": {"hosts": {"console": None}},
@@ -85,7 +87,6 @@ def test_two_managers_are_refused(play: Play) -> None:
 
 
 @pytest.mark.parametrize("name", APPLYING)
-@pytest.mark.slow
 def test_an_inventory_from_before_the_manager_undoes_nothing(play: Play, keys: Path, name: str) -> None:
     """It lacks the group `manager`, but the nodes still have that manager's key."""
     done = play(f"playbooks/{name}", BEFORE_THE_MANAGER, {})
