@@ -5,6 +5,7 @@ SHELL := /bin/bash
 
 VENV := build/venv
 INVENTORY ?= inventories/lab/hosts
+UML_VARIABLES = $(dir $(INVENTORY))group_vars/nodes/uml.yml
 LAB := python3 lab/lab.py
 # Ends a program that hangs; each test on a lab has its own limit.
 LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
@@ -48,6 +49,7 @@ help: ## list the targets
 # An emulated node has KVM, but lacks features of the inventory's CPU model.
 demo: venv ## create the lab, install a cluster on it and start some VMs; LAB_DRIVER=uml gives the nodes their own kernels
 	$(MAKE) lab
+	$(if $(filter uml,$(LAB_DRIVER)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
 	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
 	@echo 'Next steps: docs/handbook/first-evening.md'
 
@@ -62,6 +64,7 @@ guest-image: venv
 
 clean: venv ## remove the lab
 	$(LAB) down -i $(INVENTORY)
+	rm -f $(UML_VARIABLES)
 
 ##### Servers without an operating system
 

@@ -1,3 +1,3 @@
 ---
-# Tests that need a separate kernel on each node: logical volumes, watchdogs.
+# Tests that need a separate kernel on each node: logical volumes, AppArmor, watchdogs.
 platforms: []

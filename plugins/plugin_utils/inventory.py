@@ -52,6 +52,7 @@ CLUSTER_WIDE = (
     "ha_token_ms",
     "ha_storage_timeout",
     "ha_remote_timeout",
+    "ha_start_timeout",
     "ha_members_max",
     "ha_spare",
     "ha_survive",

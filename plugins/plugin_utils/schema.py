@@ -68,6 +68,7 @@ LIMITS: dict[str, tuple[float, float]] = {
     "ha_storage_timeout": (1, 60),
     "services_nfs_lease": (5, 120),
     "ha_remote_timeout": (5, 900),
+    "ha_start_timeout": (60, 300),
     "ha_members_max": (3, 32),
     "ha_migrations": (1, 100),
     "ha_migration_pause_ms": (10, 60_000),

@@ -41,6 +41,7 @@ SLEEP_HOURS, BALANCE = "cairn-sleep-hours", "cairn-balance"
 SURVIVE = "cairn-survive"
 # Seconds for one attempt with all devices of a level, without the wait for a watchdog.
 FENCING_TIMEOUT = 60
+START_SECONDS = 120
 
 
 def properties(ha: Object) -> dict[str, object]:
@@ -82,7 +83,7 @@ def properties(ha: Object) -> dict[str, object]:
     return found
 
 
-def template() -> Element:
+def template(start_seconds: int = START_SECONDS) -> Element:
     """Return the template of all VMs. Its meta-attributes are not in rsc_defaults, which other resources share."""
     found = Element("template", {"id": TEMPLATE, "class": "ocf", "provider": "cairn", "type": "vm"})
     meta = {
@@ -94,7 +95,7 @@ def template() -> Element:
     found.append(nvpairs("meta_attributes", "meta", "template", meta))
     ops = operations(
         "template",
-        {"name": "start", "timeout": "120s"},
+        {"name": "start", "timeout": f"{start_seconds}s"},
         {"name": "stop", "timeout": f"{SHUTDOWN_TIMEOUT + STOP_MARGIN}s"},
         {"name": "monitor", "interval": "10s", "timeout": "60s", "on-fail": "restart"},
         # Neither copies anything; see cib_migrations.py. The timeout is for nodes with the agent of an older release.
@@ -199,7 +200,7 @@ def cluster_elements(ha: Object) -> Wanted:
         SubElement(crm_config, "nvpair", id=ident(f"property.{name}", "cluster"), name=name, value=str(value))
     found: Wanted = [("crm_config", crm_config)]
     found += [("nodes", node(member, ha)) for member in ha["members"]]
-    found.append(("resources", template()))
+    found.append(("resources", template(ha.get("start_timeout", START_SECONDS))))
     found += [("resources", fence_device(device)) for device in ha["devices"]]
     found += [("resources", remote_connection(one, ha["remote_timeout"])) for one in ha["members"] if one["remote"]]
     found.append(("constraints", there()))

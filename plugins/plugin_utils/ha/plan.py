@@ -379,5 +379,6 @@ def plan(
         "sleep": {name: node.get("ha_sleep") for name, node in nodes.items() if node.get("ha_sleep")},
         "ipc_limit": ipc_limit(protected_vms, everyone),
         "ipc_buffer": ipc_buffer(protected_vms, everyone),
+        "start_timeout": inventory.cluster("ha_start_timeout"),
         "shutdown_minutes": shutdown_minutes(max(one.memory for one in room), protected_vms, migrations),
     }

@@ -8,6 +8,7 @@ ha_silence_seconds: 8
 ha_token_ms: 1000
 ha_storage_timeout: 1
 ha_remote_timeout: 10
+ha_start_timeout: 120
 ha_members_max: 16
 ha_spare: true
 ha_survive: node

@@ -153,6 +153,12 @@ argument_specs:
           - Seconds that a remote node may be silent on the storage network before it is fenced. If that network has no second switch,
             set more than the switch needs to restart. The VMs of a lost remote node wait this long, too.
           - It is at least what TCP needs to get over O(ha_silence_seconds), which is 14 s for 8 s.
+      ha_start_timeout:
+        type: int
+        default: 120
+        description:
+          - Seconds in which a node must start the QEMU of a VM, from 60 to 300. Then Pacemaker tries another node. The guest's boot doesn't count.
+          - Increase it for very slow nodes.
       ha_storage_timeout:
         type: int
         default: 1

@@ -32,7 +32,7 @@ class StandIns:
     def __init__(self, on: Callable[..., str]) -> None:
         """Start them."""
         self.on = on
-        # Emulated nodes miss heartbeats, and the router would move.
+        # Busy nodes miss heartbeats, and the router would move.
         on("eta", f"{NB} set NB_Global . options:bfd-min-rx=10000 options:bfd-min-tx=10000")
         on("eta", f"{NB} --timeout={SECONDS:.0f} wait-until {ROUTER_PORT} status:hosting-chassis=eta")
         self.places = {"web1": "eta", "web2": "iota", "site": "iota"}

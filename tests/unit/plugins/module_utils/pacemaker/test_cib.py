@@ -194,6 +194,15 @@ def test_fencing(cluster: Cluster) -> None:
     assert (away.get("node"), away.get("score")) == ("node1", "-INFINITY")
 
 
+def test_slow_nodes_can_get_more_time_to_start_a_vm(cluster: Cluster) -> None:
+    def timeout(ha: dict) -> str | None:
+        (template,) = [one for _section, one in cluster_elements(ha) if one.tag == "template"]
+        return find(template, "operations/op[@name='start']").get("timeout")
+
+    assert timeout(cluster.plan["ha"]) == "120s"
+    assert timeout(cluster.plan["ha"] | {"start_timeout": 300}) == "300s"
+
+
 def test_systemd_waits_for_migrations_as_long_as_pacemaker_does(cluster: Cluster) -> None:
     ours = "configuration/crm_config/cluster_property_set[@id='cairn-properties']/nvpair[@name='shutdown-escalation']"
     minutes = int(find(cluster.cib, ours).get("value", "").removesuffix("min"))
