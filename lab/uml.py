@@ -30,7 +30,7 @@ KERNEL_OPTIONS = (
     "root=/dev/ubda rootfstype=ext4 rw quiet lsm=yama,apparmor cgroup_disable=cpu "
     "con=null con0=null,fd:1 ssl=null ssl0=fd:0,null"
 )
-# For a reboot, the kernel runs its own first argument again. That ends it, and the supervisor starts it anew.
+# For a reboot, the kernel runs its own first argument again. That ends it, and the supervisor starts it again.
 START = 'exec -a /mnt/reboot /mnt/linux.uml "$@" <>/mnt/serial'
 REBOOT = f"#!/bin/sh\nexit {REBOOTED}\n"
 PROGRAM = "usr/local/lib/lab-hardware"
