@@ -15,7 +15,10 @@ SYSTEM_SIZE = "16G"
 PACKAGES = ("user-mode-linux", "apparmor", "e2fsprogs")
 KERNEL = "linux.uml"
 DISK = "system.img"
-NFTABLES = Path(__file__).with_name("uml_nftables.sh")
+BUILD = Path(__file__).with_name("uml_build.sh")
+SOURCES = (BUILD, BUILD.with_name("uml_clock.c"))
+# AppArmor lets each program load what is in this folder.
+CLOCK = "usr/lib/x86_64-linux-gnu/lab-clock.so"
 
 
 @contextmanager
@@ -32,7 +35,7 @@ def mounted(disk: Path) -> Iterator[Path]:
 
 def ensure(root: Path) -> Path:
     """Return the folder with the kernel and the disk for a root file system; build it if it isn't cached."""
-    folder = host.CACHE / "uml" / f"{root.name}-{_digest(Path(__file__), NFTABLES)}"
+    folder = host.CACHE / "uml" / f"{root.name}-{_digest(Path(__file__), *SOURCES)}"
     with host.locked(host.CACHE / "uml.lock"):
         if not folder.exists():
             host.say("building the system disk for User Mode Linux (once per machine)")
@@ -57,22 +60,25 @@ def _build(source: Path, folder: Path) -> None:
         (own,) = (root / "usr/lib/uml/modules").iterdir()
         (root / "usr/lib/modules").mkdir(exist_ok=True)
         (root / "usr/lib/modules" / own.name).symlink_to(f"../uml/modules/{own.name}")
-        shutil.copytree(_nftables(root, folder), own / "updates")
+        built = _additions(root, folder)
+        shutil.copytree(built / "modules", own / "updates")
         host.run("chroot", root, "depmod", own.name)
+        shutil.copy(built / "clock.so", root / CLOCK)
+        (root / "etc/ld.so.preload").write_text(f"/{CLOCK}\n")
 
 
-def _nftables(root: Path, folder: Path) -> Path:
-    """Return the folder of the modules that the kernel lacks; build them if they aren't cached."""
-    modules = folder.with_name(f"nftables-{_digest(folder / KERNEL, NFTABLES)}")
-    if not modules.exists():
-        host.say("building modules of nftables for User Mode Linux (once per machine)")
+def _additions(root: Path, folder: Path) -> Path:
+    """Return the folder with what the kernel lacks; build it if it isn't cached."""
+    built = folder.with_name(f"built-{_digest(folder / KERNEL, *SOURCES)}")
+    if not built.exists():
+        host.say("building modules of nftables and a clock for User Mode Linux (once per machine)")
         work = folder / "work"
         host.run("cp", "--archive", root, work)
-        shutil.copy(NFTABLES, work)
-        host.run("chroot", work, "bash", f"/{NFTABLES.name}")
-        (work / "modules").rename(modules)
+        host.run("cp", *SOURCES, work)
+        host.run("chroot", work, "bash", f"/{BUILD.name}")
+        (work / "built").rename(built)
         shutil.rmtree(work)
-    return modules
+    return built
 
 
 def _digest(*paths: Path) -> str:
