@@ -18,8 +18,9 @@ FIRST_PAUSE, STEP = 300, 1.25
 FUTILE = 40
 # Seconds without any progress. TCP needs about 13 to recover from 8 s of silence.
 STALL = 20.0
-# Seconds until the first byte, and for each GiB: the target may have to allocate all memory first.
-SETUP, SETUP_PER_GIB = 150.0, 1.0
+# Seconds until the first byte: for the start of the target's QEMU unless the inventory says otherwise, for connecting
+# to it, and for each GiB, because it may have to allocate all memory first.
+START, SETUP, SETUP_PER_GIB = 120.0, 30.0, 1.0
 # Mbit/s that one core encrypts, and the most streams.
 PER_STREAM, MOST_STREAMS = 8_000, 8
 # Before this version, a parallel migration with TLS that fails can crash the QEMU of the source.
@@ -49,11 +50,13 @@ class Pace:
     not the shortest so far raises the pause by one step.
     """
 
-    def __init__(self, longest_pause: int, gibibytes: float, now: float, *, plain: bool = False) -> None:
-        """`now` is a monotonic time."""
+    def __init__(
+        self, longest_pause: int, gibibytes: float, now: float, *, plain: bool = False, start: float = START
+    ) -> None:
+        """`now` is a monotonic time, and `start` the seconds in which a node must start a QEMU."""
         self.plain = plain
         self.limit, self.pause = longest_pause, min(FIRST_PAUSE, longest_pause)
-        self.deadline = now + SETUP + SETUP_PER_GIB * gibibytes
+        self.deadline = now + start + SETUP + SETUP_PER_GIB * gibibytes
         self.progress: Object = {}
         self.futile = 0
         self._counters = (0, 0)
@@ -99,4 +102,6 @@ class Pace:
             )
         if now <= self.deadline:
             return ""
-        return f"the copy has made no progress for {STALL:g} s" if self.progress else "the copy has not begun in time"
+        if self.progress:
+            return f"the copy has made no progress for {STALL:g} s"
+        return "the copy has not begun in time; if the target is just slow, raise ha_start_timeout"

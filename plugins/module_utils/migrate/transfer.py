@@ -79,9 +79,9 @@ class Transfer:
     """The migration of one guest from this node. `run` carries it out; other threads may watch and cancel it."""
 
     def __init__(self, record: Record, settings: Object) -> None:
-        """`settings` has the target's `address` and `uri`, `pause_ms` and `streams`."""
+        """`settings` has the target's `address` and `uri`, `pause_ms`, `streams` and `start_timeout`."""
         self.record, self.settings, self.status = record, settings, Status(record.name)
-        self.pace = pace.Pace(settings["pause_ms"], 0, time.monotonic())
+        self.pace = self._pace(0)
         # Why the guest has stayed; the first reason counts.
         self.why = ""
         self.done = Event()
@@ -114,6 +114,10 @@ class Transfer:
             self._domain = self._target = None
             self.done.set()
 
+    def _pace(self, gibibytes: float, *, plain: bool = False) -> pace.Pace:
+        start = self.settings.get("start_timeout", pace.START)
+        return pace.Pace(self.settings["pause_ms"], gibibytes, time.monotonic(), plain=plain, start=start)
+
     def _rejoin(self) -> None:
         self._domain = running_domain(connect(LOCAL), self.record.name)
         # Now, so that it doesn't add to the pause.
@@ -137,7 +141,7 @@ class Transfer:
         qemu = min(domain.connect().getVersion(), self._target.getVersion())
         streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
         flags, parameters = self._options(marked(xml, running=record.running), streams)
-        self.pace = pace.Pace(self.settings["pause_ms"], size, time.monotonic(), plain=not streams)
+        self.pace = self._pace(size, plain=not streams)
         domain.migrateSetMaxDowntime(self.pace.pause)
         record.save()
         share_ports(record.ports, os.uname().nodename, record.to)

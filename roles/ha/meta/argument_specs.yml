@@ -158,7 +158,7 @@ argument_specs:
         default: 120
         description:
           - Seconds in which a node must start the QEMU of a VM, from 60 to 300. Then Pacemaker tries another node. The guest's boot doesn't count.
-          - Increase it for very slow nodes.
+          - A live migration waits as long for the QEMU of its target. Increase it for very slow nodes.
       ha_storage_timeout:
         type: int
         default: 1

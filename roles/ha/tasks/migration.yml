@@ -13,6 +13,7 @@
     migration_settings:
       pause_ms: "{{ lookup('cairn.hci.checked', 'ha_migration_pause_ms') }}"
       streams: "{{ lookup('cairn.hci.checked', 'ha_migration_streams') }}"
+      start_timeout: "{{ lookup('cairn.hci.checked', 'ha_start_timeout') }}"
       restart: "{{ lookup('cairn.hci.checked', 'ha_drain_restarts') }}"
 
 - name: Start cairn-migrate

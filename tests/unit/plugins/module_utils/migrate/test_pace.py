@@ -41,7 +41,14 @@ def test_a_copy_that_stalls_is_given_up_but_not_during_its_pause():
 
 
 def test_a_large_guest_has_longer_to_begin():
-    assert (Pace(2000, 1, 0).hopeless(600), Pace(2000, 512, 0).hopeless(600)) == ("the copy has not begun in time", "")
+    assert Pace(2000, 1, 0).hopeless(600).startswith("the copy has not begun in time")
+    assert not Pace(2000, 512, 0).hopeless(600)
+
+
+def test_a_target_has_as_long_to_start_its_qemu_as_any_node():
+    assert not Pace(2000, 1, 0).hopeless(150)
+    assert "ha_start_timeout" in Pace(2000, 1, 0).hopeless(300)
+    assert not Pace(2000, 1, 0, start=300).hopeless(300)
 
 
 @pytest.mark.parametrize(
