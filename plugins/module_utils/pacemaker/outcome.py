@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import res
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 IDLE = {"stopped": "Pacemaker has not stopped it yet; if 'crm_mon -1r' says that it has, run 'crm_resource --refresh'"}
+STARTING = "Pacemaker is still starting it; see 'crm_mon -1'"
 NOWHERE = "no node can take it; see 'crm_mon -1'"
 # Seconds of idleness after which Pacemaker has finished: on a busy node it notices changes late.
 CALM = 30.0
@@ -43,14 +44,15 @@ def await_powers(
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
     Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
-    wait goes on until `seconds` pass without progress, be it only a probe. Pacemaker also shows a VM as stopped if it
-    has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
+    wait goes on until `seconds` pass without progress, be it only a probe, or a start that has begun: a slow node may
+    have longer for that. Pacemaker also shows a VM as stopped if it has yet to probe it, so `running`, the names of
+    libvirt's domains, has the last word.
     """
     if not powers:
         return
     late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
-    left: list[int] = []  # Falls with each VM and each probe that is done.
+    left: list[int] = []  # Falls with each start that begins, and each VM and probe that is done.
     busy = time.monotonic()
 
     def done() -> bool:
@@ -66,7 +68,12 @@ def await_powers(
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
         if not late and "stopped" in powers.values():
             late = {name: "" for name in running() if powers.get(name) == "stopped"}
-        left.append(len(late) - len(cib.findall(".//lrm_resource")))
+        starting = {
+            one: STARTING for one, now in cli.resources(shown).items() if "Starting" in (now["role"], now["pending"])
+        }
+        old |= starting
+        work = 2 * len(late) - len(cib.findall(".//lrm_resource"))
+        left.extend((work, work - sum(resource_id(name) in starting for name in late)))
         busy = time.monotonic() if late and not cli.is_idle(shown) else busy
         return not late or all(late.values()) or time.monotonic() - busy > CALM
 

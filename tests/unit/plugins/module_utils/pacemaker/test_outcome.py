@@ -51,6 +51,21 @@ def test_the_wait_lasts_while_pacemaker_probes(monkeypatch: pytest.MonkeyPatch, 
     assert 5 * (len(naps) - probes) < 2 * 300
 
 
+@pytest.mark.parametrize("seconds", [290, 10_000])
+def test_the_wait_lasts_while_a_slow_node_starts_a_vm(monkeypatch: pytest.MonkeyPatch, seconds: int) -> None:
+    """ha_start_timeout may be longer than the wait."""
+    naps: list[float] = []
+    starting = {"role": "Starting", "pending": None, "blocked": False}
+    for module in (command, outcome):
+        monkeypatch.setattr(module, "time", SimpleNamespace(sleep=naps.append, monotonic=lambda: 5 * len(naps)))
+    monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED if 5 * len(naps) > seconds else starting})
+    monkeypatch.setattr(cli, "is_idle", lambda _shown: False)
+    for name in ("query", "monitor"):
+        monkeypatch.setattr(cli, name, lambda: Element("empty"))
+    with nullcontext() if seconds < 300 else pytest.raises(ResourceError, match="Pacemaker is still starting it"):
+        outcome.await_powers({"web1": "running"}, 0, 180)
+
+
 def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pacemaker restarts those that are too busy to answer."""
     gone = ResourceError("Could not connect to the CIB")
