@@ -51,6 +51,10 @@ FILES = {
     # Debian's kernel for servers has IPv6 built in. The software watchdog stands in for the board's.
     "etc/modules-load.d/lab.conf": "ipv6\nsoftdog\n",
     "etc/modprobe.d/lab.conf": "options softdog nowayout=0\n",
+    # Each second, Pacemaker connects to one of its daemons, and both map three buffers. With the role's 1 MiB instead
+    # of this, its default, the page faults take a fifth of a node.
+    "etc/systemd/system/pacemaker.service.d/lab.conf": "[Service]\nEnvironmentFile=/etc/default/lab-pacemaker\n",
+    "etc/default/lab-pacemaker": "PCMK_ipc_buffer=131072\n",
     # For lab_cpu, which wraps the emulator.
     "etc/apparmor.d/abstractions/libvirt-qemu.d/lab": f"{EMULATOR}.distrib rmix,\n",
     **MODULE_CACHE,
