@@ -5,7 +5,7 @@ SHELL := /bin/bash
 
 VENV := build/venv
 INVENTORY ?= inventories/lab/hosts
-UML_VARIABLES = $(dir $(INVENTORY))group_vars/nodes/uml.yml
+UML_VARIABLES = $(dir $(INVENTORY))group_vars/all/uml.yml
 LAB := python3 lab/lab.py
 # Ends a program that hangs; each test on a lab has its own limit.
 LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h

@@ -33,6 +33,8 @@ LABEL = "cairn-root"
 KERNEL_OPTIONS = (
     f"root=LABEL={LABEL} rw console=tty0 console=ttyS0,115200 quiet loglevel=3 systemd.show_status=false "
     "mitigations=off no5lvl nowatchdog rcupdate.rcu_expedited=1 8250.nr_uarts=4 random.trust_cpu=on apparmor=0 audit=0 "
+    # Without KVM, a kernel that gets too little of a processor considers its timer broken, and panics.
+    "no_timer_check "
     # QEMU would translate a library again for each new address.
     "norandmaps "
     # After the usual 90 seconds, a guest on a busy machine would go on without its serial login.

@@ -6,6 +6,7 @@ ha_storage_timeout: 15
 ha_start_timeout: 300
 ceph_timeout: 600
 verify_timeout: 600
+vm_wait: 1800
 ceph_config:
   mon:
     clog_to_monitors: default=true audit=false
