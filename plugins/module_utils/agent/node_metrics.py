@@ -13,14 +13,15 @@ import os
 import ssl
 import subprocess
 import time
-from collections.abc import Iterator
+import traceback
+from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ceph_client, execute, rados
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools, read_omap
-from ansible_collections.cairn.hci.plugins.module_utils.disk import smart
+from ansible_collections.cairn.hci.plugins.module_utils.disk import smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.node.updates import waiting_updates
 
 FILE = Path("/var/lib/prometheus/node-exporter/cairn.prom")
@@ -29,9 +30,12 @@ CERTIFICATES = Path("/etc/pki")
 RECORDS = "cairn.backups"
 # Seconds; Ceph answers within that time, or not at all.
 PATIENCE = 10
+# For all disks together.
+DISK_TIMEOUT_SECONDS = 120
 MEANINGS = {
     "cairn_disk_failing": "Whether the disk's own check (SMART) says that it fails.",
-    "cairn_disk_errors": "Bad sectors of the disk, or an SSD's media errors.",
+    "cairn_disk_errors": "Bad sectors of the disk, and errors that it could not correct.",
+    "cairn_disk_silent": "1 for a disk that does not answer smartctl.",
     "cairn_disk_wear": "Used share of an SSD's rated life; it may exceed 1.",
     "cairn_certificate_end_seconds": "When the certificate ends, in seconds since 1970.",
     "cairn_updates": "Packages with a pending update.",
@@ -40,35 +44,31 @@ MEANINGS = {
     "cairn_backup_failed": "Whether its last backup failed.",
     "cairn_backup_damaged": "Whether the check of the repository has found damage.",
     "cairn_backup_test_failed": "Whether its last backup doesn't start, or was not tested in time.",
+    "cairn_metrics_failed": "Whether a part of these metrics is missing; the journal of cairn-metrics says why.",
 }
 
 Sample = tuple[str, dict[str, str], float]
 
 
-def output(*command: str) -> str:
-    """Return what a command prints. Many of smartctl's exit codes say something about the disk."""
-    return execute(*command, stdout=subprocess.PIPE, timeout=120).stdout
-
-
-def disk_samples(found: dict[str, Any]) -> Iterator[Sample]:
-    """Yield the metrics of a disk from smartctl's report."""
-    if "passed" not in found.get("smart_status", {}):
-        return  # It has no SMART, or sleeps.
-    labels = {
-        "device": Path(found["device"]["name"]).name,
-        "model": smart.model(found),
-        "serial": found.get("serial_number", ""),
-    }
-    yield "cairn_disk_failing", labels, not found["smart_status"]["passed"]
-    yield "cairn_disk_errors", labels, smart.errors(found)
-    if (used := smart.wear(found)) is not None:
-        yield "cairn_disk_wear", labels, used
-
-
 def disks() -> Iterator[Sample]:
-    """Yield the metrics of all disks. Those that sleep may go on sleeping."""
-    for device in json.loads(output("smartctl", "--json", "--scan-open")).get("devices", []):
-        yield from disk_samples(json.loads(output(*smart.SMARTCTL, "--device", device["type"], device["name"])))
+    """Yield the metrics of all disks, except for those that sleep or have no SMART."""
+    devices = smartctl.scan(DISK_TIMEOUT_SECONDS)
+    if devices is None:
+        raise OSError("'smartctl --scan' fails or hangs.")
+    reports = smartctl.reports(devices, DISK_TIMEOUT_SECONDS)
+    direct = {report.get("serial_number") for (_path, kind), report in reports.items() if kind == smartctl.AUTO}
+    for device, report in reports.items():
+        name, serial = smartctl.device_name(device).removeprefix("/dev/"), report.get("serial_number", "")
+        if serial and serial in direct and device[1] != smartctl.AUTO:
+            continue  # A controller also lists the disks that it passes through.
+        labels, health = {"device": name, "model": smart.model(report), "serial": serial}, smart.health(report)
+        if not report:
+            yield "cairn_disk_silent", {"device": name}, True
+        if health["state"] in {"good", "failing"}:
+            yield "cairn_disk_failing", labels, health["state"] == "failing"
+            yield "cairn_disk_errors", labels, health["errors"]
+        if health.get("wear") is not None:
+            yield "cairn_disk_wear", labels, health["wear"]
 
 
 def certificates(folder: Path = CERTIFICATES) -> Iterator[Sample]:
@@ -76,7 +76,8 @@ def certificates(folder: Path = CERTIFICATES) -> Iterator[Sample]:
     for file in sorted(folder.glob("*/*.pem")):
         if "BEGIN CERTIFICATE" not in file.read_text(encoding="ascii", errors="replace"):
             continue
-        end = output("openssl", "x509", "-noout", "-enddate", "-in", str(file)).strip().removeprefix("notAfter=")
+        shown = execute("openssl", "x509", "-noout", "-enddate", "-in", str(file), stdout=subprocess.PIPE, timeout=120)
+        end = shown.stdout.strip().removeprefix("notAfter=")
         yield "cairn_certificate_end_seconds", {"file": str(file)}, ssl.cert_time_to_seconds(end)
 
 
@@ -122,6 +123,11 @@ def backups(known: dict[str, Any]) -> Iterator[Sample]:
             yield "cairn_backup_test_failed", labels, bool(record.get("test_problem")) or late
 
 
+def label_value(text: str) -> str:
+    """Return a label's value. Prometheus would reject the whole file for one of JSON's other escapes."""
+    return json.dumps("".join(one if one.isprintable() else "?" for one in text), ensure_ascii=False)
+
+
 def lines(samples: list[Sample]) -> Iterator[str]:
     """Yield all metrics in Prometheus's text format."""
     for metric, meaning in MEANINGS.items():
@@ -129,13 +135,29 @@ def lines(samples: list[Sample]) -> Iterator[str]:
         yield f"# TYPE {metric} gauge"
         for name, labels, value in samples:
             if name == metric:
-                shown = ",".join(f"{label}={json.dumps(text)}" for label, text in labels.items())
+                shown = ",".join(f"{label}={label_value(text)}" for label, text in labels.items())
                 yield f"{name}{{{shown}}} {float(value)}"
 
 
-def main() -> None:
-    """Replace the file at once, so that the exporter never reads half of it."""
-    text = "\n".join(lines([*disks(), *certificates(), *updates(), *backups(records())])) + "\n"
+def main() -> int:
+    """Replace the file at once, so that the exporter never reads half of it. Return 1 if a part is missing."""
+    parts: dict[str, Callable[[], Iterator[Sample]]] = {
+        "disks": disks,
+        "certificates": certificates,
+        "updates": updates,
+        "backups": lambda: backups(records()),
+    }
+    samples: list[Sample] = []
+    failed = set()
+    for part, read in parts.items():
+        try:
+            samples += list(read())
+        except Exception:
+            # The alerts about the other parts must go on.
+            traceback.print_exc()
+            failed.add(part)
+        samples.append(("cairn_metrics_failed", {"part": part}, part in failed))
     new = FILE.with_suffix(".new")
-    new.write_text(text, encoding="utf-8")
+    new.write_text("\n".join(lines(samples)) + "\n", encoding="utf-8")
     os.replace(new, FILE)
+    return int(bool(failed))

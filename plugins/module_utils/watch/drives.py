@@ -10,14 +10,13 @@ import os
 import re
 import shutil
 from collections.abc import Iterable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ask, attempt, ceph_client, rados
+from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ask, ceph_client, rados
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.disk import lsblk, smart
+from ansible_collections.cairn.hci.plugins.module_utils.disk import lsblk, smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OSDS = Path("/var/lib/ceph/osd")
@@ -27,7 +26,6 @@ PARTS = {"block": "osds", "block.db": "databases", "block.wal": "databases"}
 ELSEWHERE = re.compile(r"(ram|zram|nbd|rbd|fd|zd)\d+")
 # Seconds for all disks together, and for Ceph.
 PATIENCE, BRIEF = 15, 5
-THREADS = 16
 
 
 def drives(osds: Iterable[int]) -> list[Object]:
@@ -38,8 +36,8 @@ def drives(osds: Iterable[int]) -> list[Object]:
     found = describe(devices, used_by_osds())
     paths = [one["device"] for one in found if one["kind"] != "loop"]
     if paths and shutil.which("smartctl"):
-        hidden = behind_controllers(smartctl("smartctl", "--json", "--scan"))
-        found = with_health(found, reports([*((path, "auto") for path in paths), *hidden]))
+        members = [one for one in smartctl.scan(PATIENCE) or [] if one[1] != smartctl.AUTO]
+        found = with_health(found, smartctl.reports([*((path, smartctl.AUTO) for path in paths), *members], PATIENCE))
     missing = set(osds).difference(*(one["osds"] for one in found))
     return found + remembered(missing, metadata(missing) if missing else {})
 
@@ -89,42 +87,20 @@ def drive(device: Object, parts: list[tuple[str, str, int]]) -> Object:
     }
 
 
-def smartctl(*command: str) -> Object:
-    """Return smartctl's report, whatever its exit status; empty if there is none."""
-    try:
-        return dict(json.loads(attempt(*command, seconds=PATIENCE)[1]))
-    except ValueError:
-        return {}
-
-
-def behind_controllers(scan: Object) -> list[tuple[str, str]]:
-    """Return the disks that only a RAID controller reaches, such as /dev/bus/0 with the type megaraid,4."""
-    return [(one["name"], one["type"]) for one in scan.get("devices", []) if "," in one["type"]]
-
-
-def reports(devices: list[tuple[str, str]]) -> dict[tuple[str, str], Object]:
-    """Ask all disks at once. One that hangs gets an empty report, and is not waited for."""
-    threads = ThreadPoolExecutor(THREADS)
-    asked = {one: threads.submit(smartctl, *smart.SMARTCTL, "--device", one[1], one[0]) for one in devices}
-    done = wait(asked.values(), PATIENCE).done
-    threads.shutdown(wait=False, cancel_futures=True)
-    return {one: answer.result() if answer in done else {} for one, answer in asked.items()}
-
-
-def with_health(found: list[Object], said: Mapping[tuple[str, str], Object]) -> list[Object]:
+def with_health(found: list[Object], said: Mapping[smartctl.Device, Object]) -> list[Object]:
     """Add what smartctl has said, by device and type, and the members of a RAID controller's volumes."""
     known = {one["device"]: one for one in found}
     for (path, kind), report in said.items():
         own = {"model": smart.model(report), "serial": report.get("serial_number", "")}
-        health = smart.health(report) if report else {"state": "unknown", "reason": "The disk does not answer."}
+        health = smart.health(report)
         if path in known:
             # lsblk cuts a model's name short, and has another number than the label for a SAS disk.
             known[path] = known[path] | {name: text for name, text in own.items() if text} | {"smart": health}
         # A controller also lists the disks that it passes through.
         elif not own["serial"] or own["serial"] not in {one["serial"] for one in known.values()}:
             size = report.get("user_capacity", {}).get("bytes", 0)
-            member = {"device": f"{path} {kind}", "kind": "member", "size": size, "smart": health, "osds": []}
-            known[member["device"]] = member | own
+            member = smartctl.device_name((path, kind))
+            known[member] = {"device": member, "kind": "member", "size": size, "smart": health, "osds": []} | own
     return list(known.values())
 
 

@@ -22,13 +22,14 @@ groups:
           label_replace(up{job=~"node|vms|ha"} == 0, "what", "$1", "job", "(.*)")
             unless on (node) (max by (node) (up{job=~"node|vms|ha"}) == 0 and on (node) ha_cluster_pacemaker_nodes{status="standby"} == 1)
           or time() - node_textfile_mtime_seconds{file=~".*/cairn.prom"} > 7200
+          or cairn_metrics_failed == 1
           or label_replace(up{job="guests"} == 0 and on (node) label_replace(cairn_vm_cpus, "node", "$1", "vm", "(.*)"), "what", "node", "", "")
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.node }} is not fully monitored: {{ with $labels.what }}its exporter "{{ . }}" does not answer{{ else }}its disks are no
-            longer checked{{ end }}.
+            {{ $labels.node }} is not fully monitored: {{ with $labels.what }}its exporter "{{ . }}" does not answer{{ else }}its
+            {{ or $labels.part "disks" }} are no longer checked{{ end }}.
           action: "'systemctl --failed' there shows which service fails. A VM with vm_monitoring needs the package prometheus-node-exporter."
           page: manager/monitoring#when-monitoring-itself-fails
       - alert: MemoryPressure
@@ -103,15 +104,23 @@ groups:
           summary: "{{ $labels.device }} of {{ $labels.node }} says that it is failing ({{ $labels.model }}, serial number {{ $labels.serial }})."
           action: Replace it with replace_disk.yml before it does.
           page: maintenance/replace-disk#replace-a-disk
+      - alert: DiskSilent
+        expr: cairn_disk_silent == 1
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.device }} of {{ $labels.node }} does not answer when it is asked for its health."
+          action: "'journalctl -k' on the node says why. Check its cable and controller, or replace it with replace_disk.yml."
+          page: maintenance/replace-disk#replace-a-disk
       - alert: DiskErrors
         expr: delta(cairn_disk_errors[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.device }} of {{ $labels.node }} has new bad sectors ({{ $labels.model }}, serial number {{ $labels.serial }})."
+          summary: "{{ $labels.device }} of {{ $labels.node }} has new bad sectors or uncorrected errors ({{ $labels.model }}, serial number {{ $labels.serial }})."
           action: Have a spare disk ready. If it happens again, replace this one with replace_disk.yml.
           page: maintenance/replace-disk#replace-a-disk
       - alert: DiskWornOut
-        expr: cairn_disk_wear > 0.9
+        expr: cairn_disk_wear >= 0.9
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.device }} of {{ $labels.node }} has used {{ $value | humanizePercentage }} of its rated life ({{ $labels.model }})."

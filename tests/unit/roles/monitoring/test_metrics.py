@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.disk import smart
+from ansible_collections.cairn.hci.plugins.module_utils.disk import smartctl
 from cairn.server.cluster import alerts, queries
 from cairn.server.monitoring import metrics as manager_metrics
 
@@ -27,40 +28,79 @@ RULES = [rule for group in yaml.safe_load((ROLE / "files/rules.yml").read_text()
 node_metrics, vm_metrics = load_program(AGENTS / "node_metrics.py"), load_program(AGENTS / "vm_metrics.py")
 
 
-def disk(**fields: Any) -> dict[str, Any]:
+def disk(serial: str, **fields: Any) -> dict[str, Any]:
     """What smartctl reports about a disk."""
-    identity = {"device": {"name": "/dev/sda"}, "model_name": "ACME 4T", "serial_number": "X1"}
-    return identity | {"smart_status": {"passed": True}} | fields
+    return {"model_name": "ACME 4T", "serial_number": serial, "smart_status": {"passed": True}} | fields
 
 
-def sectors(**values: int) -> dict[str, Any]:
-    """The attributes of a SATA disk: `_197=3`."""
-    return {"table": [{"id": int(name[1:]), "raw": {"value": value}} for name, value in values.items()]}
+@pytest.fixture
+def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[tuple[str, str], Any]]:
+    """The reports of a server's disks, by device and type. With None, smartctl hangs, and can't even be killed."""
+    reports: dict[tuple[str, str], Any] = {}
+    released = threading.Event()
+
+    def attempt(*command: str, **_limit: float) -> tuple[bool, str]:
+        if "--scan" in command:
+            # Without opening a SATA disk, it takes it for SCSI.
+            listed = [{"name": name, "type": kind.replace("auto", "scsi")} for name, kind in reports]
+            return True, json.dumps({"devices": listed})
+        report = reports[command[-1], command[-2]]
+        if report is None:
+            released.wait()
+        return False, json.dumps(report or {})
+
+    monkeypatch.setattr(smartctl, "attempt", attempt)
+    monkeypatch.setattr(node_metrics, "DISK_TIMEOUT_SECONDS", 0.5)
+    yield reports
+    released.set()
 
 
-@pytest.mark.parametrize(
-    ("report", "said"),
-    [
-        (disk(), {"failing": 0, "errors": 0}),
-        (disk(smart_status={"passed": False}), {"failing": 1, "errors": 0}),
-        (disk(ata_smart_attributes=sectors(_5=2, _9=4711, _197=3)), {"failing": 0, "errors": 5}),
-        (
-            disk(ata_device_statistics={"pages": [{"table": [{"name": smart.ENDURANCE, "value": 7}]}]}),
-            {"failing": 0, "errors": 0, "wear": 0.07},
-        ),
-        (
-            disk(nvme_smart_health_information_log={"media_errors": 1, "percentage_used": 120}),
-            {"failing": 0, "errors": 1, "wear": 1.2},
-        ),
-        (disk(scsi_percentage_used_endurance_indicator=3), {"failing": 0, "errors": 0, "wear": 0.03}),
-        ({"device": {"name": "/dev/sda"}, "smartctl": {"exit_status": 2}}, {}),
-    ],
-    ids=["healthy", "failing", "bad sectors", "SATA SSD", "NVMe", "SAS SSD", "asleep"],
-)
-def test_disks_of_all_kinds(report: dict[str, Any], said: dict[str, float]) -> None:
-    found = list(node_metrics.disk_samples(report))
-    assert {name.removeprefix("cairn_disk_"): value for name, _other, value in found} == pytest.approx(said)
-    assert all(labels == {"device": "sda", "model": "ACME 4T", "serial": "X1"} for _other, labels, _other in found)
+def disk_metrics() -> dict[str, dict[str, float]]:
+    """The metrics of each disk."""
+    found: dict[str, dict[str, float]] = {}
+    for name, labels, value in node_metrics.disks():
+        found.setdefault(labels["device"], {})[name.removeprefix("cairn_disk_")] = value
+    return found
+
+
+def test_disks_of_all_kinds(server) -> None:
+    worn = {"table": [{"id": 177, "name": "Wear_Leveling_Count", "value": 2, "raw": {"string": "2000"}}]}
+    server["/dev/sda", "auto"] = server["/dev/bus/0", "megaraid,3"] = disk("A", ata_smart_attributes=worn)
+    server["/dev/sdb", "auto"] = {"smartctl": {"exit_status": 3}}
+    server["/dev/nvme0", "auto"] = disk("B", nvme_smart_health_information_log={"media_errors": 1})
+    server["/dev/bus/0", "megaraid,4"] = disk("C", smart_status={"passed": False})
+    assert disk_metrics() == {
+        "sda": {"failing": 0, "errors": 0, "wear": 0.98},
+        "nvme0": {"failing": 0, "errors": 1},
+        "bus/0 megaraid,4": {"failing": 1, "errors": 0},
+    }
+    assert next(node_metrics.disks())[1] == {"device": "sda", "model": "ACME 4T", "serial": "A"}
+
+
+def test_disks_that_hang_are_reported_and_hide_no_other(server) -> None:
+    server |= {(f"/dev/sd{letter}", "auto"): None for letter in "abcdefghijklmnopqrst"}
+    server["/dev/sdu", "auto"] = disk("A", smart_status={"passed": False})
+    found = disk_metrics()
+    assert found.pop("sdu") == {"failing": 1, "errors": 0}
+    assert list(found.values()) == [{"silent": 1}] * 20
+    # The program can end, so that the timer starts it again.
+    assert all(one.daemon for one in threading.enumerate() if one.name.startswith("smartctl"))
+
+
+def test_a_part_that_fails_is_reported_and_hides_no_other(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(smartctl, "attempt", lambda *_command, **_limit: (False, ""))
+    monkeypatch.setattr(node_metrics, "FILE", tmp_path / "cairn.prom")
+    monkeypatch.setattr(node_metrics, "certificates", list)
+    monkeypatch.setattr(node_metrics, "waiting_updates", lambda: ["libc6"])
+    monkeypatch.setattr(node_metrics, "records", lambda: {"web1": {"due": "soon"}})
+    assert node_metrics.main() == 1
+    assert [line for line in (tmp_path / "cairn.prom").read_text().splitlines() if line[0] != "#"] == [
+        "cairn_updates{} 1.0",
+        'cairn_metrics_failed{part="disks"} 1.0',
+        'cairn_metrics_failed{part="certificates"} 0.0',
+        'cairn_metrics_failed{part="updates"} 0.0',
+        'cairn_metrics_failed{part="backups"} 1.0',
+    ]
 
 
 def test_backups() -> None:
@@ -109,8 +149,9 @@ def test_the_load_of_a_vm() -> None:
     assert 'cairn_vm_memory_used_bytes{vm="db1"}' not in text
 
 
-def test_prometheus_understands_the_scripts() -> None:
-    disks = list(node_metrics.disk_samples(disk(model_name='ACME "4T"')))
+def test_prometheus_understands_the_scripts(server) -> None:
+    server["/dev/sda", "auto"] = disk("\x01\t\ufffd", model_name='ACME "4T"\\\n')
+    disks = list(node_metrics.disks())
     for lines in (node_metrics.lines(disks), vm_metrics.lines({"web1": {}}), manager_metrics.lines([])):
         text = "\n".join(lines) + "\n"
         done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, check=False)

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import threading
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.disk import smart
 from ansible_collections.cairn.hci.plugins.module_utils.watch import drives, examine, journal
 from cairn.models import Drive, JournalLine, Port
 
@@ -58,8 +56,6 @@ def test_the_folder_of_an_osd_names_its_devices(tmp_path):
 
 
 def test_the_members_of_a_raid_controller_are_listed_once():
-    scan = {"devices": [{"name": "/dev/sda", "type": "scsi"}, {"name": "/dev/bus/0", "type": "megaraid,4"}]}
-    assert drives.behind_controllers(scan) == [("/dev/bus/0", "megaraid,4")]
     refusal = {"smartctl": {"exit_status": 2, "messages": [{"string": "try '-d megaraid,N'", "severity": "error"}]}}
     said = {
         ("/dev/sda", "auto"): refusal,
@@ -77,39 +73,10 @@ def test_the_members_of_a_raid_controller_are_listed_once():
     assert found[0].smart.reason == "smartctl says: try '-d megaraid,N'."
 
 
-def test_a_disk_that_hangs_hides_no_other(monkeypatch):
-    released = threading.Event()
-    monkeypatch.setattr(drives, "PATIENCE", 0.5)
-    monkeypatch.setattr(drives, "smartctl", lambda *command: GOOD if command[-1] == "/dev/sdb" else released.wait())
-    found = drives.reports([("/dev/sda", "auto"), ("/dev/sdb", "auto")])
-    released.set()
-    assert list(found.values()) == [{}, GOOD]
-
-
 def test_ceph_remembers_the_serial_number_of_a_disk_that_is_gone():
     told = {"device_ids": "nvme0n1=FAST_F1,sdc=ACME_4T_X1", "bluestore_bdev_devices": "sdc"}
     found = [Drive(**one) for one in drives.remembered({3, 4, 5}, {3: told, 4: told})]
     assert [(one.model, one.serial, one.osds) for one in found] == [("ACME 4T", "X1", [3, 4]), ("", "", [5])]
-
-
-SAMSUNG = {"table": [{"id": 177, "name": "Wear_Leveling_Count", "value": 93, "raw": {"value": 140}}]}
-INVALID = {"pages": [{"number": 1}, {"table": [{"name": smart.ENDURANCE, "flags": {"valid": False}}]}]}
-
-
-@pytest.mark.parametrize(
-    ("report", "said"),
-    [
-        (GOOD | {smart.NVME: {"percentage_used": 0, "media_errors": 2}}, {"state": "good", "wear": 0, "errors": 2}),
-        (GOOD | {"scsi_grown_defect_list": 7, "temperature": {"current": 0}}, {"errors": 7, "temperature": None}),
-        (GOOD | {"ata_smart_attributes": SAMSUNG, "ata_device_statistics": INVALID}, {"wear": 0.07}),
-        (GOOD | {"power_on_time": {"hours": 5}}, {"wear": None, "hours": 5}),
-        ({"smartctl": {"exit_status": smart.ASLEEP}}, {"state": "asleep"}),
-        ({"smart_support": {"available": True, "enabled": False}}, {"reason": "SMART is turned off."}),
-        ({"smart_support": {"available": False}}, {"state": "unknown", "reason": "The device reports no SMART."}),
-    ],
-)
-def test_health(report, said):
-    assert smart.health(report).items() >= said.items()
 
 
 def link(name: str, flags: str = "UP LOWER_UP", **more: Any) -> Object:
