@@ -1,7 +1,9 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hours of backup_window, ha_sleep and ha_balance, such as `22:00-06:00` or `Sat,Sun 00:00-24:00`. Pure.
+"""The hours of backup_window, ha_sleep and ha_balance, such as `22:00-06:00` or `Sat,Sun 00:00-24:00`.
+
+They are in the node's time zone, and open once a day, also when summer time begins or ends.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -10,7 +12,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from datetime import datetime, time, timedelta
+from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
+from functools import cache
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -18,6 +21,8 @@ DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 _DAYS = "(?:{0})(?:-(?:{0}))?".format("|".join(DAYS))
 _TIME = "(?:[01][0-9]|2[0-3]):[0-5][0-9]"
 _HOURS = re.compile(f"(?:({_DAYS}(?:,{_DAYS})*) )?({_TIME}-{_TIME})")
+# The hour that is left out in spring shortens no window to less than this, so that the timers still meet it.
+SHORTEST = timedelta(hours=1)
 
 
 def parse(text: str) -> tuple[set[int], str]:
@@ -40,26 +45,54 @@ def is_daily(text: str) -> bool:
         return False
 
 
+@cache
 def _times(text: str) -> tuple[time, time]:
     """Return when a window begins and ends."""
     start, _dash, end = parse(text)[1].partition("-")
     return time.fromisoformat(start), time.fromisoformat(end)
 
 
-def opened_at(window: str, now: datetime) -> datetime:
-    """Return when the window last opened, whatever its days."""
-    start = datetime.combine(now.date(), _times(window)[0], now.tzinfo)
-    return start if start <= now else start - timedelta(days=1)
+def zone_of(now: datetime) -> tzinfo | None:
+    """Return the time zone in which to read other times than `now`; None is the node's.
+
+    datetime.astimezone() only attaches the present offset, which is wrong beyond a change of summer time.
+    """
+    return None if isinstance(now.tzinfo, timezone) else now.tzinfo
+
+
+def _span(window: str, day: date, zone: tzinfo | None) -> tuple[datetime, datetime]:
+    """Return when the window of a day opens and closes. Of a time that comes twice, the first counts."""
+    start, end = (datetime.combine(day, one, zone) for one in _times(window))
+    end += timedelta(days=end <= start)
+    # timestamp() moves a time that doesn't exist behind the change.
+    opens, closes = (datetime.fromtimestamp(one.timestamp(), UTC) for one in (start, end))
+    return opens, max(closes, opens + min(end - start, SHORTEST))
+
+
+def _last_day(window: str, now: datetime) -> date:
+    """Return the day whose window has opened last."""
+    day = now.astimezone(zone_of(now)).date()
+    while _span(window, day, zone_of(now))[0] > now:
+        day -= timedelta(days=1)
+    return day
+
+
+def opened_at(window: str, now: datetime, days_before: int = 0) -> datetime:
+    """Return when the window last opened, whatever its days; or when it did so some days before that."""
+    return _span(window, _last_day(window, now) - timedelta(days=days_before), zone_of(now))[0]
+
+
+def closes_at(window: str, now: datetime) -> datetime:
+    """Return the end of the window that has opened last."""
+    return _span(window, _last_day(window, now), zone_of(now))[1]
 
 
 def is_open(window: str, now: datetime) -> bool:
-    """Whether the window is open, whatever its days. `now` is local time, as the window is."""
-    start, end = (datetime.combine(now.date(), one) for one in _times(window))
-    return now - opened_at(window, now) < (end - start if end > start else end - start + timedelta(days=1))
+    """Whether the window is open, whatever its days."""
+    return now < closes_at(window, now)
 
 
 def open_since(hours: Iterable[str], now: datetime) -> float:
     """Return when the latest of the windows that are open began, in seconds since 1970; 0 if none is open."""
-    starts = [(days, opened_at(window, now)) for days, window in map(parse, hours) if is_open(window, now)]
-    # Local time, whose offset was another one if summer time has begun or ended since.
-    return max((start.replace(tzinfo=None).timestamp() for days, start in starts if start.weekday() in days), default=0)
+    today = [window for days, window in map(parse, hours) if _last_day(window, now).weekday() in days]
+    return max((opened_at(window, now).timestamp() for window in today if is_open(window, now)), default=0)

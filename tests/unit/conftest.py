@@ -6,7 +6,8 @@ import gc
 import importlib
 import json
 import sys
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +25,19 @@ gc.set_threshold(100_000)
 
 ModuleRunner = Callable[..., dict[str, Any]]
 PlayRunner = Callable[..., str]
+
+
+@pytest.fixture
+def time_zone() -> Iterator[Callable[[str], None]]:
+    """Set the time zone of this process for a test: `time_zone("Europe/Berlin")`."""
+    with pytest.MonkeyPatch.context() as patch:
+
+        def choose(name: str) -> None:
+            patch.setenv("TZ", name)
+            time.tzset()
+
+        yield choose
+    time.tzset()
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
-from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open, opened_at
+from ansible_collections.cairn.hci.plugins.module_utils.hours import closes_at, is_open, opened_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 HOURLY, DAILY, WEEKLY, NEVER = "hourly", "daily", "weekly", "never"
@@ -43,13 +43,13 @@ def upkeep_due(check: Object, backups: Iterable[Object], window: str, now: datet
     """
     if not is_pending(DAILY, check, window, now):
         return False
-    opened = opened_at(window, now)
+    opened, closed = opened_at(window, now), closes_at(window, now)
     if is_open(window, now) or check.get("postponed"):
         return True
     if check.get("problem") and datetime.fromisoformat(check["tried"]) >= opened:
         return False
-    began = (datetime.fromisoformat(record["at"]).astimezone(now.tzinfo) for record in backups if record.get("at"))
-    return any(opened <= at <= now and is_open(window, at) for at in began)
+    began = (datetime.fromisoformat(record["at"]) for record in backups if record.get("at"))
+    return any(opened <= at < closed for at in began)
 
 
 def is_pending(how_often: str, record: Object, window: str, now: datetime) -> bool:
@@ -64,7 +64,7 @@ def is_pending(how_often: str, record: Object, window: str, now: datetime) -> bo
         return True
     if how_often == HOURLY:
         return now - last > timedelta(minutes=55)
-    return last < opened_at(window, now) - (timedelta(days=6) if how_often == WEEKLY else timedelta())
+    return last < opened_at(window, now, days_before=6 if how_often == WEEKLY else 0)
 
 
 def due(how_often: str, last: datetime) -> str | None:

@@ -15,6 +15,7 @@ from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.hours import zone_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # The period in which a time lies, and the length of one in seconds; the longest last.
@@ -45,7 +46,7 @@ def begins_period(rule: str, before: datetime | None, now: datetime) -> bool:
     if before is None:
         return True
     period, length = PERIODS[rule]
-    return period(before.astimezone(now.tzinfo)) != period(now) and not 0 < (before - now).total_seconds() <= length
+    return period(before.astimezone(zone_of(now))) != period(now) and not 0 < (before - now).total_seconds() <= length
 
 
 def surplus(keep: Mapping[str, int], there: list[Object]) -> list[str]:

@@ -10,6 +10,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import i
 NIGHT = "22:00-06:00"
 
 
+@pytest.fixture(autouse=True)
+def nodes_in_utc(time_zone) -> None:
+    time_zone("UTC")
+
+
 def at(day: int, time: str) -> str:
     return f"2026-12-{day:02}T{time}:00+00:00"
 
