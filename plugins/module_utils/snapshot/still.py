@@ -13,13 +13,13 @@ from __future__ import annotations
 
 import os
 import time
+import uuid
 from contextlib import suppress
-from dataclasses import replace
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, excerpt, run, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 
@@ -48,11 +48,16 @@ def agent_missing(domain: Any) -> str:
     return "" if target.get("state") == "connected" else "no guest agent runs in it; install qemu-guest-agent there"
 
 
+class NotStill(ResourceError):
+    """A VM with several disks may have gone on too early."""
+
+
 class Stillness:
     """Freezes the guest's file systems, or pauses a VM with several disks if its agent can't. A context manager.
 
     Afterwards, `clean` says whether the file systems were frozen until the end, or the VM was off. If not, the disks
     are as after a power cut, and `why` says why. Several disks that would be of different moments raise ResourceError.
+    If that only shows at the end, it is NotStill; used once more, the same object pauses the VM instead of freezing it.
     """
 
     def __init__(self, finder: VmFinder, vm: FoundVm) -> None:
@@ -62,7 +67,9 @@ class Stillness:
         self.libvirt = binding()
         self.clean = vm.node is None
         self.why = ""
-        self._command = ""
+        self._command = self._unit = ""
+        # Whether the guest may still be frozen, because its agent has not confirmed a thaw.
+        self._unthawed = False
 
     def __enter__(self) -> Stillness:
         """Freeze or pause."""
@@ -73,17 +80,22 @@ class Stillness:
             if len(self.vm.images) > 1:
                 raise self._unpaused(self.why)
             return self
-        self.why = agent_missing(self.vm.domain)
-        if not self.why:
-            self._freeze()
-        if not self.clean and len(self.vm.images) > 1 and not self._command:
-            self._pause()
+        with explained(f"domain {self.vm.name}"):
+            running = self.vm.domain.state()[0] == self.libvirt.VIR_DOMAIN_RUNNING
+            self.why = self.why or agent_missing(self.vm.domain) or ("" if running else "the VM is paused")
+            if not self.why:
+                self._freeze()
+            if not self.clean and len(self.vm.images) > 1:
+                self._pause()
         return self
 
-    def __exit__(self, *_error: object) -> None:
+    def __exit__(self, error: object, *_details: object) -> None:
         """Let the VM go on."""
-        if self._command:
-            self._release()
+        if self._command and not self._release() and len(self.vm.images) > 1 and not error:
+            raise NotStill(
+                f"{self.vm.name} may have gone on during its snapshot, so its disks would be of different moments; "
+                f"try again. ({self.why})"
+            )
 
     def _freeze(self) -> None:
         """Ask the guest agent, with a time limit; libvirt's default is to wait for ever."""
@@ -97,10 +109,16 @@ class Stillness:
             self.why = f"the guest agent failed: {excerpt(error.get_error_message())}"
         if not self.clean:
             # It may still freeze them later.
+            why = self.why
             self._release()
+            self.why = why
 
     def _pause(self) -> None:
         """Pause the VM, so that no disk is newer than another."""
+        if self.vm.node is None:
+            return  # It has been switched off since it was found.
+        if self.vm.domain is None:
+            raise self._unpaused(self.why)
         if self.vm.domain.state()[0] != self.libvirt.VIR_DOMAIN_RUNNING:
             return
         self._guard(RESUME)
@@ -122,41 +140,45 @@ class Stillness:
         nodes = sorted(self.finder.nodes, key=lambda node: node != self.vm.node)
         uris = [self.finder.address(node) for node in nodes]
         words = ("sh", "-c", GUARD, "sh", str(LIMIT), str(os.getpid()), command, self.vm.name, *uris)
-        unit = (f"--unit={self._unit(command)}", f"--description=Let {self.vm.name} go on after its snapshot")
+        # The unit of an earlier snapshot may still be asking an agent that hangs.
+        self._unit = f"cairn-{command}-{self.vm.name}-{uuid.uuid4().hex[:8]}"
+        unit = (f"--unit={self._unit}", f"--description=Let {self.vm.name} go on after its snapshot")
         run("systemd-run", "--quiet", "--collect", *unit, "-p", "RuntimeMaxSec=900", *words)
         self._command = command
         write_note(self.vm.domain, command)
 
-    def _unit(self, command: str) -> str:
-        """The name of the unit."""
-        return f"cairn-{command}-{self.vm.name}-{os.getpid()}"
-
-    def _release(self) -> None:
-        """Let the VM go on. If that fails, the unit keeps trying."""
+    def _release(self) -> bool:
+        """Let the VM go on; if that fails, the unit keeps trying. Return False if it may have gone on before."""
         command, self._command = self._command, ""
-        failure = ""
+        failure, held = "", True
 
         def done() -> bool:
-            nonlocal failure
-            if self.vm.domain is None:
+            nonlocal failure, held
+            if failure:
                 # It may have moved, or may be off.
                 self.vm = self.finder.get(self.vm.name)
             if self.vm.domain is None:
                 return self.vm.node is None
             try:
-                thawed = let_go(self.vm.domain, command)
+                held = let_go(self.vm.domain, command)
             except self.libvirt.libvirtError as error:
-                failure = excerpt(error)
-                self.vm = replace(self.vm, domain=None)
+                failure = excerpt(error) or "no reason given"
                 return False
-            if self.clean and not thawed:
-                self.clean, self.why = False, "something else has let its file systems go on too early"
+            if self._unthawed:
+                write_note(self.vm.domain, THAW)
             return True
 
-        if wait(done, RELEASE):
-            run("systemctl", "stop", self._unit(command), expected=ANY)
-        else:
-            self.clean, self.why = False, f"the guest agent does not answer any more, and is asked again: {failure}"
+        if not wait(done, RELEASE):
+            self._unthawed |= command == THAW
+            who = "the guest agent" if command == THAW else "libvirt"
+            self.clean, self.why = False, f"{who} does not answer any more, and is asked again: {failure}"
+            return command == RESUME
+        run("systemctl", "stop", self._unit, expected=ANY)
+        if not held:
+            # Windows ends a freeze after 10 s, and its agent then reports an error.
+            early = "its file systems were thawed too early" if command == THAW else "it was resumed too early"
+            self.clean, self.why = False, f"{early}: {failure}" if failure else early
+        return held
 
 
 def write_note(domain: Any, command: str) -> None:
@@ -168,17 +190,18 @@ def write_note(domain: Any, command: str) -> None:
         domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, text, PREFIX, NAMESPACE, live)
 
 
-def let_go(domain: Any, command: str) -> int:
-    """Thaw or resume a domain; return how many file systems were frozen."""
+def let_go(domain: Any, command: str) -> bool:
+    """Thaw or resume a domain; return whether it was still frozen or paused."""
     libvirt = binding()
-    thawed = 0
     if command == THAW:
-        thawed = int(domain.fsThaw())
+        # Without a limit, one agent that hangs would hold up the snapshots of all VMs.
+        domain.agentSetResponseTimeout(FREEZE)
+        held = bool(domain.fsThaw())
         domain.agentSetResponseTimeout(libvirt.VIR_DOMAIN_AGENT_RESPONSE_TIMEOUT_BLOCK)
-    elif domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
+    elif held := domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
         domain.resume()
     write_note(domain, "")
-    return thawed
+    return held
 
 
 def release_forgotten(connection: Any) -> list[str]:

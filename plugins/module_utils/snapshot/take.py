@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
     open_image,
     split,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import Stillness
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness
 
 # Seconds that a VM may stand still for its snapshots, and that another snapshot of the same VM may take.
 SECONDS, PATIENCE = 20, 120
@@ -68,20 +68,25 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
         first = images[vm.images[0]]
         if any(entry["name"] == name for image in images.values() for entry in image.list_snaps()):
             raise ResourceError(f"{vm.name} already has a snapshot {name}; choose another name.")
-        # If this process dies, the record shows whose the snapshots are.
-        record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
-        with pools.explained(vm.images[0]):
-            first.metadata_set(DEFINITION + name, vm.text)
-            first.metadata_set(RECORD + name, json.dumps(versioned("snapshot", record)))
-        try:
-            # The VM goes on first. Then the threads end: a late snapshot would stay behind, or find its image closed.
-            with ThreadPoolExecutor(len(images)) as threads, Stillness(finder, vm) as stillness:
-                record["at"] = utc_time()
-                snap_all(pools, images, name, threads, running=vm.node is not None)
-        except ResourceError:
-            with suppress(ResourceError):
-                remove_parts(pools, list(vm.images), name)
-            raise
+        stillness = Stillness(finder, vm)
+        # If a freeze ends too early, the second attempt pauses the VM.
+        for last in (False, True):
+            # If this process dies, the record shows whose the snapshots are.
+            record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
+            with pools.explained(vm.images[0]):
+                first.metadata_set(DEFINITION + name, vm.text)
+                first.metadata_set(RECORD + name, json.dumps(versioned("snapshot", record)))
+            try:
+                # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
+                with ThreadPoolExecutor(len(images)) as threads, stillness:
+                    record["at"] = utc_time()
+                    snap_all(pools, images, name, threads, running=vm.node is not None)
+                break
+            except ResourceError as error:
+                with suppress(ResourceError):
+                    remove_parts(pools, list(vm.images), name)
+                if last or not isinstance(error, NotStill):
+                    raise
         record |= {"clean": stillness.clean, "why": stillness.why, "taken": True}
         with pools.explained(vm.images[0]):
             pools.await_owner(pool, first)

@@ -21,10 +21,14 @@ class FakeDomain:
     def __init__(self, agent: str, *, freezes: bool = True, frozen: int = 1, thawed: int = 1) -> None:
         self.freezes, self.frozen, self.thawed, self.paused = freezes, frozen, thawed, False
         self.did: list[str] = []
+        self.note: str | None = None
+        self.timeout = libvirt.VIR_DOMAIN_AGENT_RESPONSE_TIMEOUT_BLOCK
         methods: dict[str, Callable[..., Any]] = {
             "XMLDesc": lambda: CHANNEL.format(agent),
-            "agentSetResponseTimeout": lambda _seconds: 0,
-            "setMetadata": lambda _kind, _text, _prefix, _namespace, _flags: 0,
+            "agentSetResponseTimeout": lambda seconds: setattr(self, "timeout", seconds),
+            "setMetadata": lambda _kind, text, _prefix, _namespace, _flags: setattr(self, "note", text),
+            "metadata": lambda _kind, _namespace, _flags: self.note,
+            "name": lambda: "web1",
             "fsFreeze": self.freeze,
             "fsThaw": self.thaw,
         }
@@ -39,6 +43,7 @@ class FakeDomain:
 
     def thaw(self) -> int:
         """Return how many file systems were frozen."""
+        assert self.timeout > 0, "libvirt would wait for ever"
         self.did.append("thaw")
         return self.thawed
 
@@ -154,3 +159,105 @@ def test_an_agent_does_not_control_the_terminal(units: list[str]) -> None:
     assert why.startswith(r"the guest agent failed: \x1b]52;c;aWQK\x07\nweb2")
     assert len(why) < 1000
     assert units == []
+
+
+class Hanging(FakeDomain):
+    """A domain whose agent answers no request to thaw."""
+
+    def thaw(self) -> int:
+        super().thaw()
+        raise libvirt.libvirtError("Guest agent is not responding")
+
+
+class Windows(FakeDomain):
+    """A domain that has ended its freeze by itself, and says so once."""
+
+    def thaw(self) -> int:
+        super().thaw()
+        if self.did.count("thaw") == 1:
+            raise libvirt.libvirtError("fsfreeze is limited up to 10 seconds")
+        return 0
+
+
+def stillness(domain: FakeDomain, disks: int = 2) -> still.Stillness:
+    """The stillness of a VM that stays on its node."""
+    vm = FoundVm("web1", "", tuple(f"vms/web1.disk{number}" for number in range(disks)), node="node1", domain=domain)
+    finder: Any = SimpleNamespace(nodes={"node1"}, address=str, silent={}, get=lambda _name: vm)
+    return still.Stillness(finder, vm)
+
+
+@pytest.fixture(autouse=True)
+def three_attempts(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(still, "wait", lambda done, _seconds: done() or done() or done())
+
+
+def test_a_vm_whose_agent_hangs_is_paused_and_thawed_later(units: list[str]) -> None:
+    domain = Hanging("connected", freezes=False)
+    for _snapshot in range(2):
+        with stillness(domain) as held:
+            assert domain.paused
+        assert (domain.paused, held.clean) == (False, False)
+        assert "guest agent" in held.why
+    # The agent may still carry out the freeze. systemd refuses a second unit of the same name.
+    assert still.THAW in str(domain.note)
+    assert len({unit for unit in units if still.THAW in unit}) == len(units) == 2
+
+
+@pytest.mark.parametrize(
+    ("domain", "why"),
+    [
+        (Windows("connected"), "limited up to 10 seconds"),
+        (Hanging("connected"), "not responding"),
+        (FakeDomain("connected", thawed=0), "too early"),
+    ],
+)
+def test_several_disks_that_may_have_gone_on_are_refused_and_then_paused(domain, why, units) -> None:
+    held = stillness(domain)
+    with pytest.raises(still.NotStill, match=f"web1.*{why}"), held:
+        assert not domain.paused
+    with held:
+        assert domain.paused
+    assert (domain.did.count("freeze"), domain.paused, held.clean) == (1, False, False)
+    assert why in held.why
+    assert bool(units) == bool(domain.note) == isinstance(domain, Hanging)
+
+
+@pytest.mark.usefixtures("units")
+def test_one_disk_that_has_gone_on_is_as_after_a_power_cut() -> None:
+    with stillness(Windows("connected"), 1) as held:
+        pass
+    assert not held.clean
+    assert "limited up to 10 seconds" in held.why
+
+
+@pytest.mark.usefixtures("units")
+def test_a_pause_that_somebody_ends_is_refused() -> None:
+    domain = FakeDomain("disconnected")
+    with pytest.raises(still.NotStill, match="resumed"), stillness(domain):
+        domain.resume()
+
+
+def test_the_agent_of_a_paused_vm_is_not_asked(units: list[str]) -> None:
+    domain = Hanging("connected", freezes=False)
+    domain.paused = True
+    with stillness(domain) as held:
+        pass
+    assert (domain.did, domain.paused, held.why, units) == ([], True, "the VM is paused", [])
+
+
+def test_a_vm_that_has_left_its_node_since_it_was_found() -> None:
+    def gone() -> str:
+        raise libvirt.libvirtError("Domain not found")
+
+    domain = FakeDomain("connected")
+    vars(domain)["XMLDesc"] = gone
+    with pytest.raises(ResourceError, match="web1: Domain not found"), stillness(domain):
+        pass
+
+
+def test_an_agent_that_hangs_keeps_no_other_forgotten_vm_frozen() -> None:
+    domains = [Hanging("connected"), FakeDomain("connected")]
+    for domain in domains:
+        domain.note = f"<since command='{still.THAW}' at='1'/>"
+    assert still.release_forgotten(SimpleNamespace(listAllDomains=lambda _flags: domains)) == ["web1"]
+    assert [bool(domain.note) for domain in domains] == [True, False]

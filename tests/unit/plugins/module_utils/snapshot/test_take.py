@@ -1,4 +1,4 @@
-"""Taking a snapshot while the storage hangs."""
+"""Taking a snapshot while the storage hangs, or is slow."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as taking
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill
 
 from ..pools import Pools
 
@@ -46,3 +47,42 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
     with pytest.raises(ResourceError, match="no snapshot within"):
         taking.take(finder, FoundVm("web1", "", ("vms/web1.disk0",)), "x")
     assert did == ["go on", "late", "remove"]
+
+
+@pytest.mark.parametrize("failures", [1, 2])
+def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypatch, failures):
+    snapshots, notes, attempts = [], {}, []
+
+    class Still:
+        """A VM that goes on too early."""
+
+        clean, why = False, "too early"
+
+        def __init__(self, *_vm):
+            pass
+
+        def __enter__(self):
+            attempts.append(self)
+            return self
+
+        def __exit__(self, *_error):
+            if len(attempts) <= failures:
+                raise NotStill("too early")
+
+    image = SimpleNamespace(list_snaps=lambda: snapshots, metadata_set=notes.__setitem__)
+    image.create_snap = lambda name: snapshots.append({"name": name, "id": len(attempts)})
+    monkeypatch.setattr(taking, "Stillness", Still)
+    monkeypatch.setattr(taking, "exclusive", lambda *_lock: nullcontext())
+    monkeypatch.setattr(taking, "open_image", lambda _pools, _path: nullcontext(image))
+    monkeypatch.setattr(taking, "remove_parts", lambda *_parts: (snapshots.clear(), notes.clear()))
+    finder = SimpleNamespace(pools=Pools(vms={}))
+    monkeypatch.setattr(finder.pools, "await_owner", lambda *_image: None, raising=False)
+    vm = FoundVm("web1", "", ("vms/web1.disk0",))
+    if failures == 1:
+        assert taking.take(finder, vm, "x").items() >= {"id": 2, "taken": True, "why": "too early"}.items()
+    else:
+        with pytest.raises(ResourceError, match="too early"):
+            taking.take(finder, vm, "x")
+    assert (len(snapshots), len(notes)) == ((1, 2) if failures == 1 else (0, 0))
+    # The same one, which remembers not to freeze again.
+    assert attempts == [attempts[0]] * 2
