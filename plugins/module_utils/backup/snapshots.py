@@ -10,6 +10,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import traceback
 from datetime import datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
@@ -35,6 +36,8 @@ def keep_schedule(finder: VmFinder, vm: FoundVm, keep: dict[str, int]) -> None:
         now = datetime.now().astimezone()
         if rules := rules_due(keep, there, now):
             name = f"{rules[-1]}-{now:%Y-%m-%d-%H%M%S}"
+            if any(one["name"] == name for one in there):
+                name += f"{now:%z}"  # An hour comes twice when summer time ends.
             one = take(finder, vm, name, kind=rules[-1], by="vm_snapshots", rules=" ".join(rules))
             say(f"{vm.name}: {name}" + (f" (not frozen: {one['why']})" if one["why"] else ""))
             there.append(one)
@@ -46,14 +49,17 @@ def keep_schedule(finder: VmFinder, vm: FoundVm, keep: dict[str, int]) -> None:
                 say(f"{vm.name}: {name} stays: {error}")
 
 
-def main(_arguments: list[str]) -> int:
-    """Do what is due, and return the exit status."""
-    settings = read_settings()
-    rules = {name: vm["snapshots"] for name, vm in settings.vms.items() if vm.get("snapshots")}
-    failures = []
-    with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool) as finder:
-        for name in release_forgotten(finder.connection(finder.own)):
-            say(f"{name}: its disks had been kept still by a node that was lost")
+def describe_failure(vm: str, error: Exception) -> str:
+    """Return why a VM's schedule was not kept. The journal gets the traceback of what nobody has foreseen."""
+    if isinstance(error, ResourceError):
+        return f"{vm}: {error}"
+    traceback.print_exception(error)
+    return f"{vm}: unexpected error: {error!r}"
+
+
+def find_due(finder: VmFinder, rules: dict[str, dict[str, int]], failures: list[str]) -> list[FoundVm]:
+    """Return the VMs that have a snapshot too few or too many. Those that can't be read are added to `failures`."""
+    try:
         there = list_snapshots(finder.pools, rules)
         now = datetime.now().astimezone()
         busy = [
@@ -61,14 +67,31 @@ def main(_arguments: list[str]) -> int:
             for name, keep in rules.items()
             if rules_due(keep, there.get(name, []), now) or surplus(keep, there.get(name, []))
         ]
-        found = finder.find(busy) if busy else {}
-        for vm in sorted(found.values(), key=lambda vm: vm.node != finder.own):
+        return list(finder.find(busy).values()) if busy else []
+    except Exception as error:
+        if len(rules) <= 1:
+            failures.append(describe_failure(next(iter(rules), "vm_snapshots"), error))
+            return []
+    # Each question reads the whole pool, so the VM at fault is searched by halves.
+    items, half = list(rules.items()), len(rules) // 2
+    return find_due(finder, dict(items[:half]), failures) + find_due(finder, dict(items[half:]), failures)
+
+
+def main(_arguments: list[str]) -> int:
+    """Do what is due, and return the exit status. The failure of one VM doesn't concern the others."""
+    settings = read_settings()
+    rules = {name: vm["snapshots"] for name, vm in settings.vms.items() if vm.get("snapshots")}
+    failures: list[str] = []
+    with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool) as finder:
+        for name in release_forgotten(finder.connection(finder.own)):
+            say(f"{name}: its disks had been kept still by a node that was lost")
+        for vm in sorted(find_due(finder, rules, failures), key=lambda vm: vm.node != finder.own):
             try:
                 keep_schedule(finder, vm, rules[vm.name])
             except Taken:
                 continue
-            except ResourceError as error:
-                failures.append(f"{vm.name}: {error}")
+            except Exception as error:
+                failures.append(describe_failure(vm.name, error))
     for failure in failures:
         say(failure, problem=True)
     return 1 if failures else 0

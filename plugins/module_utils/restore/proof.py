@@ -11,6 +11,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import time
+import traceback
 from contextlib import closing, suppress
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -94,6 +95,10 @@ class Proof:
             return str(error)
         except ResourceError as error:
             problem = str(error)
+        except Exception as error:
+            # The other VMs must not miss their tests because of it.
+            traceback.print_exc()
+            problem = f"unexpected error: {error!r}; 'journalctl -u cairn-restore-proof' on the node has more"
         result = {
             "tested": records.iso_time(started),
             "test_problem": problem,

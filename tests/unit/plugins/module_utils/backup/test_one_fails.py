@@ -1,0 +1,81 @@
+"""Whatever is wrong with one VM, the others get their scheduled snapshots and the tests of their backups."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from datetime import datetime
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.backup import snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.restore import proof
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+
+NAMES = ["db1", "web1", "web2"]
+
+
+@pytest.fixture
+def cluster(monkeypatch):
+    """Three VMs with hourly snapshots. `faults` has the error that a step raises for db1."""
+    state = SimpleNamespace(faults={}, taken=[], there={})
+
+    def step(name, vms):
+        if name in state.faults and "db1" in vms:
+            raise state.faults[name]
+
+    def find(names):
+        step("find", names)
+        return {name: FoundVm(name, "", (f"vms/{name}.disk0",)) for name in names}
+
+    def take(_finder, vm, name, **notes):
+        step("take", [vm.name])
+        state.taken.append((vm.name, name))
+        return notes | {"name": name, "why": "", "taken": True}
+
+    finder = SimpleNamespace(pools={"vms": None}, own="node1", connection=str, find=find)
+    settings = SimpleNamespace(pool="vms", vms={name: {"snapshots": {"hourly": 9}} for name in NAMES})
+    for name, double in {
+        "read_settings": lambda: settings,
+        "Cluster": nullcontext,
+        "VmFinder": lambda *_cluster: nullcontext(finder),
+        "exclusive": lambda *_lock: nullcontext(),
+        "release_forgotten": lambda _connection: [],
+        "list_snapshots": lambda _pools, names: step("list", names) or state.there,
+        "take": take,
+    }.items():
+        monkeypatch.setattr(snapshots, name, double)
+    return state
+
+
+@pytest.mark.parametrize("step", ["list", "find", "take"])
+@pytest.mark.parametrize("error", [ResourceError("it is broken"), KeyError("it is broken")])
+def test_snapshots(cluster, capsys, step, error):
+    cluster.faults[step] = error
+    assert snapshots.main([]) == 1
+    assert [vm for vm, _name in cluster.taken] == ["web1", "web2"]
+    said = "".join(capsys.readouterr()).splitlines()
+    assert len([line for line in said if "db1: " in line and "it is broken" in line]) == 1
+
+
+def test_the_hour_that_comes_twice_has_two_snapshots(cluster, monkeypatch, time_zone):
+    time_zone("Europe/Berlin")
+    monkeypatch.setattr(snapshots, "datetime", SimpleNamespace(now=lambda: datetime(2026, 10, 25, 2, 0, 7, fold=1)))
+    first = {"name": "hourly-2026-10-25-020007", "at": "2026-10-25T00:00:07Z", "kind": "hourly", "rules": "hourly"}
+    cluster.there["db1"] = [first | {"taken": True}]
+    assert snapshots.main([]) == 0
+    assert cluster.taken[:2] == [("db1", "hourly-2026-10-25-020007+0100"), ("web1", "hourly-2026-10-25-020007")]
+
+
+def test_a_test_of_a_backup_that_ends_unexpectedly_is_recorded(monkeypatch):
+    written = {}
+    monkeypatch.setattr(
+        proof, "Restic", lambda *_settings, **_reader: SimpleNamespace(points=lambda _name: {}["disks"])
+    )
+    monkeypatch.setattr(proof, "exclusive", lambda *_lock: nullcontext())
+    monkeypatch.setattr(proof.records, "read_backups", lambda _ioctx: {})
+    monkeypatch.setattr(proof.records, "write_backup", lambda _ioctx, name, record: written.update({name: record}))
+    tests = proof.Proof(SimpleNamespace(pool="vms", vms={}), SimpleNamespace(pools={"vms": None}))
+    assert "KeyError('disks')" in tests.test("db1")
+    # Otherwise it would be the first one again, every time.
+    assert written["db1"]["tested"]
