@@ -25,9 +25,10 @@ log = logging.getLogger(__name__)
 
 
 def pause(now: datetime) -> timedelta:
-    """Return the time until the next check."""
-    today = now.replace(hour=HOUR, minute=0, second=0, microsecond=0)
-    return today - now if today > now else today + timedelta(days=1) - now
+    """Return the time until the next check, which may have another offset from UTC."""
+    clock = now.astimezone().replace(tzinfo=None)
+    today = clock.replace(hour=HOUR, minute=0, second=0, microsecond=0)
+    return (today if today > clock else today + timedelta(days=1)).astimezone() - now
 
 
 class Nightly(Background):

@@ -32,8 +32,15 @@ def test_nobody_else_sees_metrics(visit: Visit) -> None:
 
 
 @pytest.mark.parametrize(("hour", "hours"), [(1, 4), (5, 24), (23, 6)])
-def test_the_check_runs_every_night(hour: int, hours: int) -> None:
+def test_the_check_runs_every_night(time_zone, hour: int, hours: int) -> None:
+    time_zone("UTC")
     assert pause(datetime(2026, 12, 22, hour, tzinfo=UTC)) == timedelta(hours=hours)
+
+
+@pytest.mark.parametrize(("last", "hours"), [("2026-10-24T05:00+02:00", 25), ("2026-03-28T05:00+01:00", 23)])
+def test_the_check_runs_once_when_summer_time_begins_or_ends(time_zone, last, hours):
+    time_zone("Europe/Berlin")
+    assert pause(datetime.fromisoformat(last)) == timedelta(hours=hours)
 
 
 class Past:
