@@ -87,6 +87,8 @@ class UmlDriver(Driver):
         host.run("cp", "--reflink=auto", uml_image.ensure(lower) / uml_image.DISK, directory / "system.img")
         with uml_image.mounted(directory / "system.img") as root:
             self.configure(root, node, gateway, self._files(node))
+            # No VM uses it, and libvirt would ask it for its capabilities for a minute, in the middle of some task.
+            (root / "usr/bin/qemu-system-i386").unlink(missing_ok=True)
             if node.cpu:
                 change_processor(root, node.cpu)
         self.create_disks(node)
