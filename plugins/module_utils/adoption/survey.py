@@ -101,6 +101,7 @@ def osds(cluster: Cluster, dump: Object) -> list[Object]:
             "bucket": buckets.get(osd["osd"]),
             "root": root_of(buckets.get(osd["osd"]), parents),
             "class": classes.get(osd["osd"]),
+            "detected_class": metadata.get(osd["osd"], {}).get("default_device_class"),
             "store": metadata.get(osd["osd"], {}).get("osd_objectstore", "bluestore"),
             "address": address_in(osd["public_addrs"]),
             "cluster_address": address_in(osd["cluster_addrs"]),

@@ -32,5 +32,6 @@ def login_of(hostvars: Mapping[str, Any], host: str) -> Object:
     own = HostVariables(hostvars, host)
     given = {variable: context.CLIARGS.get(option) for option, variable in _OPTIONS.items()}
     written = {_OLD.get(name, name): plain(own.value(name)) for name in own.written if _LOGIN.fullmatch(name)}
+    written = {name: value for name, value in written.items() if value is not None}
     found = {"ansible_host": host} | {name: value for name, value in given.items() if value} | written
     return {str(name): value for name, value in found.items()}

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
+from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.variables import grouped, matches
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.settings import DERIVED
 
@@ -40,6 +41,24 @@ UNLOADED = (
 )
 # Ceph enables them by itself.
 USUAL_MODULES = ("iostat", "nfs", "restful")
+# Ceph's defaults on which failover and backups depend.
+NEEDED = {
+    "rbd_default_features": "layering,exclusive-lock,object-map,fast-diff,deep-flatten",
+    "rbd_blocklist_on_break_lock": "true",
+}
+# The sections that outrank `client` for the programs that create and run the VMs' disks.
+OUR_CLIENTS = ("client.admin", "client.libvirt")
+# Options that concern nothing that we create, or that Ceph has stored by itself.
+UNRELATED = ("rgw_*", "mds_*", "mgr/dashboard/*", "osd_mclock_max_capacity_iops_*")
+# What all other options do to what we create; the first match counts.
+EFFECTS = {
+    "decide about the place, weight and class of a new OSD, which may get no data (see 'ceph osd tree')": (
+        *("osd_crush_update_*", "osd_crush_initial_weight", "osd_class_update_on_start", "*crush_location*"),
+    ),
+    "also apply to the VMs' disks": ("rbd_*",),
+    "also apply to new pools, unless ceph_pools has a value": ("osd_pool_default_*", "osd_crush_chooseleaf_type"),
+    "also apply to the daemons and clients that cairn.hci adds": ("*",),
+}
 
 
 def local_options(server: Server) -> dict[str, Object]:
@@ -58,6 +77,46 @@ def local_options(server: Server) -> dict[str, Object]:
     return {section: options for section, options in found.items() if options}
 
 
+def _names_in_effect(servers: list[Server], cluster: Object) -> set[str]:
+    """The options, stored or in a ceph.conf, that stay and that our daemons or clients read."""
+    read_by_us = ("global*", "mon*", "mgr*", "osd*", "client", "client/*", *OUR_CLIENTS)
+    # ceph_osd_memory stands for these.
+    with_memory = ("global", "osd", *(f"osd/host:{server.name}" for server in servers))
+    return {
+        name
+        for place in (cluster["config"], *map(local_options, servers))
+        for section, options in place.items()
+        for name in (options if matches(section, read_by_us) else ())
+        if name not in DERIVED and not matches(name, UNRELATED) and not (name == MEMORY and section in with_memory)
+    }
+
+
+def with_needed(local: dict[str, Object], servers: list[Server], cluster: Object) -> dict[str, Object]:
+    """A node's ceph_local_config, in which Ceph's defaults outrank other values of the options in NEEDED."""
+    changed = _names_in_effect(servers, cluster)
+    needed = {name: value for name, value in NEEDED.items() if name in changed}
+    sections = ["client", *(one for one in OUR_CLIENTS if one in local)] if needed else []
+    return local | {section: local.get(section, {}) | needed for section in sections}
+
+
+def _module_notes(servers: list[Server], cluster: Object) -> Iterator[str]:
+    """Name the modules that the managers stop loading. Nothing tells whether one that Ceph has enabled is in use."""
+    unloaded = _unloaded(cluster)
+    lost = [name for name in unloaded if name in cluster["modules"]]
+    if DISABLED not in _names_in_effect(servers, cluster):
+        yield (
+            f"The managers no longer load the modules {' '.join(unloaded)}"
+            + (f", of which {', '.join(lost)} {'are' if lost[1:] else 'is'} enabled now" if lost else "")
+            + f". If you use one, set {DISABLED} in the section mgr of ceph_config to the others. On Debian 13, "
+            "restful doesn't load at all."
+        )
+
+
+def _unloaded(cluster: Object) -> list[str]:
+    """Those of UNLOADED that nobody has enabled."""
+    return [name for name in UNLOADED if name in USUAL_MODULES or name not in cluster["modules"]]
+
+
 def osd_memory(server: Server, cluster: Object) -> str:
     """The memory target that a server's OSDs have now."""
     conf, stored = server.survey["conf"], cluster["config"]
@@ -73,8 +132,8 @@ def kept_options(servers: list[Server], cluster: Object) -> dict[str, Object]:
     for section, names in OURS.items():
         theirs = stored.get("global", {}) | stored.get(section, {})
         found[section] = {name: theirs[name] for name in names if name in theirs}
-    if used := set(cluster["modules"]).intersection(UNLOADED).difference(USUAL_MODULES):
-        found["mgr"].setdefault(DISABLED, " ".join(name for name in UNLOADED if name not in used))
+    if (unloaded := _unloaded(cluster)) != list(UNLOADED):
+        found["mgr"].setdefault(DISABLED, " ".join(unloaded))
     if "prometheus" in cluster["modules"]:
         found["mgr"].setdefault(EXPORTER, "::")
     everywhere = [
@@ -104,6 +163,15 @@ def option_notes(servers: list[Server], cluster: Object) -> Iterator[str]:
     if both := [name for name in ours if name in kept | local]:
         yield f"Your values of {', '.join(both)} stay, and outrank ours, which are chosen for fast failovers."
     yield f"Ceph gets these options, unless ceph_config has them: {', '.join(one for one in ours if one not in kept)}."
+    yield from _module_notes(servers, cluster)
+    theirs = _names_in_effect(servers, cluster)
+    if needed := [name for name in NEEDED if name in theirs]:
+        yield (
+            f"Failover and backups need Ceph's default for {' and '.join(needed)}, so ceph_local_config sets it for "
+            "all clients on the nodes; give it to new nodes, too. Clients on other machines keep your value."
+        )
+    for names, effect in grouped(theirs.difference(NEEDED, both), EFFECTS):
+        yield f"These options stay, and {effect}: {names}."
     yield "The new ceph.conf has its own fsid, mon_host, networks and ms_bind_ipv4/6, and no mon_initial_members."
     pools = [name for name in cluster["pools"] if not name.startswith(".")]
     yield f"The pools ({some(pools) or 'none'}), keys, CRUSH rules and other stored options stay as they are."

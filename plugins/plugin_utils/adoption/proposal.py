@@ -12,14 +12,12 @@ import re
 import sys
 import textwrap
 from collections import defaultdict
-from ipaddress import ip_interface
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import options
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
+from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.links import network_variables
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 HEAD = "Written by playbooks/adopt.yml, and yours to edit. docs/variables.md lists all variables."
@@ -71,45 +69,25 @@ def local_config(server: Server) -> dict[str, Object]:
     }
 
 
-def _link_with(server: Server, address: str) -> tuple[Object, ip.Interface] | None:
-    """The link that has an address, and the address with its prefix."""
-    found = ((port, ip_interface(one)) for port in server.survey["ports"] for one in port["addresses"] + port["leases"])
-    return next(((port, own) for port, own in found if own.ip == ip.address(address)), None)
-
-
-def _uplink(server: Server, reached: str) -> Object:
-    """The link by which Ansible reaches the server; if it uses a name, that of the default route."""
-    if found := _link_with(server, reached):
-        return found[0]
-    routed = [route["interface"] for route in server.facts["routes"] if route["to"] == "default"]
-    if port := next((port for port in server.survey["ports"] if port["name"] in routed[:1]), None):
-        return dict(port)
-    raise ResourceError(f"{reached} is not one of its addresses, and it has no default route; set ansible_host to one.")
-
-
-def network_variables(server: Server, cluster: Object, reached: str) -> Object:
-    """A bridge for VMs on the server's uplink, and the networks in which its daemons are."""
-    uplink = _uplink(server, reached)
-    wired = wiring.NewServer(reached, server.name, server.facts, server.survey | {"uplink": uplink["name"]})
-    found: Object = {"network_bridges": {}}
-    wiring.declare(wired, uplink, found)
-    found["network_bridges"].setdefault(wiring.bridge_name(wired), {"ports": [uplink["name"]]})
-    public, back = (server.addresses(cluster, kind) for kind in ("address", "cluster_address"))
-    for variable, addresses in {"network_storage": public - {reached}, "network_cluster": back - public}.items():
-        if place := _link_with(server, min(addresses, default="")):
-            link, own = place
-            wiring.declare(wired, link, found)
-            name = wiring.bridge_name(wired) if link == uplink else link["name"]
-            found |= {variable: {"interface": name, "cidr": str(own.network)}, f"{variable}_address": str(own.ip)}
-    for name, vlan in found.get("network_vlans", {}).items():
-        if vlan["interface"] == uplink["name"]:
-            found["network_vlans"][name] = vlan | {"interface": wiring.bridge_name(wired)}
-    return found
+def _device_class(server: Server, osds: list[Object], notes: Problems) -> str | None:
+    """The value of ceph_osd_class: the class of all these OSDs, unless Ceph would detect it for each."""
+    classes = sorted({osd["class"] for osd in osds if osd["class"]})
+    detected = {osd["id"]: [osd["detected_class"]] if osd.get("detected_class") else ["hdd", "ssd"] for osd in osds}
+    if all(osd["class"] in (None, *detected[osd["id"]]) for osd in osds):
+        return None
+    if len(classes) == 1:
+        return str(classes[0])
+    notes.add(
+        server.name,
+        f"its OSDs keep their classes ({', '.join(classes)}), but ceph_osd_class is one for all, so a new disk gets "
+        "the class that Ceph detects.",
+    )
+    return None
 
 
 def disk_variables(server: Server, cluster: Object, notes: Problems) -> Object:
     """The variables for the server's OSDs. Those of a node have one layout, so take the most frequent one."""
-    fsid, classes = cluster["fsid"], {osd["id"]: osd["class"] for osd in server.osds(cluster)}
+    fsid, osds = cluster["fsid"], {osd["id"]: osd for osd in server.osds(cluster)}
     fast = server.parts(fsid, "db")
     with_db = {part["id"] for parts in fast.values() for part in parts}
     layouts: dict[tuple[int, bool, bool], list[str]] = defaultdict(list)
@@ -117,7 +95,7 @@ def disk_variables(server: Server, cluster: Object, notes: Problems) -> Object:
     for path, parts in data.items():
         kinds = {(part["encrypted"], part["has_db"]) for part in parts}
         # A database on a plain partition can't be declared.
-        known = all(part["id"] in classes and part["has_db"] == (part["id"] in with_db) for part in parts)
+        known = all(part["id"] in osds and part["has_db"] == (part["id"] in with_db) for part in parts)
         if len(kinds) == 1 and path not in fast and known:
             layouts[len(parts), *kinds.pop()].append(path)
     (count, encrypted, has_db), paths = max(
@@ -131,13 +109,12 @@ def disk_variables(server: Server, cluster: Object, notes: Problems) -> Object:
         )
     if wal := server.parts(fsid, "wal"):
         notes.add(server.name, f"the OSDs keep their WAL on {', '.join(wal)}, but one that is recreated gets none.")
-    chosen = {classes[part["id"]] for path in paths for part in data[path]}
     found = {
         "ceph_osd_devices": paths,
         "ceph_osd_db_devices": has_db and list(fast),
         "ceph_osd_encrypted": encrypted,
         "ceph_osds_per_device": count > 1 and count,
-        "ceph_osd_class": len(chosen) == 1 and not chosen & {"hdd", "ssd"} and chosen.pop(),
+        "ceph_osd_class": _device_class(server, [osds[part["id"]] for path in paths for part in data[path]], notes),
         "ceph_osd_memory": bool(data) and options.osd_memory(server, cluster),
     }
     return {name: value for name, value in found.items() if value}
@@ -185,10 +162,9 @@ def variables_of(
     nodes = {}
     for server in servers:
         login = logins[server.name]
-        found = (
-            login | network_variables(server, cluster, login["ansible_host"]) | disk_variables(server, cluster, notes)
-        )
-        found |= {"ceph_local_config": local_config(server)} | common
+        found = login | network_variables(server, cluster, login["ansible_host"], notes)
+        found |= disk_variables(server, cluster, notes)
+        found |= {"ceph_local_config": options.with_needed(local_config(server), servers, cluster)} | common
         nodes[server.name] = {name: value for name, value in found.items() if value not in ({}, [])}
         _server_notes(server, notes)
     notes.extend("", options.option_notes(servers, cluster))

@@ -214,6 +214,127 @@ def test_stored_options_and_modules_outrank_ours(theirs):
     }
 
 
+def said_about(theirs, word):
+    return [note for note in theirs.notes.sentences() if word in note]
+
+
+@pytest.mark.parametrize("stored", [False, True])
+@pytest.mark.parametrize(
+    ("section", "name", "effect"),
+    [
+        ("osd", "osd_crush_update_on_start", "may get no data"),
+        ("global", "osd_crush_initial_weight", "may get no data"),
+        ("global", "crush_location_hook", "may get no data"),
+        ("osd", "osd_class_update_on_start", "may get no data"),
+        ("client", "rbd_default_data_pool", "the VMs' disks"),
+        ("client.libvirt", "rbd_cache", "the VMs' disks"),
+        ("global", "osd_pool_default_crush_rule", "new pools"),
+        ("osd.1", "osd_memory_target", "also apply"),
+        ("global", "an_option_of_tomorrow", "also apply"),
+        ("client.rgw.a", "log_file", None),
+        ("global", "rgw_dns_name", None),
+        ("mds", "debug_ms", None),
+    ],
+)
+def test_an_option_that_reaches_what_we_create_is_named(theirs, stored, section, name, effect):
+    (theirs.cluster["config"] if stored else theirs.first["conf"]).setdefault(section, {})[name] = "0"
+    theirs.proposed()
+    assert [effect in note for note in said_about(theirs, name)] == [True] * bool(effect)
+
+
+@pytest.mark.parametrize("section", ["stored", "global", "client", "client.admin"])
+@pytest.mark.parametrize(("name", "value"), options.NEEDED.items())
+def test_the_nodes_get_the_defaults_that_failover_and_backups_need(theirs, section, name, value):
+    for place in [theirs.cluster["config"]] if section == "stored" else [one.survey["conf"] for one in theirs.servers]:
+        place.setdefault(section.replace("stored", "global"), {})[name] = "0"
+    theirs.take_proposal()
+    local = theirs.world.nodes["ceph_local_config"]
+    assert (local["client"] | local.get("client.admin", {}))[name] == value
+    assert f"{name} = {value}\n" in (ROOT / "roles/ceph/templates/external.conf.j2").read_text()
+    assert ["on other machines keep" in note for note in said_about(theirs, name)] == [True]
+    assert theirs.losses() == []
+
+
+def test_a_module_that_ceph_has_enabled_is_named_unless_it_stays(theirs):
+    theirs.cluster["modules"] += ["restful", "zabbix"]
+    theirs.proposed()
+    (note,) = said_about(theirs, "restful")
+    assert ("nfs, restful are enabled now" in note, "zabbix" in note) == (True, False)
+    theirs.cluster["config"], theirs.notes = {"mgr": {"mgr_disabled_modules": "influx"}}, Problems()
+    theirs.proposed()
+    assert said_about(theirs, "restful") == []
+
+
+@pytest.mark.parametrize(
+    ("classes", "wanted", "named"),
+    [
+        ([("ssd", "hdd"), ("ssd", "ssd")], "ssd", False),
+        ([("hdd", "ssd"), ("hdd", "ssd")], "hdd", False),
+        ([("nvme", "ssd"), ("nvme", None)], "nvme", False),
+        ([("ssd", "ssd"), ("ssd", None)], None, False),
+        ([("ssd", "ssd"), ("hdd", "hdd")], None, False),
+        ([("ssd", "ssd"), ("nvme", "ssd")], None, True),
+        ([(None, "ssd"), (None, "ssd")], None, False),
+    ],
+)
+def test_a_class_that_ceph_would_not_detect_is_declared_or_named(theirs, classes, wanted, named):
+    theirs.first["disks"] = {"a": [part(0)], "b": [part(1)]}
+    theirs.cluster["osds"] = [{"id": n, "class": has, "detected_class": own} for n, (has, own) in enumerate(classes)]
+    assert proposal.disk_variables(theirs.servers[0], theirs.cluster, theirs.notes).get("ceph_osd_class") == wanted
+    assert bool(said_about(theirs, "ceph_osd_class")) == named
+
+
+@pytest.mark.parametrize("name", ["crush_device_class", "lvm_volumes", "dmcrypt", "ntp_service_enabled"])
+def test_a_variable_whose_effect_may_end_is_named(name):
+    assert name in next(variables.left_over([name]))
+
+
+def make_unknown(theirs, link, kind):
+    """The survey leaves such links out, and node_info has them."""
+    for server in theirs.servers:
+        server.survey["ports"] = [one for one in server.survey["ports"] if one["name"] != link]
+        next(one for one in server.facts["interfaces"] if one["name"] == link)["kind"] = kind
+
+
+@pytest.mark.parametrize("kind", ["openvswitch", "infiniband", "team", "dummy"])
+@pytest.mark.parametrize(("link", "variable"), [("eno2", "network_storage"), ("eno3", "network_cluster")])
+def test_a_network_on_a_link_of_another_kind_is_declared_and_named(theirs, link, variable, kind):
+    make_unknown(theirs, link, kind)
+    theirs.take_proposal()
+    assert theirs.world.nodes[variable]["interface"] == link
+    assert said_about(theirs, f"{link} ({kind})")
+    assert theirs.losses() == []
+
+
+def test_an_uplink_of_another_kind_gets_no_bridge(theirs):
+    make_unknown(theirs, "eno1", "openvswitch")
+    theirs.take_proposal()
+    assert "network_bridges" not in theirs.world.nodes
+    assert said_about(theirs, "eno1 (openvswitch) gets no bridge")
+    assert theirs.losses() == []
+
+
+def test_a_port_of_another_kind_stays_in_its_bond(theirs):
+    bond = {"mode": "active-backup", "lacp_rate": None, "hash_policy": None, "primary": None}
+    theirs.first["ports"][1] |= {"kind": "bond", "bond": bond}
+    links = theirs.servers[0].facts["interfaces"]
+    links.append(links[1] | {"name": "ib0", "kind": "infiniband", "master": "eno2", "addresses": []})
+    assert theirs.proposed()["node1"]["network_bonds"]["eno2"]["ports"] == ["ib0"]
+    assert said_about(theirs, "ib0 (infiniband)")
+
+
+def test_an_address_on_no_link_is_named(theirs):
+    theirs.cluster["osds"][0]["cluster_address"] = "10.9.9.9"
+    assert "network_cluster" not in theirs.proposed()["node1"]
+    assert said_about(theirs, "10.9.9.9")
+
+
+def test_a_routed_address_is_named(theirs):
+    theirs.first["ports"][1]["addresses"] = ["10.10.0.21/32"]
+    theirs.proposed()
+    assert said_about(theirs, "10.10.0.21/32 on eno2")
+
+
 def test_all_options_of_the_role_are_known():
     text = (ROOT / "roles/ceph/vars/main.yml").read_text()
     names = set(re.findall(r"\b((?:mon|osd|ms|mgr|auth|paxos)[_/][\w/]+)'?[:,\]]", text))
