@@ -56,6 +56,12 @@ def describe_port(link: Object) -> Object:
     }
 
 
+def lower_link(link: Object) -> str | None:
+    """The link that one of any kind is built on. A veth names its other end in the same way."""
+    info = link.get("linkinfo", {})
+    return None if info.get("info_kind") == "veth" else link.get("link") or info.get("info_data", {}).get("link")
+
+
 def speed_of(name: str) -> int:
     """The speed of a link in Mbit/s; 0 if it is unknown."""
     return max(0, int(read_text(SYS / name / "speed") or 0))
@@ -66,8 +72,8 @@ def read(own: str) -> list[Object]:
 
     The installer takes a lease on each port, but only the one with the address `own` stays.
     """
-    links = [describe_port(one) for one in json.loads(output("ip", "-json", "-details", "address")) if "ifname" in one]
-    below = {link["vlan"]["interface"] for link in links if link["vlan"]}
+    listed = [one for one in json.loads(output("ip", "-json", "-details", "address")) if "ifname" in one]
+    links, below = [describe_port(one) for one in listed], {lower_link(one) for one in listed}
     for link in links:
         leases = [one for one in link["leases"] if one.startswith(f"{own}/") or not (ROOT / INSTALLER).exists()]
         used = link["master"] or link["addresses"] or leases or link["name"] in below

@@ -25,6 +25,7 @@ LASTING = (
     r"by-id/(?!lvm-|dm-)",
     "by-path/",
 )
+NAMESPACE = re.compile(r"(.*/by-id/nvme-.*)_\d+(-part\d+)?")
 # Where timesyncd, dhclient and systemd-networkd keep time servers.
 TIME_FILES = (
     *("etc/systemd/timesyncd.conf", "etc/systemd/timesyncd.conf.d/*.conf", "run/systemd/timesyncd.conf.d/*.conf"),
@@ -40,6 +41,9 @@ def lasting_name(links: list[str]) -> str | None:
     """The name of a disk for the inventory; None if it has only the kernel's, which changes."""
     # Disks without a WWN take this link from each other.
     links = [link for link in links if not re.search(r"/(wwn-0x|scsi-3|nvme-eui\.)0+$", link)]
+    # The namespaces of an NVMe drive do the same with the link that lacks their number, also one that is added later.
+    moving = {found.expand(r"\1\2") for link in links if (found := NAMESPACE.fullmatch(link))}
+    links = [link for link in links if link not in moving]
     ranked = (sorted((link for link in links if re.search(kind, link)), key=len) for kind in LASTING)
     return next((names[0] for names in ranked if names), None)
 
@@ -65,12 +69,15 @@ def doubted(disk: Object, disks: dict[str, Object]) -> str | None:
 
 def judge_disk(disk: Object, disks: dict[str, Object]) -> Object:
     """Describe one of the `disks`. It is free for the cluster if it has neither a `use` nor a `doubt`."""
-    use = known_use(disk)
+    use, serial = known_use(disk), disk["serial"]
+    # A link that only has the serial number moves between different disks that share it.
+    shared = serial and any(one["serial"] == serial and one["wwn"] != disk["wwn"] for one in disks.values())
+    name = lasting_name([link for link in disk["links"] if not (shared and link.endswith(serial))])
     return {
-        "name": lasting_name(disk["links"]) or disk["path"],
+        "name": name or disk["path"],
         "aliases": [*disk["links"], disk["path"]],
         **{key: disk[key] for key in ("wwn", "serial", "type", "size")},
-        "use": use or (None if lasting_name(disk["links"]) else "has no name that stays the same"),
+        "use": use or (None if name else "has no name that stays the same"),
         "doubt": None if use else doubted(disk, disks),
     }
 

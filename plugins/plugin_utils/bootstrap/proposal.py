@@ -169,7 +169,16 @@ def check_words(server: NewServer, problems: Problems) -> None:
 def check_server(server: NewServer) -> Iterator[str]:
     """Check what concerns one server alone."""
     yield from nodes.check_system(Machine(server.name, {}, server.address, None, None, None), server.facts)
-    if server.found["uplink"] is None:
+    if server.found["uplink"] is not None:
+        return
+    own = f"{server.address}/"
+    has = (link for link in server.facts["interfaces"] for one in link["addresses"] if one.startswith(own))
+    if link := next(has, None):
+        yield (
+            f"its address is on {link['name']} ({link['kind']}), which can't get a bridge for VMs; move the address to "
+            "a network card, bond, bridge or VLAN, or write the inventory yourself."
+        )
+    else:
         yield f"it doesn't have the address {server.address} itself; name it by the one that it has."
 
 

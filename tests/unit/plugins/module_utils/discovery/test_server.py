@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.discovery import ports
-from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import lasting_name, time_servers
+from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import judge_disk, lasting_name, time_servers
 from ansible_collections.cairn.hci.plugins.module_utils.disk.content import looks_empty
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import INSTALLER
 
@@ -20,11 +20,13 @@ GIB = 1 << 30
     "links",
     [
         [
-            "by-id/nvme-SAMSUNG_MZQL2_S64",
             "by-id/nvme-SAMSUNG_MZQL2_S64_1",
+            "by-id/nvme-SAMSUNG_MZQL2_S64",
             "by-id/nvme-eui.3634",
             "by-path/pci-0-nvme-1",
         ],
+        ["by-id/nvme-MODEL_S64_2-part3", "by-id/nvme-MODEL_S64-part3", "by-id/nvme-eui.3634-part3"],
+        ["by-id/nvme-MODEL_1234", "by-id/nvme-eui.3634"],
         ["by-id/ata-INTEL_SSDSC2KB480G8_PHYF0", "by-id/wwn-0x55cd2e41", "by-diskseq/3"],
         ["by-id/wwn-0x5000c500a1", "by-id/scsi-35000c500a1b2c3", "by-path/pci-0-sas-phy1"],
         ["by-path/pci-0000:00:05.0", "by-diskseq/9"],
@@ -33,6 +35,29 @@ GIB = 1 << 30
 def test_a_disk_is_called_as_on_its_label(links: list[str]) -> None:
     paths = [f"/dev/disk/{link}" for link in links]
     assert lasting_name(sorted(paths)) == paths[0]
+
+
+@pytest.mark.parametrize(("serial", "name"), [("S1", "nvme-eui.01"), ("S2", "nvme-MODEL_S1")])
+def test_a_serial_number_that_two_disks_share_is_no_name(serial: str, name: str) -> None:
+    links = ["/dev/disk/by-id/nvme-MODEL_S1", "/dev/disk/by-id/nvme-eui.01"]
+    disk = {"path": "/dev/nvme0n1", "links": links, "wwn": "eui.01", "serial": "S1", "type": "nvme", "size": GIB}
+    disk["mounts"] = ["/srv"]
+    disks = {"nvme0n1": disk, "nvme0n2": disk | {"wwn": "eui.02", "serial": serial}}
+    assert judge_disk(disk, disks)["name"] == f"/dev/disk/by-id/{name}"
+
+
+@pytest.mark.parametrize(
+    ("upper", "unused"),
+    [
+        ({"link": "eno2", "linkinfo": {"info_kind": "macvlan"}}, False),
+        ({"linkinfo": {"info_kind": "vxlan", "info_data": {"link": "eno2"}}}, False),
+        ({"link": "eno2", "linkinfo": {"info_kind": "veth"}}, True),
+    ],
+)
+def test_a_card_below_a_link_of_any_kind_is_in_use(monkeypatch: pytest.MonkeyPatch, upper: dict, unused: bool) -> None:
+    card = {"ifname": "eno2", "link_type": "ether", "flags": ["UP"], "mtu": 1500}
+    monkeypatch.setattr(ports, "output", lambda *_command: json.dumps([card, card | {"ifname": "top"} | upper]))
+    assert ports.read("")[0]["unused"] == unused
 
 
 def test_a_number_is_no_lasting_name() -> None:

@@ -247,7 +247,14 @@ def test_the_watchdog_stands_in_for_a_bmc(room: Room) -> None:
             lambda one: one.facts.update(in_memory=True) or one.found.update(disks=[]),
             "node1: no empty disk is left for Debian",
         ),
-        (lambda one: one.found.update(uplink=None), "node1: it doesn't have the address 192.0.2.11 itself"),
+        (
+            lambda one: one.found.update(uplink=None) or one.facts["interfaces"][0].update(addresses=[]),
+            "node1: it doesn't have the address 192.0.2.11 itself",
+        ),
+        (
+            lambda one: one.found.update(uplink=None) or one.facts["interfaces"][0].update(kind="openvswitch"),
+            "node1: its address is on eno1 (openvswitch)",
+        ),
         (lambda one: one.facts.update(memory=4 * GIB), "node1: it has 4 GiB of memory; it needs 6 GiB."),
         (lambda one: one.facts.update(clock_offset=-3600), "The clocks of node1 and node3 are 3600 s apart"),
         (lambda one: one.facts.update(version="12", distribution_name="Debian 12"), "The servers run Debian 12 and"),
