@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
 import struct
 from collections.abc import Callable, Iterator
 
@@ -54,6 +55,19 @@ OTHERS = [
     (b"\xbe\xba\xfe\xca\0\0\0\0", "a snapshot of a VMDK disk; remove the VM's snapshots first"),
     (b"\x7fELF", "a program"),
 ]
+# The settings of a VM, which people take for the VM.
+SETTINGS = [
+    (
+        rb"(?im)^(?:config|virtualhw)\.version *=",
+        "VMware; export the VM as OVA with ovftool, or use its disk, the .vmdk file",
+    ),
+    (rb"(?m)^<VirtualBox\s", "VirtualBox; export the VM as OVA, or use its disk, the .vdi file"),
+    (rb"(?m)^<domain\s+type=", "libvirt; import the VM from libvirt://root@HOST/NAME, or use its disk"),
+    (
+        rb"(?m)^(?:virtio|scsi|sata|ide)\d+: ",
+        "Proxmox; import the VM from proxmox://root@HOST/NUMBER, or use its disk",
+    ),
+]
 # The formats by QEMU's names.
 FORMATS = ("raw", "qcow2", "vmdk", "vdi", "vpc", "vhdx")
 
@@ -86,6 +100,9 @@ def in_sectors(length: int) -> int:
 def refuse_other(head: bytes) -> None:
     """Raise ResourceError for a text file, or another known kind of file."""
     start = head[:1024].lstrip().lower()
+    for pattern, what in SETTINGS if b"\0" not in head else ():
+        if re.search(pattern, head):
+            raise ResourceError(f"is a text file with the settings of a VM of {what}")
     if start.startswith((b"<!doctype html", b"<html", b"<?xml")):
         raise ResourceError("is a web page, not a disk image")
     for mark, what in OTHERS:

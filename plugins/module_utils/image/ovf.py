@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.image import ovf_settings
+from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware, ovf_settings
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_storage import CDS, FLOPPY, Storage, has_disk
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import (
     Fields,
@@ -63,6 +63,7 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
         "files": {file.get("href", ""): file for file in storage.files.values()},
     }
     notes = [*storage.notes(), *other_devices(items), *ovf_settings.others(root, system)]
+    notes += [*ovf_settings.changed(system), *guest_hardware.socket_notes(socket_count(amount(items, CPU)))]
     notes += [f"Of its deployment sizes, it gets {size!r}."] if size else []
     return machine | {"notes": list(dict.fromkeys(notes))}
 
@@ -130,12 +131,27 @@ def processors(item: Fields) -> int:
     return sockets * cores * threads
 
 
+def socket_count(item: Fields) -> int:
+    """The number of sockets, as oVirt or VMware states it; 0 if they don't."""
+    cores = position(item.get("CoresPerSocket"))
+    return processors(item) // cores if cores else position(item.get("num_of_sockets"))
+
+
+def in_slot_order(items: list[Fields]) -> list[Fields]:
+    """Sort interfaces as the guest counts them: by their slots, or else by names that differ only in a number."""
+    for field in ("AddressOnParent", "Name", "ElementName"):
+        names = [re.fullmatch(r"(\D*)([0-9]{1,9})", item.get(field, "")) for item in items]
+        slots = {int(name[2]): item for name, item in zip(names, items, strict=True) if name}
+        if len(slots) == len(items) and len({name[1] for name in names if name}) == 1:
+            return [slots[slot] for slot in sorted(slots)]
+    return items
+
+
 def described_nics(system: ET.Element, items: list[Fields], *, old_windows: bool) -> Iterator[Object]:
-    """Yield the interfaces. VirtualBox has more about them in a section of its own, in the same order."""
-    adapters = (one for one in attributes(system, "Adapter") if is_on(one.get("enabled")))
-    for item in items:
-        if item.get("ResourceType") != NIC:
-            continue
+    """Yield the interfaces. VirtualBox has more about them in a section of its own, by slot."""
+    enabled = (one for one in attributes(system, "Adapter") if is_on(one.get("enabled")))
+    adapters = iter(sorted(enabled, key=lambda one: position(one.get("slot"))))
+    for item in in_slot_order([item for item in items if item.get("ResourceType") == NIC]):
         adapter = next(adapters, {})
         mac = item.get("Address") or item.get("MACAddress") or adapter.get("MACAddress", "")
         nic: Object = {"mac": with_colons(mac), "network": item.get("Connection", "")}

@@ -12,18 +12,20 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
+from ansible_collections.cairn.hci.plugins.module_utils.image.guest_hardware import OLD_WINDOWS, UNIX, WINDOWS
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_storage import properties
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import Fields, attributes, is_off, is_on
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # oVirt's BiosType in an OVF, which is one less than in its API.
-OVIRT_UEFI, OVIRT_SECURE = "2", "3"
-# Also in VMware's short IDs, such as winLonghorn64Guest, but not in darwin.
-WINDOWS = re.compile(r"windows|(?<![a-z])win(?:\d|xp|net|nt|me|longhorn|vista)", re.IGNORECASE)
-# These have no driver for SATA.
-OLD_WINDOWS = re.compile(r"(?<![a-z])win(?:dows)?[ _]?(?:server )?(?:xp|net|nt|200[03]|9[58])", re.IGNORECASE)
+OVIRT_I440FX, OVIRT_UEFI, OVIRT_SECURE = "0", "2", "3"
 # The numbers of Windows in CIM_OperatingSystem.OSType.
 WINDOWS_IDS = {"58", "67", "69", "70", "71", "72", "73", "74", "75", "76", "77", "103", "105"}
+# Those of Linux, its distributions, FreeBSD and Solaris.
+UNIX_IDS = {str(number) for number in (29, 36, 42, *range(78, 87), *range(88, 102), *range(106, 110))}
+# The chipset by the beginning of VirtualSystemType, unless the machine names its own.
+CHIPSETS = {"vmx": "440BX", "virtualbox": "PIIX3", "hvm": "i440FX", "xen": "i440FX"}
 OTHER_PROCESSOR = re.compile(r"(?<![a-z])(?:arm(?:64)?|aarch64|ppc64(?:le)?|s390x)(?![a-z])", re.IGNORECASE)
 # The keys of VMware and XenCenter that are carried over, or only concern the old hypervisor.
 KNOWN_KEYS = re.compile(
@@ -75,6 +77,38 @@ def system_words(system: ET.Element) -> str:
     return "\n".join(word for part in parts for one in part.iter() for word in (one.text or "", *one.attrib.values()))
 
 
+def is_windows(system: ET.Element) -> bool:
+    """Whether the operating system is Windows. Its number only counts if it has no name."""
+    return bool(WINDOWS.search(system_words(system))) or any(
+        one.get("id") in WINDOWS_IDS and "osType" not in one.attrib and one.find("Description") is None
+        for one in system.iterfind("OperatingSystemSection")
+    )
+
+
+def time_offset(keys: Fields) -> str:
+    """The seconds by which XenCenter says that the clock differs from UTC."""
+    return "".join(re.findall(r"\btimeoffset=([^;]*)", keys.get("platform", ""))[:1]).strip()
+
+
+def chipset(system: ET.Element) -> str:
+    """The chipset; empty if it is Q35 (ICH9) or unknown."""
+    if (system.findtext(".//BiosType") or "").strip() == OVIRT_I440FX:
+        return "i440FX"
+    family = (system.findtext(".//VirtualSystemType") or "").strip().lower()
+    usual = next((name for start, name in CHIPSETS.items() if family.startswith(start)), "")
+    return "" if next(attributes(system, "Chipset"), {}).get("type") == "ICH9" else usual
+
+
+def changed(system: ET.Element) -> Iterator[str]:
+    """Name what is guessed about its platform, or is different here."""
+    if name := chipset(system):
+        yield guest_hardware.chipset_note(name)
+    numbered = any(one.get("id") in UNIX_IDS for one in system.iterfind("OperatingSystemSection"))
+    if not (numbered or is_windows(system) or UNIX.search(system_words(system))):
+        yield guest_hardware.UNKNOWN_SYSTEM
+    yield from guest_hardware.offset_notes(time_offset(keyed(system)))
+
+
 def refuse_unbootable(system: ET.Element, keys: Fields) -> None:
     """Raise ResourceError for a machine that no PC can start."""
     named = [system_words(system), *(one.get("architecture", "") for one in attributes(system, "Platform"))]
@@ -105,12 +139,9 @@ def platform(system: ET.Element, items: list[Fields]) -> Object:
         or "secureboot=true" in keys.get("platform", "")
     )
     chips = (one.get("type", "None") != "None" for one in attributes(system, "TrustedPlatformModule"))
-    windows = bool(WINDOWS.search(words)) or any(
-        one.get("id") in WINDOWS_IDS and "osType" not in one.attrib and one.find("Description") is None
-        for one in system.iterfind("OperatingSystemSection")
-    )
+    local = is_windows(system) or guest_hardware.is_time_zone(time_offset(keys))
     # Windows keeps local time in the hardware's clock, unless VirtualBox says otherwise.
-    clock = next(attributes(system, "RTC"), {}).get("localOrUTC", "local" if windows else "UTC")
+    clock = next(attributes(system, "RTC"), {}).get("localOrUTC", "local" if local else "UTC")
     return {
         "firmware": "uefi" if uefi else "bios",
         "secure_boot": uefi and secure,
@@ -129,6 +160,8 @@ def others(root: ET.Element, system: ET.Element) -> Iterator[str]:
     names += [one.tag for one in system.iterfind("Machine/Hardware/*") if is_used(one) and one.tag not in VIRTUALBOX]
     names += [tag for tag in ("Forwarding", "NestedHWVirt", "DeviceFilter") if any(map(is_used, system.iter(tag)))]
     names += [one.get("name", "") for one in attributes(system, "ExtraDataItem") if "Internal" in one.get("name", "")]
+    names += ["TimeOffset"] if any(one.get("value", "0") != "0" for one in attributes(system, "TimeOffset")) else []
+    names += [] if re.fullmatch(r"\s*((Etc/)?(GMT|UTC))?\s*", system.findtext("TimeZone") or "") else ["TimeZone"]
     if names:
         yield f"These settings are not carried over: {', '.join(dict.fromkeys(names))}."
     if asked := dict(properties(system)):

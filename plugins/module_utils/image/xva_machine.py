@@ -11,9 +11,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_sectors
+from ansible_collections.cairn.hci.plugins.module_utils.image.guest_hardware import OLD_WINDOWS, UNIX, WINDOWS
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import MOST_NICS, with_colons
-from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_settings import OLD_WINDOWS, WINDOWS
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_storage import MOST_DRIVES
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import is_off, number
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
@@ -90,12 +91,14 @@ class Description:
 
     def machine(self, vm: Value) -> Object:
         """Return a VM as the module appliance_info does, but without the place of its disks."""
-        system = platform(vm, self.follow(vm["guest_metrics"]))
+        words = system_words(vm, self.follow(vm["guest_metrics"]))
+        system = platform(vm, words)
         disks = [self.disk(drive) for drive in self.hard_drives(vm)]
         if len({disk["export"] for disk in disks}) < len(disks):
             raise ResourceError("has the same disk in two drives; detach one of them")
         model = {"model": "e1000"} if system["needs_ide"] and vm["platform"]["nic_type"].text == "e1000" else {}
         notes = [*state_notes(vm), *self.drive_notes(vm), *self.interface_notes(vm), *setting_notes(vm)]
+        notes += platform_notes(vm, words)
         return {
             "name": vm["name_label"].text,
             "vcpus": number(vm["VCPUs_at_startup"].text or None, "number of processors"),
@@ -161,7 +164,13 @@ def slot(place: Value) -> int:
     return ord(named[1]) - ord("a") if named else place.number
 
 
-def platform(vm: Value, guest: Value) -> Object:
+def system_words(vm: Value, guest: Value) -> str:
+    """All that names the operating system: the template, and what the guest tools have reported."""
+    template = (vm["reference_label"].text, vm["other_config"]["base_template_name"].text)
+    return "\n".join((*template, guest["os_version"]["distro"].text, guest["os_version"]["name"].text))
+
+
+def platform(vm: Value, words: str) -> Object:
     """Return the firmware, Secure Boot, TPM and clock. Raise ResourceError for a machine that can't boot here."""
     kind, flags = vm["domain_type"].text, vm["platform"]
     # Before XenServer 7.5, only the boot policy says it.
@@ -170,16 +179,23 @@ def platform(vm: Value, guest: Value) -> Object:
             "is a paravirtualized guest of Xen, which can't boot by itself; install a boot loader on its disk, and "
             "convert it with 'xe vm-param-set domain-type=hvm'"
         )
-    template = (vm["reference_label"].text, vm["other_config"]["base_template_name"].text)
-    words = "\n".join((*template, guest["os_version"]["distro"].text, guest["os_version"]["name"].text))
+    local = WINDOWS.search(words) or guest_hardware.is_time_zone(flags["timeoffset"].text)
     uefi = vm["HVM_boot_params"]["firmware"].text == "uefi"
     return {
         "firmware": "uefi" if uefi else "bios",
         "secure_boot": uefi and flags["secureboot"].on,
         "tpm": bool(vm["VTPMs"].entries()) or flags["vtpm"].on,
-        "clock": "localtime" if WINDOWS.search(words) else "utc",
+        "clock": "localtime" if local else "utc",
         "needs_ide": bool(OLD_WINDOWS.search(words)),
     }
+
+
+def platform_notes(vm: Value, words: str) -> Iterator[str]:
+    """Name what is guessed about its platform, or is different here."""
+    yield guest_hardware.chipset_note("i440FX")
+    if not (WINDOWS.search(words) or UNIX.search(words)):
+        yield guest_hardware.UNKNOWN_SYSTEM
+    yield from guest_hardware.offset_notes(vm["platform"]["timeoffset"].text)
 
 
 def state_notes(vm: Value) -> Iterator[str]:

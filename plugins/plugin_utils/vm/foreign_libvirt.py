@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import vlans
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, nics_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -88,7 +89,7 @@ def described(root: ET.Element) -> Object:
         "needs_ide": any(OLD_WINDOWS.search(one.get("id", "")) for one in root.iterfind("metadata//{*}os")),
         # The VM boots from its first disk.
         "disks": [disk(name, one, root) for one in sorted(drives, key=boot_place)],
-        "nics": [interface(nic, element) for nic, element in nics_of(root)],
+        "nics": [interface(nic, element) for nic, element in in_slot_order(nics_of(root))],
         "notes": list(dict.fromkeys([*left_behind(root), *other_boot_device(root), *changed(root)])),
     }
 
@@ -171,6 +172,16 @@ def has_virtio_scsi(element: ET.Element, root: ET.Element) -> bool:
     return any(one.get("model", "").startswith("virtio") for one in controllers)
 
 
+def in_slot_order(nics: list[tuple[Object, ET.Element]]) -> list[tuple[Object, ET.Element]]:
+    """Sort interfaces as the guest counts them. One that was plugged in later may have an earlier slot."""
+
+    def slot(pair: tuple[Object, ET.Element]) -> list[int]:
+        addresses = pair[1].iterfind("address[@type='pci']")
+        return [int(one.get(key, "0"), 16) for one in addresses for key in ("domain", "bus", "slot", "function")]
+
+    return sorted(nics, key=slot) if all(map(slot, nics)) else nics
+
+
 def interface(nic: Object, element: ET.Element) -> Object:
     """Return an interface."""
     # With macvtap, the host's device stands for the network.
@@ -234,9 +245,19 @@ def changed_interfaces(root: ET.Element) -> Iterator[str]:
         yield f"The VLAN of its port group {one.get('portgroup')} is not carried over; see vlan in vm_nics."
 
 
+def changed_platform(root: ET.Element) -> Iterator[str]:
+    """Name its chipset and graphics cards, if they are different here."""
+    for one in root.iterfind("os/type[@machine]"):
+        if "q35" not in (machine := one.attrib["machine"]):
+            yield guest_hardware.chipset_note("i440FX" if machine.startswith(("pc", "xenfv")) else machine)
+    for one in root.iterfind("devices/video/model"):
+        yield from guest_hardware.graphics_notes(one.get("type", ""))
+
+
 def changed(root: ET.Element) -> Iterator[str]:
     """Name the values of known elements that are different here."""
     yield from changed_interfaces(root)
+    yield from changed_platform(root)
     if root.find("uuid") is not None:
         yield "Its SMBIOS UUID is not carried over; software that is licensed to it may ask again."
     for one in root.iterfind("clock"):

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -37,6 +38,8 @@ def differences(machine: Values, variables: Values, declared: Values) -> list[st
         )
     elif declared:
         found += of_inventory(variables, declared)
+    if (declared or variables).get("vm_machine") == "pc":
+        found.append("It gets the chipset i440FX, because of vm_machine: pc, which disks on IDE need.")
     if machine.get("tpm"):
         found.append("Its TPM starts empty: suspend BitLocker before the import, or have the recovery key at hand.")
     if machine.get("firmware") == "uefi":
@@ -95,6 +98,8 @@ def of_devices(machine: Values, variables: Values) -> Iterator[str]:
     for old, new in zip(before, after, strict=False):
         if not old.get("mac") or old["mac"] != or_none(mac_address, str(new.get("mac", ""))):
             yield "Interfaces get new MAC addresses, so DHCP reservations and rules for the old ones don't apply."
+        if (model := new.get("model", "virtio")) != re.sub(r"^virtio.*", "virtio", old.get("model") or ""):
+            yield f"Interfaces become the model {model}; the guest needs its driver. See model in vm_nics."
         if (had := vlans_of(old)) and had != vlans_of(new):
             yield f"Its interface in {new.get('network')} had {had}; the inventory's vlan and vlans differ."
         if old.get("link") is False and new.get("link") is False:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import vlans
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -95,7 +96,7 @@ def described(settings: Settings) -> Object:
         "needs_ide": system in {"wxp", "w2k", "w2k3"},
         "disks": list(disks(settings)),
         "nics": [interface(key, settings[key]) for key in sorted(filter(NIC.fullmatch, settings), key=natural)],
-        "notes": list(dict.fromkeys([*left_behind(settings), *of_devices(settings)])),
+        "notes": list(dict.fromkeys([*left_behind(settings), *of_platform(settings, sockets), *of_devices(settings)])),
     }
 
 
@@ -170,6 +171,19 @@ def left_behind(settings: Settings) -> Iterator[str]:
             yield f"Its setting {key} is not carried over" + (f"; see {VARIABLES[kind]}." if kind in VARIABLES else ".")
     if "parent" in settings:
         yield "Its snapshots are not copied."
+
+
+def of_platform(settings: Settings, sockets: int) -> Iterator[str]:
+    """Name the values of known settings that are different here. Proxmox's default chipset is i440FX."""
+    machine = options(settings.get("machine", ""), "type")
+    if "q35" not in machine.pop("type", ""):
+        yield guest_hardware.chipset_note("i440FX")
+    if machine:
+        yield f"Of its machine, these options are not carried over: {', '.join(machine)}."
+    yield from guest_hardware.socket_notes(sockets)
+    yield from guest_hardware.graphics_notes(options(settings.get("vga", ""), "type").get("type", ""))
+    if settings.get("ostype", "").startswith("w") and settings.get("vmgenid", "0") != "0":
+        yield "Its VM generation ID (vmgenid) is not carried over; a domain controller of Windows notices that."
 
 
 def of_devices(settings: Settings) -> Iterator[str]:

@@ -28,6 +28,7 @@ def disk(name, size=MIB, more=""):
 def system(hardware=None, after="", name="box"):
     items = item(4, VirtualQuantity=512) + (drive("a") if hardware is None else hardware)
     section = f"<VirtualHardwareSection>{items}</VirtualHardwareSection>"
+    after += "" if "OperatingSystemSection" in after else '<OperatingSystemSection o:id="101"/>'
     return f'<VirtualSystem o:id="{name}">{section}{after}</VirtualSystem>'
 
 

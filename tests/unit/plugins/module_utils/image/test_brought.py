@@ -37,7 +37,11 @@ def test_texts_that_were_saved_on_windows(tmp_path, declared, saved):
         (b"WithouFreSpacExt", "Parallels image"),
         (b"7z\xbc\xaf\x27\x1c", "7-Zip"),
         (b"\x89LZO\0", "lzop"),
-        (b'config.version = "8"\r\n\tmemsize = "512"\r\n', "text file"),
+        (b'config.version = "8"\r\n\tmemsize = "512"\r\n', "text file.*VMware.*; export"),
+        ('.encoding = "UTF-8"\ndisplayName = "Büro"\nvirtualHW.version = "19"\n'.encode(), "VMware.*; export"),
+        (b'<?xml version="1.0"?>\n<!-- ' + b"x" * 2000 + b' -->\n<VirtualBox xmlns="a">', "VirtualBox.*; export"),
+        (b"<domain type='kvm'>\n<name>a</name>", "libvirt://"),
+        (b"boot: order=scsi0\nscsi0: local:vm-100-disk-0,size=8G\n", "proxmox://"),
     ],
 )
 def test_what_is_no_disk_is_not_taken_as_raw(tmp_path, content, named, wanted):

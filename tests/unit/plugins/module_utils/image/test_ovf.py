@@ -61,6 +61,7 @@ def test_the_boot_disk_comes_first(hardware, after, flag, first):
         ("", '<OperatingSystemSection o:id="103"/>', {"clock": "localtime"}),
         ("", '<OperatingSystemSection o:id="103" vmw:osType="debian12_64Guest"/>', {"clock": "utc"}),
         (item(3, num_of_sockets=2, cpu_per_socket=3), "", {"vcpus": 6}),
+        (xen("platform", "timeoffset=7200;nx=true"), "", {"clock": "localtime"}),
     ],
 )
 def test_the_platform(hardware, after, expected):
@@ -79,6 +80,57 @@ def test_the_platform(hardware, after, expected):
 )
 def test_interfaces(fields, expected):
     assert machine(item(10, Connection="lan", **fields))["nics"] == [{"mac": "", "network": "lan"} | expected]
+
+
+@pytest.mark.parametrize(
+    ("field", "first", "second"),
+    [("AddressOnParent", 9, 10), ("Name", "nic1", "nic2"), ("ElementName", "Network adapter 2", "Network adapter 10")],
+)
+def test_interfaces_are_in_the_order_of_their_slots(field, first, second):
+    nics = machine(item(10, Connection="dmz", **{field: second}) + item(10, Connection="lan", **{field: first}))["nics"]
+    assert [nic["network"] for nic in nics] == ["lan", "dmz"]
+
+
+@pytest.mark.parametrize("second", [{}, {"AddressOnParent": 1}, {"ElementName": "Adapter on vboxnet0"}])
+def test_interfaces_without_slots_keep_the_order_of_the_file(second):
+    first = item(10, Connection="lan", AddressOnParent=1, ElementName="Adapter on eth1")
+    assert [nic["network"] for nic in machine(first + item(10, Connection="dmz", **second))["nics"]] == ["lan", "dmz"]
+
+
+def test_the_adapters_of_virtualbox_belong_to_the_interfaces_by_slot():
+    adapters = "".join(f'<Adapter slot="{n}" enabled="true" MACAddress="02000000000{n}"/>' for n in (1, 0))
+    nics = machine(item(10) * 2, f"<Machine>{adapters}</Machine>")["nics"]
+    assert [nic["mac"][-1] for nic in nics] == ["0", "1"]
+
+
+def family(name):
+    return f"<System><VirtualSystemType>{name}</VirtualSystemType></System>"
+
+
+@pytest.mark.parametrize(
+    ("hardware", "after", "words", "named"),
+    [
+        (family("vmx-19"), "", "chipset 440BX", True),
+        (family("virtualbox-2.2"), "", "chipset PIIX3", True),
+        (family("virtualbox-2.2"), '<Machine><Chipset type="ICH9"/></Machine>', "chipset", False),
+        ("", "<BiosType>0</BiosType>", "chipset i440FX", True),
+        ("", "<BiosType>1</BiosType>", "chipset", False),
+        (item(3, VirtualQuantity=8, CoresPerSocket=4), "", "2 sockets", True),
+        (item(3, VirtualQuantity=8, CoresPerSocket=8), "", "sockets", False),
+        (item(3, num_of_sockets=2, cpu_per_socket=3), "", "2 sockets", True),
+        (xen("platform", "nx=true;timeoffset=-28800"), "", "-8 h from UTC", True),
+        ("", '<Machine><BIOS><TimeOffset value="5000"/></BIOS></Machine>', "TimeOffset", True),
+        ("", '<Machine><BIOS><TimeOffset value="0"/></BIOS></Machine>', "TimeOffset", False),
+        ("", "<TimeZone>Tokyo Standard Time</TimeZone>", "TimeZone", True),
+        ("", "<TimeZone>Etc/GMT</TimeZone>", "TimeZone", False),
+        ("", '<OperatingSystemSection o:id="102" vmw:osType="otherGuest64"/>', "not recognised", True),
+        ("", '<OperatingSystemSection o:id="1" vmw:osType="other5xLinux64Guest"/>', "not recognised", False),
+        ("", '<OperatingSystemSection o:id="96"/>', "not recognised", False),
+        ("", '<OperatingSystemSection o:id="103"/>', "not recognised", False),
+    ],
+)
+def test_hardware_that_the_guest_can_notice_is_named(hardware, after, words, named):
+    assert (words in " ".join(machine(hardware, after)["notes"])) == named
 
 
 def test_the_older_dialect_of_ovirt():

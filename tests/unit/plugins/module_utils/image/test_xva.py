@@ -112,7 +112,7 @@ def test_a_plain_vm_keeps_its_settings(read):
         "vm_disks": [{"size": "3MiB", "bus": "sata"}],
         "vm_nics": [{"network": "lan", "mac": MAC, "model": "e1000e"}],
     }
-    assert [note[:22] for note in machine["notes"]] == ["Xen's devices are gone", "An XVA doesn't say whe"]
+    assert [note[:12] for note in machine["notes"]] == ["Xen's device", "Its chipset ", "Its operatin", "An XVA doesn"]
 
 
 UEFI = {"HVM_boot_params": {"firmware": "uefi"}}
@@ -132,6 +132,25 @@ UEFI = {"HVM_boot_params": {"firmware": "uefi"}}
 def test_the_platform(described, fields, expected):
     machine = described(records(MIB, **fields))
     assert {key: machine[key] for key in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("label", "offset", "clock", "named"),
+    [
+        ("other-install-media", "-28800", "localtime", ["not recognised", "-8 h from UTC"]),
+        ("other-install-media", "0", "utc", ["not recognised"]),
+        ("debian-12", "19803", "localtime", ["+5.5 h from UTC"]),
+        ("debian-12", "-3", "utc", []),
+        ("debian-12", "-31536000", "utc", ["-8760 h from UTC"]),
+        ("debian-12", "soon", "utc", []),
+        ("windows-11", "3600", "localtime", ["+1 h from UTC"]),
+    ],
+)
+def test_the_clock_follows_its_offset_and_an_unknown_system_is_named(described, label, offset, clock, named):
+    machine = described(records(MIB, reference_label=label, platform={"timeoffset": offset}))
+    notes = [note for note in machine["notes"] if "vm_clock" in note]
+    assert machine["clock"] == clock
+    assert all(words in note for words, note in zip(named, notes, strict=True))
 
 
 def test_disks_are_in_the_order_of_their_positions(described):

@@ -104,13 +104,40 @@ def test_what_is_carried_over(text, name, value):
         (conf(f"net0: virtio={MAC},firewall=1,mtu=9000"), "not carried over: firewall, mtu"),
         (conf("tpmstate0: a:b"), "BitLocker"),
         (conf(), "Disks move to a sata controller"),
+        (conf(), "chipset i440FX"),
+        (conf("machine: pc-i440fx-8.1"), "chipset i440FX"),
+        (conf("machine: type=q35,viommu=intel"), "machine, these options are not carried over: viommu."),
+        (conf("machine: q35", "ostype: wxp"), "gets the chipset i440FX"),
+        (domain().replace("arch=", "machine='pc-i440fx-7.2' arch="), "chipset i440FX"),
+        (domain().replace("arch=", "machine='xenfv' arch="), "chipset i440FX"),
+        (conf("sockets: 2"), "2 sockets"),
+        (conf("vga: qxl2,memory=32"), "graphics card qxl2"),
+        (domain(devices="<video><model type='qxl'/></video>"), "graphics card qxl"),
+        (conf("ostype: win11", "vmgenid: 1-2"), "generation ID"),
+        (conf(f"net0: vmxnet3={MAC}"), "become the model e1000e"),
     ],
 )
 def test_what_is_named(text, named):
     assert named in " ".join(differences(machine(text), variables(text), {}))
 
 
-@pytest.mark.parametrize("text", [domain(devices="<serial type='pty'/><video/>"), conf("scsihw: virtio-scsi-pci")])
+@pytest.mark.parametrize(("slots", "order"), [((3, 10), "12"), ((10, 3), "21"), ((10, None), "12")])
+def test_the_interfaces_of_libvirt_are_in_the_order_of_their_slots(slots, order):
+    places = [f"<address type='pci' bus='0x00' slot='{slot:#x}'/>" if slot else "" for slot in slots]
+    nics = "".join(
+        f"<interface type='bridge'><mac address='{MAC[:-1]}{n}'/>{place}</interface>"
+        for n, place in enumerate(places, 1)
+    )
+    assert "".join(nic["mac"][-1] for nic in machine(domain(devices=nics))["nics"]) == order
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        domain(devices="<serial type='pty'/><video/>").replace("arch=", "machine='pc-q35-7.2' arch="),
+        conf("scsihw: virtio-scsi-pci", "machine: pc-q35-8.1+pve0", "sockets: 1", "vga: std", "vmgenid: 1-2"),
+    ],
+)
 def test_an_ordinary_machine_has_no_notes(text):
     assert differences(machine(text), variables(text), {}) == []
 
@@ -219,6 +246,7 @@ def test_the_data_of_a_disk_is_known_if_its_host_can_measure_it(measure, data):
     [
         ({}, "new MAC addresses"),
         ({}, "1 of its 2 interfaces"),
+        ({"vm_nics": [{"model": "e1000"}]}, "become the model e1000"),
         ({}, "Disks move to a virtio controller"),
         ({}, "no vm_memory for it, so it gets the default; the old machine has 8GiB"),
         ({"vm_nics": ["lan"], "vm_disks": [None], "vm_os": []}, "0 of its 2 interfaces"),
