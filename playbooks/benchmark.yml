@@ -21,7 +21,7 @@
     - name: Start the probes
       cairn.hci.benchmark_probe:
         # A witness may be behind a thin line.
-        addresses: "{{ {} if only | default('') == 'storage' or ha_witness | default(false) | bool else benchmark_addresses }}"
+        addresses: "{{ {} if only | default('') == 'storage' or lookup('cairn.hci.checked', 'ha_witness', strict=false) else benchmark_addresses }}"
         token: "{{ benchmark_token }}"
       vars:
         benchmark_addresses:
@@ -38,7 +38,7 @@
         probes: "{{ dict(_asked.answering | zip(_asked.answering | map('extract', hostvars, ['benchmark_probe', 'endpoints']))) }}"
         token: "{{ benchmark_token }}"
         storage: "{{ only | default('') != 'network' }}"
-        nodes: "{{ [] if ceph_external | default(none) else _asked.answering }}"
+        nodes: "{{ [] if lookup('cairn.hci.checked', 'ceph_external', strict=false) else _asked.answering }}"
         factor: "{{ omit if factor | default('') == '' else factor }}"
         accept: "{{ accept | default([], true) }}"
       register: benchmark_found

@@ -92,7 +92,7 @@
   gather_facts: false
   tasks:
     - name: Let Pacemaker start the VMs
-      when: ha_enabled | default(true) | bool
+      when: lookup('cairn.hci.checked', 'ha_enabled', strict=false)
       block:
         - name: Wait for the quorum
           cairn.hci.cluster_node_info:
@@ -121,7 +121,7 @@
     - name: Wait until the VMs run
       cairn.hci.settle:
         timeout: "{{ start_timeout | default(1800) | int(1800) }}"
-      when: ha_enabled | default(true) | bool
+      when: lookup('cairn.hci.checked', 'ha_enabled', strict=false)
 
 - name: Show the cluster
   ansible.builtin.import_playbook: status.yml

@@ -40,7 +40,10 @@
         timeout: 10
         cluster: "{{ status_cluster if inventory_hostname == status_first else omit }}"
       vars:
-        status_cluster: {tolerant: true, certificates: "{{ groups['nodes'] }}", ovn: "{{ network_isolated | default({}, true) | length > 0 }}"}
+        status_cluster:
+          tolerant: true
+          certificates: "{{ groups['nodes'] }}"
+          ovn: "{{ lookup('cairn.hci.checked', 'network_isolated', strict=false) is truthy }}"
       register: _status_node
       failed_when: false
 

@@ -6,7 +6,8 @@
   vars:
     manager_vm: "{{ groups['nodes'] | map('extract', hostvars) | map(attribute='cairn_plan.vms', default={}) | first }}"
     manager_is_skipped: >-
-      {{ vm_state | default('present') == 'absent' or vm_power | default('running') != 'running' and manager_renew_age is not defined
+      {{ vm_state | default('present') == 'absent' or lookup('cairn.hci.checked', 'vm_power', strict=false) != 'running'
+         and manager_renew_age is not defined
          or ansible_check_mode and manager_vm[inventory_hostname] is defined and manager_vm[inventory_hostname].defined_on | length == 0 }}
     # After a failed check, the console would refuse changes of the cluster. A playbook that imports site.yml must finish its work.
     manager_may_fail: "{{ ansible_check_mode or _site_is_a_step is defined }}"

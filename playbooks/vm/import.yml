@@ -39,7 +39,7 @@
         import_vm: "{{ import_machine | cairn.hci.imported_vm(import_bridges + import_others, import_choices) }}"
       vars:
         import_bridges: "{{ groups['nodes'] | map('extract', hostvars) | map(attribute='network_bridges', default={}) | map('list') | flatten | unique }}"
-        import_others: "{{ network_isolated | default({}, true) | list + network_overlays | default({}, true) | list }}"
+        import_others: "{{ query('cairn.hci.checked', 'network_isolated', 'network_overlays', strict=false) | select | map('list') | flatten }}"
         import_choices:
           vm: "{{ vm }}"
           boot_disk: "{{ boot_disk | default('') }}"

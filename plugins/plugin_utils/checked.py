@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container
 from typing import Any
 
-from ansible.errors import AnsibleLookupError
+from ansible.errors import AnsibleLookupError, AnsibleValueOmittedError
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import spellings, with_new_names
@@ -29,12 +29,19 @@ def without_unset(spec: Object, value: Any) -> Any:
     return value
 
 
+def _unless_omitted(read: Callable[[str], Any], name: str) -> Any:
+    try:
+        return plain(read(name))
+    except AnsibleValueOmittedError:
+        return None
+
+
 def checked(name: str, among: Container[str], read: Callable[[str], Any], options: Object) -> Any:
     """Return one variable. `read` templates those that `among` has."""
     known, value = schema_of(name), None
     wrong: list[str] = []
     try:
-        value = with_new_names({one: plain(read(one)) for one in spellings(name, among)}).get(name)
+        value = with_new_names({one: _unless_omitted(read, one) for one in spellings(name, among)}).get(name)
     except ResourceError as error:
         wrong.append(str(error))
     found = without_unset(known.spec(name), known.value(name, value, wrong.append))

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleValueOmittedError
 from ansible.parsing.vault import EncryptedString
 from ansible.template import Templar
 from ansible.vars.hostvars import HostVarsVars
@@ -25,6 +25,8 @@ MOST_LEVELS = 32
 MOST_VALUES = 200_000
 _PLAIN = {str, int, float, bool, type(None)}
 _TEMPLATE = re.compile(r"\{[{%#]")
+# Templates ask whether a host has these, and omit would count as an address there.
+_ADDRESSES = ("ansible_host", "ansible_ssh_host")
 # What Ansible and our roles add. Some of it grows with the cluster.
 _NOT_WRITTEN = ("_", "cairn_", "ansible_facts", "groups", "hostvars", "vars")
 
@@ -84,13 +86,20 @@ class HostVariables:
         self.written: Mapping[str, Any] = self.own._vars if isinstance(self.own, HostVarsVars) else self.own
         # Most hosts have the same ones, so what follows from them is looked up.
         self.names = tuple(self.written)
+        # Those that `value` has found to be omit, which means that they are not set.
+        self.omitted: set[str] = set()
         self._templates: dict[str, list[str]] = {}
 
     def value(self, name: str) -> Any:
-        """The templated value of a variable. Raise ResourceError if it has none."""
+        """The templated value of a variable; None if it is omitted. Raise ResourceError if it can't be templated."""
         found = self._templates[name] = templates(name, self.written[name])
         try:
             return self._templated(name, any("hostvars" in text for text in found)) if found else self.written[name]
+        except AnsibleValueOmittedError:
+            if name in _ADDRESSES:
+                raise ResourceError(f"{name} can't be omitted; set it only for the hosts that have one.") from None
+            self.omitted.add(name)
+            return None
         except AnsibleError as error:
             raise ResourceError(f"{name} can't be templated: {' '.join(str(error).split()).rstrip('.')}.") from None
 

@@ -74,6 +74,19 @@ class Literals:
             text = _in_ini(line, key, value)
         return (text, f"{origin.path}, line {origin.line_num}") if text else None
 
+    def comment(self, name: str, spec: Object, written: Any) -> Iterator[Finding]:
+        """Find a comment that has become part of a text, as it does below [GROUP:vars] of an INI file."""
+        origin = Origin.get_tag(written) if isinstance(written, str) and re.search(r"\s[#;]", written) else None
+        if not (origin and origin.path and origin.line_num) or origin.col_num:
+            return
+        if self.line(origin).partition("=")[2].strip() == written:
+            text = (
+                f"{name}: in an INI file ({origin.path}, line {origin.line_num}), the comment after a text is part of "
+                "it; move the comment to a line of its own, or put the whole value in quotes."
+            )
+            # A password may be meant like that, and an SSH key ends with a comment.
+            yield Finding(mistake(name, text), not (spec.get("no_log") or name in LABELS or name.endswith("ssh_keys")))
+
     def check(self, path: str, key: str, spec: Object, value: Any) -> Iterator[Finding]:
         """Check a value against its option. In `spec`, `values` is the option of all keys that are free."""
         if isinstance(value, Mapping):

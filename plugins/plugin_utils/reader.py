@@ -81,7 +81,9 @@ class Reader:
         if known := self._read.get((name, id(written))):
             return known[:2]
         value, today = own.value(name), new_name(name)
-        findings = [] if name in _LOGIN_NAMES else list(self.literals.check(name, today, self.known.spec(today), value))
+        spec = {} if name in _LOGIN_NAMES else self.known.spec(today)
+        findings = [*self.literals.comment(name, spec, written)]
+        findings += self.literals.check(name, today, spec, value) if spec else []
         found = plain(value), findings
         # A template may mean something else for the next host.
         if not own.is_template(name):
@@ -99,6 +101,8 @@ class Reader:
             except ResourceError as error:
                 self.problems.add(host, mistake(name, str(error)))
                 continue
+            if name in own.omitted:
+                del values[name]
             for found in findings:
                 (self.problems.add if found.certain else self.problems.warn)(host, found.text)
         if RENAMED.keys().isdisjoint(values):

@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import NAME_IT, Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import SECTIONS
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, flavours
 
 # No name in DNS or in SSH's configuration looks like this, so it is an address with a mistake.
 _NO_NAME = re.compile(r"[\d.,]+|\d+[.,]\d+[.,]\d+[.,]\w*|.*[\s/:,\[\]].*", re.DOTALL)
@@ -50,9 +50,15 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
             problems.extend(vm.name, _check_vm(vm))
             flavours.check(vm.name, vm.vars, problems)
             _check_keys(vm.name, "vm_ssh_keys", vm.get("vm_ssh_keys"), problems)
-            if ip.address(vm.name) and vm.get("vm_image") and "hostname" not in vm.get("vm_user_data"):
-                report = problems.add if _is_new(vm, inventory) else problems.warn
-                report(vm.name, f"a VM's name becomes its hostname, up to the first dot; {NAME_IT}")
+            for sentence in _check_first_boot(vm):
+                (problems.add if _is_new(vm, inventory) else problems.warn)(vm.name, sentence)
+
+
+def _check_first_boot(vm: Machine) -> Iterator[str]:
+    """Check what cloud-init sets up in a new VM."""
+    yield from cloud_init.check_user(vm)
+    if ip.address(vm.name) and vm.get("vm_image") and "hostname" not in vm.get("vm_user_data"):
+        yield f"a VM's name becomes its hostname, up to the first dot; {NAME_IT}"
 
 
 def _is_new(vm: Machine, inventory: Inventory) -> bool:

@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
+from ansible.errors import AnsibleValueOmittedError
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, node_facts
@@ -57,7 +58,9 @@ class Run:
         """Return an answer or a variable."""
         if name in self.answers:
             return self.answers[name]
-        return self.evaluate(name) if name in self.variables else default
+        with suppress(AnsibleValueOmittedError):
+            return self.evaluate(name) if name in self.variables else default
+        return default
 
     def text(self, name: str) -> str:
         """Return a variable as a string; empty if it is not set."""

@@ -8,9 +8,12 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
 
@@ -50,6 +53,8 @@ if [ -e /etc/alpine-release ]; then sed -i "s/^$1:![!*]*:/$1:*:/" /etc/shadow; f
 PRIVATE = ("vm_answer_files", "vm_user_data")
 # Keys of a cloud-config that allow somebody to log in.
 LOGINS = {"users", "ssh_authorized_keys", "password", "chpasswd", "ssh_import_id"}
+# What useradd refuses in the name of a user, however lenient it is.
+NOT_A_USER = re.compile(r"^[-+~#]|[\s:,/]")
 
 
 def merge_documents(ours: Any, theirs: Any) -> Any:
@@ -61,6 +66,17 @@ def merge_documents(ours: Any, theirs: Any) -> Any:
     if isinstance(ours, list) and isinstance(theirs, list):
         return [*ours, *theirs]
     return theirs
+
+
+def check_user(vm: Machine) -> Iterator[str]:
+    """Check that cloud-init can create the VM's user. The name isn't shown, because a password may have got into it."""
+    variable, user = ("vm_user", vm.get("vm_user")) if vm.get("vm_user") else ("ansible_user", vm.user)
+    if vm.get("vm_image") and vm.get("vm_os") != "windows" and NOT_A_USER.search(user or ""):
+        yield mistake(
+            variable,
+            f"{variable} can't be the name of a user, so nobody could log in; write one such as debian, without "
+            "spaces, ':', ',' or '/'.",
+        )
 
 
 def user_data(vm: Machine, keys: list[str]) -> Object:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -9,12 +10,17 @@ from pathlib import Path
 import pytest
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar, trust_as_template
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, preflight, reader, values
+from ansible_collections.cairn.hci.plugins.plugin_utils.checked import checked
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, check_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+
+from tests.unit.programs import ROOT
 
 from .conftest import Loader, World
 
@@ -72,6 +78,13 @@ REFUSED = [
     (ini(vm="vm_apart=[a,b]"), "vm_apart is a text that only looks like a list; in an INI file"),
     (ini(vm="vm_vcpus=1") + "web1 vm_vcpus=2", "hosts: web1 is defined twice under [vms] (lines 4 and 5)"),
     (yaml(more="    web1:\n"), "hosts: web1 is defined twice under hosts (lines 6 and 7)"),
+    (
+        ini() + "[vms:vars]\nansible_user=debian # login",
+        "web1: ansible_user: in an INI file (hosts, line 6)",
+    ),
+    (ini() + "[nodes:vars]\nbackup_repository = /mnt\t; NAS", "backup_repository: in an INI file"),
+    (ini() + "[vms:vars]\nvm_user={{ x | default('me') }} #login", "vm_user: in an INI file"),
+    (yaml(vm="ansible_host: '{{ x | default(omit) }}'"), "ansible_host can't be omitted"),
     (yaml(vm="vm_mem: 2GiB"), "web1: vm_mem is unknown; did you mean vm_memory?"),
     (yaml(vm="VM_MEMORY: 2GiB"), "did you mean vm_memory?"),
     (yaml(vm="shutdown_timeout: 60"), "did you mean vm_shutdown_timeout?"),
@@ -93,6 +106,8 @@ REFUSED = [
     (yaml(vm="vm_user_data: " + "{a: " * 40 + "1" + "}" * 40), "nested more than 32 levels"),
 ]
 WARNED = [
+    (yaml(vm="vm_image: a, vm_user: John Doe"), "vm_user can't be the name of a user"),
+    (yaml(vm="vm_image: a, ansible_user: 'me:secret'"), "ansible_user can't be the name of a user"),
     (yaml("ha_failure_domain: 01"), "ha_failure_domain: 01 (hosts, line 3) is read as 1"),
     (yaml(vm="vm_user_data: {password: 0123}"), "vm_user_data.password: its value (hosts, line 6)"),
     (yaml(vm="vm_memory: 1GiB, vm_ram: 2GiB"), "vm_ram is unknown"),
@@ -101,6 +116,8 @@ WARNED = [
     (yaml("ceph_copies: 3", "ceph_copies: 2"), "web1: ceph_copies has no effect here"),
     (yaml(more="vm:\n  hosts:\n    db1: {vm_vcpus: 2}\n"), "db1: vm_vcpus has no effect here"),
     (ini("backup_password=abc#def"), "hosts, line 2: Ansible ends backup_password and the line at '#'"),
+    (ini() + "[nodes:vars]\nbackup_password=abc # def", "backup_password: in an INI file"),
+    (ini() + "[nodes:vars]\nha_failure_domain=a # left", "ha_failure_domain: in an INI file"),
     (yaml(vm="vars: {vm_vcpus: 2}"), "web1: vm_vcpus has no effect inside the variable vars"),
     (yaml(vm="web1: {vm_vcpus: 2}"), "web1: vm_vcpus has no effect inside the variable web1"),
     (yaml(vm="db1: {ansible_host: 192.0.2.7}"), "web1: ansible_host has no effect inside the variable db1"),
@@ -114,6 +131,9 @@ WARNED = [
 ]
 FINE = [
     yaml(BMC % "123456"),
+    ini() + "[nodes:vars]\nbackup_password='abc # def' # quoted\nceph_copies=2 # two\nbackup_repository=/mnt/a#b",
+    yaml("backup_password: 'abc # def'", "vm_image: a, vm_user: first.last@example.com"),
+    yaml(vm="vm_image: a, vm_os: windows, vm_user: John Doe"),
     yaml(vm="small: {vm_vcpus: 1}, peer: {ansible_host: a}, next: '{{ peer }}', ansible_port: 22"),
     yaml(BMC % "2030-01-02"),
     yaml(BMC % "'0123'", "vm_nics: [{network: lan, vlan: 007}]"),
@@ -149,6 +169,37 @@ def test_values_are_taken_as_meant(read: Reading) -> None:
     web, node = found.vms["web1"], found.nodes["node1"]
     assert (str(web.address), web.get("vm_user"), web.get("vm_tpm")) == ("192.0.2.7", "bob", False)
     assert (node.get("ceph_osd_memory"), node.get("backup_password")) == ("4GiB", "123456")
+
+
+@pytest.mark.parametrize("template", ["x | default(omit)", "hostvars['node1'].x | default(omit)"])
+def test_what_is_omitted_is_not_set(read: Reading, template: str) -> None:
+    omit = f'"{{{{ {template} }}}}"'
+    found = read(yaml(f"base_packages: {omit}", f"vm_node: {omit}, vm_vcpus: {omit}, ansible_user: {omit}"))
+    plain = read(yaml()).inventory
+    assert (found.errors, found.warnings) == ([], [])
+    assert (found.inventory.nodes, found.inventory.vms) == (plain.nodes, plain.vms)
+
+
+def test_tasks_read_what_is_omitted_as_not_set() -> None:
+    variables = {"ha_enabled": trust_as_template("{{ x | default(omit) }}")}
+    templar = Templar(variables=variables)
+    assert checked("ha_enabled", variables, lambda name: templar.template(variables[name]), {}) is True
+    assert Run(variables, lambda name: templar.template(variables[name])).flag("ha_enabled", default=True)
+
+
+def test_no_task_mistakes_what_is_omitted_for_a_value() -> None:
+    """The filter default lets omit pass, which is then false for the filter bool, and has no length."""
+    names = "|".join(schema(Loader()).options)
+    direct = re.compile(rf"(?<![\w.'])({names}) \| default\([^)]*\) (\||!=|else)")
+    files = [path for folder in ("playbooks", "roles") for path in (ROOT / folder).rglob("*.yml")]
+    assert [(path.name, found[1]) for path in files for found in direct.finditer(path.read_text())] == []
+
+
+def test_an_existing_vm_may_keep_the_name_of_its_user(world: World) -> None:
+    world.hosts["web1"]["vm_user"] = "John Doe"
+    assert "can't be the name of a user" in world.errors()[0]
+    world.facts["node1"]["images"] = {"vms/web1.disk0": 2**30}
+    assert "web1" in world.plan()["vms"]
 
 
 def test_files_of_variables_are_checked_too(read: Reading, tmp_path: Path) -> None:
