@@ -217,6 +217,9 @@ first:
   - what: bridges, bonds and VLANs
     run: [test-vlans]
     paths: [roles/network, "plugins/*/{network,networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
+  - what: rules that stay loaded
+    run: ["test-networks:rules"]
+    paths: ["plugins/module_utils/{agent,network}/protection.py", plugins/module_utils/agent/ruleset.py, "roles/libvirt/*/*protection*"]
   - what: pools of addresses
     run: ["test-networks:pools"]
     paths: ["plugins/plugin_utils/guest_networks/pool*", plugins/lookup/pool_address.py, roles/vm/tasks/addresses.yml]

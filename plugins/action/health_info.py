@@ -23,7 +23,7 @@ class ActionModule(PatientAction):
         found: Object = {}
         if args.pop("node", False):
             found = self.run_patiently("health_info", {"node": True}, task_vars)
-            if found.get("failed") or not (args.get("cluster") or args.get("domains")):
+            if found.get("failed") or not any(args.get(part) for part in ("cluster", "domains", "rules")):
                 return found
         try:
             return found | self.run_module("health_info", args, task_vars)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge
+from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import now
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.overview import update_problems, verified
@@ -31,7 +31,10 @@ class ActionModule(ActionBase):
         answers = {name: hostvars[name]["_verify_domains"] for name in variables["ansible_play_batch"]}
         domains = {name: one["domains"] for name, one in answers.items()}
         found = next(one for one in answers.values() if "ceph" in one)
-        problems = list(judge(plan, found, domains, now(), backups=boolean(args.get("backups", False))))
+        # Only in verify.yml. Other playbooks may have left out the roles that install rules.
+        whole = boolean(args.get("backups", False))
+        problems = list(judge(plan, found, domains, now(), backups=whole))
+        problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
         if failing := {as_called(one.text): one for one in problems if one.fails}:
             records = [one.record() | {"text": text} for text, one in failing.items()]
             return result | {"failed": True, "msg": "\n".join(failing), "problems": records}

@@ -20,6 +20,11 @@ options:
     description: Whether to return RV(node).
     type: bool
     default: false
+  rules:
+    description: Whether to return RV(rules).
+    type: bool
+    default: false
+    version_added: 1.2.0
   domains:
     description: Whether to return RV(domains). They are read last.
     type: bool
@@ -52,9 +57,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 node:
-  description: The processors, memory, system disk and domains, as M(cairn.hci.node_info) returns them.
+  description: The processors, memory, system disk, rules and domains, as M(cairn.hci.node_info) returns them.
   returned: with O(node)
   type: dict
+rules:
+  description: The state of the rules that protect VMs and tunnels, as M(cairn.hci.node_info) returns it.
+  returned: with O(rules)
+  type: dict
+  version_added: 1.2.0
 domains:
   description:
     - The name, uuid, power, memory and vcpus of each domain, as M(cairn.hci.domain_info) returns them.
@@ -112,6 +122,7 @@ CLUSTER = {
 }
 OPTIONS = {
     "node": {"type": "bool", "default": False},
+    "rules": {"type": "bool", "default": False},
     "domains": {"type": "bool", "default": False},
     "cluster": {"type": "dict", "options": CLUSTER},
 }

@@ -168,6 +168,11 @@ node:
     - C(uploads) is true if an interrupted run has left images behind. C(ovn_databases) is true if the server has the
       databases of the guest networks, and C(ovn_left) if it still has their files although it has left their clusters.
     - C(protected) contains the interfaces of VMs that have security groups on bridges.
+    - C(rules) says whether the kernel has the nftables rules that are installed for security groups and overlays
+      (C(protection)) and for the tunnels of isolated networks (C(ovn)). Each is V(loaded), V(missing) or V(altered).
+    - C(sysctl_unapplied) contains the collection's sysctl settings that have another value in the kernel.
+    - C(ovn_switch) has the C(southbound) databases that Open vSwitch names, and the C(uplinks) that it links to OVN. It
+      is null without isolated networks, or if Open vSwitch does not respond.
     - C(seed_addresses) contains the addresses from pools that each cloud-init seed records; it is null if C(images) is.
       C(pool_addresses) is the node's copy of them, by VM.
     - C(pool_room) has the C(bytes) that each pool can hold, what is C(stored), its C(quota), and whether its OSDs are
@@ -303,6 +308,9 @@ node:
     ovn_databases: false
     ovn_left: false
     protected: []
+    rules: {protection: loaded}
+    sysctl_unapplied: []
+    ovn_switch: null
     services:
       libvirtd.service: {enabled: true, running: true, ready: true, since: 1763680000}
     missing_packages: []

@@ -25,7 +25,9 @@ options:
     elements: str
     default: []
   backups:
-    description: Count backups that fail or are late, and name the VMs without one or outside the inventory.
+    description:
+      - Count backups that fail or are late, and name the VMs without one or outside the inventory.
+      - Also count the nftables rules that the plan has, but that were not installed on a node.
     type: bool
     default: false
 """
@@ -34,6 +36,7 @@ EXAMPLES = r"""
 - name: Get the state of the node and of the cluster
   cairn.hci.health_info:
     domains: true
+    rules: true
     cluster: {wait: 120}
   register: _verify_domains
 

@@ -131,7 +131,7 @@ def ha_headline(ha: Object | None) -> list[str]:
 
 
 def node_headline(nodes: Mapping[str, Object | None]) -> list[str]:
-    """The nodes whose system disk is full, or whose libvirt does not answer, and what their domains show."""
+    """What is wrong with the nodes themselves, and what their domains show."""
     found = [one.text for name, facts in nodes.items() if facts for one in own_problems(name, facts)]
     domains = (domain for facts in nodes.values() for domain in (facts or {}).get("domains", []))
     found += sorted({one.text for domain in domains for one in domain_problems(domain)})

@@ -34,7 +34,7 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent import elections, membership
+from ansible_collections.cairn.hci.plugins.module_utils.agent import elections, membership, ruleset
 from ansible_collections.cairn.hci.plugins.module_utils.agent.fence_cairn_storage import bypass
 from ansible_collections.cairn.hci.plugins.module_utils.agent.silence import unexpected
 from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import blocklist, end_guests, entry, guests
@@ -291,27 +291,46 @@ def apart_rules(seconds: float) -> str:
     return APART.format(elements=f"elements = {{ udp timeout {seconds * 1000:.0f}ms }};" if seconds > 0.01 else "")
 
 
+def network_rules(closed: bool, corosync_at: float | None) -> str:
+    """All firewall rules of the guard, which replace its earlier ones."""
+    rules = OPEN + closed_rules() if closed else OPEN
+    if closed and corosync_at is not None:
+        rules += apart_rules(corosync_at - time.monotonic())
+    return rules
+
+
 class Network:
     """Open or close the network for guests and Corosync."""
 
     def __init__(self) -> None:
         """The state is unknown, because a previous process may have closed the network for a good reason."""
         self.closed: bool | None = None
+        self._wanted: tuple[bool, float | None] | None = None
+        self._lock = threading.Lock()
 
     def close(self, *, closed: bool, corosync_at: float | None) -> None:
-        """Close or open the network. Close it each time, because a firewall that is reloaded opens it.
+        """Close or open the network. Close it each time, because the guests and the time for Corosync change.
 
         Corosync keeps it until `corosync_at`, or for good.
         """
+        self._wanted = closed, corosync_at
         if not closed and self.closed is False:
             return
-        rules = OPEN + closed_rules() if closed else OPEN
-        if closed and corosync_at is not None:
-            rules += apart_rules(corosync_at - time.monotonic())
-        done = execute("nft", "-f", "-", input=rules)
+        with self._lock:
+            done = execute("nft", "-f", "-", input=network_rules(*self._wanted))
         if done.returncode == 0 and closed != self.closed:
             say("The guests have no network until the storage answers." if closed else "The network is open.")
             self.closed = closed
+
+    def mend(self) -> None:
+        """Undo what a firewall has done: it may remove the rules, or bring back a saved copy of them."""
+        if self._wanted and not ruleset.in_effect("cairn", network_rules(*self._wanted)):
+            with self._lock:
+                execute("nft", "-f", "-", input=network_rules(*self._wanted))
+
+    def watch(self) -> None:
+        """Mend for ever. This needs a separate thread, because a look may wait long for the monitors."""
+        ruleset.watch("cairn", self.mend)
 
 
 def active(service: str) -> bool:
@@ -395,7 +414,7 @@ def serve(service: str, timeout: int, silence: Silence) -> None:
     STATE.mkdir(exist_ok=True)
     own = settings()["nodes"][socket.gethostname()]
     guard = Guard(service, Storage(own["storage"], timeout), silence)
-    for work in (guard.quorum.listen, elections.watch):
+    for work in (guard.quorum.listen, elections.watch, guard.network.watch):
         threading.Thread(target=work, daemon=True).start()
     while True:
         guard.look()

@@ -21,7 +21,7 @@ from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent import membership, osds, steering
+from ansible_collections.cairn.hci.plugins.module_utils.agent import membership, osds, ruleset, steering
 from ansible_collections.cairn.hci.plugins.module_utils.agent.causes import Cause, Causes, network_causes
 from ansible_collections.cairn.hci.plugins.module_utils.agent.daemons import Daemon
 from ansible_collections.cairn.hci.plugins.module_utils.agent.links import ROUNDS, Links
@@ -44,7 +44,7 @@ MONITOR_PORT = 3300
 ROUND, DOUBT, DEAD = 0.25, 2.0, 4.0
 # How often in a row the reports must lead to a verdict, because those of a change don't arrive at once.
 STEADY = 3
-# The rounds after which a node that is aside installs its rules again, because reloading a firewall removes them.
+# The rounds after which a node that is aside installs its rules again, in case somebody has changed them.
 RENEW = 8
 
 
@@ -143,6 +143,8 @@ class Lookout:
         self._found: set[Cause] = set()
         self._seen: deque[tuple[Verdict, set[Cause]]] = deque(maxlen=STEADY)
         self._rules: str | None = None
+        # Whether a firewall has removed them, or has brought back a saved copy.
+        self._disturbed = False
         # The nodes to which Ceph's connections have stalled.
         self._stalled: set[str] = set()
         links.worked |= set(map(tuple, self.memory.values.get("worked", ())))
@@ -206,9 +208,15 @@ class Lookout:
             others = self.addresses(self.links.peers)
             outside, narrow = self.name in self.verdict.outside, self.name in self.verdict.narrow
             rules = steering.aside_rules(self.addresses([self.name]), others, corosync=outside, narrow=narrow)
-        due = rules != self._rules or (rules and not self.links.round % RENEW)
-        if due and steering.filter_packets(rules):
-            self._rules = rules
+        if rules != self._rules or self._disturbed or (rules and not self.links.round % RENEW):
+            self._disturbed = False
+            if steering.filter_packets(rules):
+                self._rules = rules
+
+    def check_rules(self) -> None:
+        """Have the next round install the rules if the kernel has others."""
+        if not ruleset.in_effect("cairn_lookout", self._rules or ""):
+            self._disturbed = True
 
     def reconnect(self) -> None:
         """Reset the connections with the nodes that this one reaches again, after a detour or after one was aside."""
@@ -273,6 +281,7 @@ def main() -> None:
         for function in (lookout.steer_osds, lookout.steer_monitor, lookout.remember):
             every(ROUND, function)
         every(10, lookout.count_guests)
+        every(10, lambda: ruleset.watch("cairn_lookout", lookout.check_rules))
         while True:
             lookout.look()
             time.sleep(lookout.period)

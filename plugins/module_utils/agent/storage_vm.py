@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import argparse
 import os
-import re
 import select
-import socket
 import time
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.systemd import notify
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 
 # Seconds to wait at boot for the bridges and disk controllers.
@@ -58,13 +57,6 @@ def drop_dead_devices(domain: libvirt.virDomain) -> bool:
     if dead:
         say(f"{domain.name()} is started without {', '.join(dead)}: missing, or replaced by another card")
     return bool(dead)
-
-
-def notify(state: str) -> None:
-    """Notify systemd (sd_notify(3))."""
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as link:
-        link.connect(re.sub("^@", "\0", os.environ["NOTIFY_SOCKET"]))
-        link.send(state.encode())
 
 
 def watch(name: str) -> None:

@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health import ceph as st
 from ansible_collections.cairn.hci.plugins.module_utils.health import nodes, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stray_problems, vm_problems
+from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING, RULES
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -50,6 +51,13 @@ def differences(
         yield from pacemaker.gateway_problems(plan["services"]["gateways"], ha["resources"])
     if ha and plan["ha"]:
         yield from pacemaker.ha_problems(plan["ha"], ha, plan["vms"])
+
+
+def unprotected(plan: Object, states: Mapping[str, Mapping[str, str]], *, planned: bool) -> Iterator[Problem]:
+    """What is wrong with the rules that each node has installed, and with `planned` those that it should have."""
+    wanted = {name: MISSING for name in RULES if planned and plan.get(name)}
+    for node, own in states.items():
+        yield from nodes.rule_problems(node, {**wanted, **own})
 
 
 def judge(

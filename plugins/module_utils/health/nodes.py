@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.network.protection import LOADED, RULES
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, NOTICE, WARNING, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -21,6 +22,7 @@ LEAST_FREE = 5
 MAKE_ROOM = "free some space, see docs/handbook/recovery/full.md."
 # Days before its end from which a certificate is worth a notice.
 NOTICE_DAYS = 60
+PURPOSES = {"protection": "security groups and overlays", "ovn": "the tunnels of isolated networks"}
 
 
 def check_space(facts: Object) -> Iterator[str]:
@@ -38,12 +40,22 @@ def silent(name: str, members: Mapping[str, Object], why: str = "") -> Problem:
 
 
 def own_problems(name: str, facts: Object) -> Iterator[Problem]:
-    """A full system disk, and a libvirt that does not answer."""
+    """A full system disk, a libvirt that does not answer, and rules that are not in effect."""
     for text in check_space(facts):
         yield problem("system_disk", f"{name}: {text}", name)
     if error := facts.get("libvirt_error"):
         short = f"libvirt on {name} does not answer. Its VMs run, but can't be changed."
         yield problem("libvirt", f"{name}: {error}", name, short=short)
+    yield from rule_problems(name, facts.get("rules", {}))
+
+
+def rule_problems(name: str, states: Mapping[str, str]) -> Iterator[Problem]:
+    """The rules that should protect a node's VMs and tunnels, but are missing or altered."""
+    for rules, state in states.items():
+        if state != LOADED:
+            short = f"{name}: the nftables rules for {PURPOSES[rules]} are {state}"
+            text = f"{short}; run site.yml, and see 'journalctl -u {RULES[rules].unit}' there."
+            yield problem("rules", text, name, short=f"{short}.")
 
 
 def cause_problems(causes: Iterable[Object]) -> Iterator[Problem]:

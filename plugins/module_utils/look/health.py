@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Do
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
+from ansible_collections.cairn.hci.plugins.module_utils.network import protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
@@ -36,6 +37,7 @@ def glance() -> Object:
         "in_memory": system.system()["in_memory"],
         "domains": found["domains"],
         "libvirt_error": found["libvirt_error"],
+        "rules": protection.states(),
         "ha": {"causes": causes.found_here(ROOT)},
     }
 
@@ -111,6 +113,8 @@ def look_at_health(params: Object, _check_mode: bool) -> Object:
         found["node"] = glance()
     if asked := params["cluster"]:
         found |= (known if asked["tolerant"] else awaited)(params | asked)
+    if params["rules"]:
+        found["rules"] = protection.states()
     if params["domains"]:
         found["domains"] = domains(params)
     return found

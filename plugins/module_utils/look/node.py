@@ -15,15 +15,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ce
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
-from ansible_collections.cairn.hci.plugins.module_utils.network import links
+from ansible_collections.cairn.hci.plugins.module_utils.network import links, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock as node_lock
-from ansible_collections.cairn.hci.plugins.module_utils.node import managed, pci_sysfs
+from ansible_collections.cairn.hci.plugins.module_utils.node import managed, pci_sysfs, sysctl
 from ansible_collections.cairn.hci.plugins.module_utils.node import network as node_network
 from ansible_collections.cairn.hci.plugins.module_utils.node import sources as node_sources
 from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
 from ansible_collections.cairn.hci.plugins.module_utils.node import updates as node_updates
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
+from ansible_collections.cairn.hci.plugins.module_utils.ovn import switch as ovn_switch
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import report as pacemaker_report
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
@@ -111,6 +112,9 @@ def facts(params: Object) -> Object:
         "updates": node_updates.due_updates(system["kernel"]) if params["updates"] else None,
         **managed.leavings(),
         "services": services,
+        "rules": protection.states(),
+        "sysctl_unapplied": sysctl.unapplied(),
+        "ovn_switch": ovn_switch.report(),
         **installed,
         "unreachable_urls": node_sources.unreachable_urls(params["urls"]),
     }

@@ -55,6 +55,10 @@
     - Restart chrony
     - Apply the sysctl settings
 
+- name: Apply the sysctl settings that the kernel has lost
+  ansible.builtin.systemd_service: {name: systemd-sysctl.service, state: restarted}
+  when: cairn_node.sysctl_unapplied | length > 0
+
 - name: Set the time zone
   ansible.builtin.file:
     src: /usr/share/zoneinfo/{{ lookup('cairn.hci.checked', 'base_timezone') }}

@@ -44,7 +44,7 @@
 
 - name: Protect VMs on bridges and overlays
   ansible.builtin.include_tasks: protection.yml
-  when: cairn_plan.protection is not none or cairn_node.services['cairn-protection.service'].enabled
+  when: cairn_plan.protection is not none or 'protection' in cairn_node.rules
 
 - name: Install the Ceph key in libvirt
   cairn.hci.libvirt_secret:

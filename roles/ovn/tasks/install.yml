@@ -19,17 +19,7 @@
   when: ovn_lacking | length > 0 and not ansible_check_mode
 
 - name: Protect the tunnels between the nodes
-  ansible.builtin.systemd_service:
-    name: cairn-ovn-tunnels.service
-    state: restarted
-    daemon_reload: true
-    enabled: true
-  when: >-
-    not cairn_node.services['cairn-ovn-tunnels.service'].ready
-    or _ovn_files.files | selectattr('changed') | selectattr('path', 'search', 'tunnels') | length > 0
-  register: _ovn_protected
-  # In check mode, the unit may not be installed yet.
-  failed_when: _ovn_protected is failed and not ansible_check_mode
+  ansible.builtin.import_tasks: tunnels.yml
 
 - name: Start OVN
   ansible.builtin.systemd_service:
@@ -41,6 +31,7 @@
   when: >-
     not cairn_node.services[ovn_service ~ '.service'].running
     or _ovn_files.files | selectattr('changed') | selectattr('path', 'search', ovn_service) | length > 0
+    or (ovn_service == 'ovn-controller' and _ovn_switch_differs)
   register: _ovn_started
   # In check mode, the units may not be installed yet.
   failed_when: _ovn_started is failed and not ansible_check_mode

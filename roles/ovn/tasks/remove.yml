@@ -20,6 +20,12 @@
   register: _ovn_stopped
   failed_when: _ovn_stopped is failed and 'Could not find' not in _ovn_stopped.msg
 
+# Deleting a table that doesn't exist would fail, so create it first.
+- name: Unload the rules for the tunnels
+  ansible.builtin.command:
+    cmd: nft "table inet cairn_ovn; delete table inet cairn_ovn"
+    removes: /usr/sbin/nft
+
 - name: Find the configuration
   ansible.builtin.find:
     paths: [/etc/apt/apt.conf.d, /etc/default, /etc/needrestart, /etc/sysctl.d, /etc/systemd/network, /etc/systemd/system]
@@ -56,7 +62,7 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: "{{ _ovn_there + ['/var/lib/ovn'] + _ovn_alone | ternary(['/etc/openvswitch', '/var/lib/openvswitch'], []) }}"
+  loop: "{{ _ovn_own + _ovn_there + _ovn_alone | ternary(['/etc/openvswitch', '/var/lib/openvswitch'], []) }}"
 
 # The play may fail before it ends.
 - name: Remove the links from the network's configuration

@@ -24,6 +24,10 @@ ovn_having: >-
 ovn_services: >-
   {{ (inventory_hostname in cairn_plan.ovn.central) | ternary(['ovn-ovsdb-server-nb', 'ovn-ovsdb-server-sb', 'ovn-northd'], [])
      + ['ovn-controller'] }}
+# The unit of ovn-controller sets Open vSwitch up only when it starts.
+_ovn_switch_differs: >-
+  {{ cairn_node.ovn_switch is not none
+     and (cairn_node.ovn_switch.southbound != ovn_southbound or ovn_uplinks | difference(cairn_node.ovn_switch.uplinks) | length > 0) }}
 # The role base writes these before it installs the packages. Otherwise, each node would start databases of its own.
 ovn_files:
   - path: /etc/default/ovn-nbctl
@@ -47,12 +51,6 @@ ovn_files:
   - path: /etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf
     content: "{{ lookup('ansible.builtin.template', 'controller.conf.j2') }}"
     unit: ovn-controller.service
-  - path: /etc/systemd/system/cairn-ovn-tunnels.service
-    content: "{{ lookup('ansible.builtin.template', 'tunnels.service.j2') }}"
-    unit: cairn-ovn-tunnels.service
-  # Its first start empties the ruleset, too, but doesn't start a unit that already runs.
-  - path: /etc/systemd/system/nftables.service.d/cairn-ovn.conf
-    content: "[Service]\nExecStartPost=-/usr/bin/systemctl --no-block try-restart cairn-ovn-tunnels.service\n"
   # Four times the kernel's default. OVN's own limit, ct-zone-limit, would make each new connection of a VM slower the more it has: the kernel
   # counts them one by one. ovn-controller applies it whenever it starts.
   - path: /etc/sysctl.d/50-cairn-ovn-controller.conf
@@ -73,6 +71,7 @@ _ovn_there: >-
   {{ _ovn_left.files | map(attribute='path') if _ovn_left is defined
      else cairn_node.files | default({}, true) | select('search', '/06-cairn-.*ovn') }}
 _ovn_linked: "{{ _ovn_there | select('search', 'netdev$') | map('regex_replace', '.*06-cairn-ovn-(.*)[.]netdev', '\\1') }}"
-# For remove.yml: our bridges, and whether Open vSwitch has no others.
+# For remove.yml: our other files, our bridges, and whether Open vSwitch has no others.
+_ovn_own: [/etc/cairn/ovn.nft, /usr/local/lib/cairn/tunnels.py, /var/lib/ovn]
 _ovn_ours: "{{ ['br-int'] + _ovn_linked | map('regex_replace', '^', 'br-') }}"
 _ovn_alone: "{{ _ovn_bridges.rc == 0 and _ovn_bridges.stdout_lines | difference(_ovn_ours) | length == 0 }}"

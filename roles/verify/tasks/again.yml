@@ -11,6 +11,7 @@
 - name: Get the state of the VMs again
   cairn.hci.health_info:
     domains: true
+    rules: true
   register: _verify_again
 
 - name: Keep the newer state

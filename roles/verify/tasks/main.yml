@@ -8,6 +8,7 @@
     - name: Get the state of the VMs, and that of the cluster from the speaker
       cairn.hci.health_info:
         domains: true
+        rules: true
         cluster: "{{ _verify_questions if inventory_hostname == cairn_plan.speaker else omit }}"
       register: _verify_domains
 

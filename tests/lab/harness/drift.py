@@ -20,6 +20,11 @@ DRIFTS = (
     Drift(
         "time servers removed", "rm /etc/chrony/sources.d/cairn.sources", "test -s /etc/chrony/sources.d/cairn.sources"
     ),
+    Drift(
+        "ports for migrations not reserved",
+        "echo 50000 > /proc/sys/net/ipv4/ip_local_reserved_ports",
+        "grep -qx 49152-49215 /proc/sys/net/ipv4/ip_local_reserved_ports",
+    ),
     Drift("key readable by all", "chmod 644 /etc/corosync/authkey", "test $(stat -c %a /etc/corosync/authkey) = 400"),
     Drift(
         "another BMC password",

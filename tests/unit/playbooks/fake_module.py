@@ -105,6 +105,7 @@ class World:
         if self.host in self.state.get("silent", []):
             return {"failed": True, "msg": "No route to host"}
         found: Object = {"node": {"cpus": 2, "memory": 1024, "domains": []}} if node else {}
+        found |= {"rules": self.state.get("rules", {}).get(self.host, {})} if _options.get("rules") else {}
         return found | ({"domains": []} if domains else {}) | (self.state["cluster"] if cluster else {})
 
     def ceph_settle(self, **_options: Any) -> Object:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ctypes
 import os
-import re
 import socket
 import struct
 import subprocess
@@ -20,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ip import address
 from jinja2 import Environment
 
 TEMPLATE = Path(__file__).parents[3] / "roles/libvirt/templates/protection.nft.j2"
-TUNNELS = Path(__file__).parents[3] / "roles/ovn/templates/tunnels.service.j2"
+TUNNELS = Path(__file__).parents[3] / "roles/ovn/files/ovn.nft"
 LIBC = ctypes.CDLL(None, use_errno=True)
 FAMILIES = {4: socket.AF_INET, 6: socket.AF_INET6, 2: socket.AF_PACKET}
 # Seconds: what should arrive may take long on a busy machine. What should not is given up soon.
@@ -388,10 +387,8 @@ def test_own_ipv6_addresses(node: str) -> None:
 
 def test_tunnels_of_the_storage_network(node: str) -> None:
     """Others can't send packets into them with an address from there. Everything else arrives."""
-    found = re.search(r'"RULES=(.*?)"', TUNNELS.read_text().replace("\\\n", ""), re.DOTALL)
-    assert found
     for _turn in range(2):  # as after a reload
-        run("ip", "netns", "exec", node, "nft", found[1])
+        run("ip", "netns", "exec", node, "nft", "-f", str(TUNNELS))
     for command in (
         "link add storage up type bridge",
         "address add 10.9.0.1/24 dev storage",

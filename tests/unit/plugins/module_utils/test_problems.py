@@ -12,7 +12,7 @@ import yaml
 from ansible_collections.cairn.hci.plugins.module_utils import calls
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import health
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge
+from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, CODES
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import level_problems
 from ansible_collections.cairn.hci.plugins.module_utils.look import health as look
@@ -115,6 +115,16 @@ def test_what_fails_a_verification(storage, more, backups, expected) -> None:
     domains = {"node1": [{"name": "web1", "power": "running"}]}
     problems = list(judge(PLAN, found, domains, datetime(2027, 1, 1), backups=backups))
     assert {one.key: one.fails for one in reversed(problems)} == expected
+
+
+@pytest.mark.parametrize(
+    ("states", "planned", "fails"),
+    [({"ovn": "loaded"}, True, False), ({"ovn": "missing"}, False, True), ({}, True, True), ({}, False, False)],
+)
+def test_rules_that_a_node_lacks(states, planned, fails) -> None:
+    found = unprotected({"ovn": {"central": []}, "protection": None}, {"node1": states}, planned=planned)
+    assert [(one.key, one.fails) for one in found] == [("rules:node1", True)] * fails
+    assert bool(node_headline({"node1": {"rules": states}})) == ("missing" in states.values())
 
 
 def answer(monkeypatch: pytest.MonkeyPatch, **queries: Any) -> list[tuple[str, int]]:

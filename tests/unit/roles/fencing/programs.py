@@ -21,7 +21,7 @@ from greenlet import getcurrent
 from tests.unit.programs import ROOT
 
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
-NAMES = ("unfence", "membership", "elections", "silence", "fence_cairn_storage", "fence_cairn_bmc", "guard")
+NAMES = ("unfence", "membership", "elections", "silence", "ruleset", "fence_cairn_storage", "fence_cairn_bmc", "guard")
 
 
 def here():
@@ -168,7 +168,7 @@ SURROUNDINGS = {
         sleep=sleep,
     ),
     "subprocess": Names(**vars(subprocess) | {"run": run, "Popen": Popen}),
-    "threading": Names(Thread=Thread),
+    "threading": Names(Thread=Thread, Lock=nullcontext),
     "ThreadPoolExecutor": lambda: nullcontext(Names(submit=submit)),
     "os": Names(
         kill=lambda guest, _signal: here().guests.discard(guest),
