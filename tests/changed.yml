@@ -55,6 +55,7 @@ minutes:
   test-networks: 80
   test-networks:connections: 25
   test-networks:pools: 15
+  test-networks:rules: 15
   test-night: 75
   test-night:night: 45
   test-night:planners: 25
@@ -214,12 +215,12 @@ first:
     run: [test-brought]
     paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/ansible_settings.py]
   - {what: changes of a running network, run: ["test-field:network"], paths: ["playbooks/{rolling,steps}/network.yml"]}
-  - what: bridges, bonds and VLANs
-    run: [test-vlans]
-    paths: [roles/network, "plugins/*/{network,networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
   - what: rules that stay loaded
     run: ["test-networks:rules"]
     paths: ["plugins/module_utils/{agent,network}/protection.py", plugins/module_utils/agent/ruleset.py, "roles/libvirt/*/*protection*"]
+  - what: bridges, bonds and VLANs
+    run: [test-vlans]
+    paths: [roles/network, "plugins/*/{network,networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
   - what: pools of addresses
     run: ["test-networks:pools"]
     paths: ["plugins/plugin_utils/guest_networks/pool*", plugins/lookup/pool_address.py, roles/vm/tasks/addresses.yml]

@@ -76,6 +76,11 @@ def network_facts() -> Object:
     return network | {"cloud_init_hosts_block": node_network.cloud_init_hosts_block()}
 
 
+def effects() -> Object:
+    """Return whether that which units have set up is still there. It can get lost while they are active."""
+    return {"rules": protection.states(), "sysctl_unapplied": sysctl.unapplied(), "ovn_switch": ovn_switch.report()}
+
+
 def facts(params: Object) -> Object:
     """Return all information about the node."""
     system, processor = node_system.system(), node_system.processor()
@@ -112,9 +117,7 @@ def facts(params: Object) -> Object:
         "updates": node_updates.due_updates(system["kernel"]) if params["updates"] else None,
         **managed.leavings(),
         "services": services,
-        "rules": protection.states(),
-        "sysctl_unapplied": sysctl.unapplied(),
-        "ovn_switch": ovn_switch.report(),
+        **effects(),
         **installed,
         "unreachable_urls": node_sources.unreachable_urls(params["urls"]),
     }
