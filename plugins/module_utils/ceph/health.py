@@ -28,7 +28,15 @@ FULL, NEARLY_FULL = frozenset({"nearfull", "backfillfull", "full"}), 0.85
 MIXED = frozenset({"DAEMON_OLD_VERSION", "OSD_UPGRADE_FINISHED"})
 # Checks that a client can cause, with which it must not hold up maintenance.
 OF_CLIENTS = frozenset({"MDS_CLIENT_LATE_RELEASE", "MDS_CLIENT_RECALL", "MDS_CLIENT_OLDEST_TID"})
-HARMLESS = PAST | MIXED | OF_CLIENTS
+# Checks that the fix for CVE-2025-30156 raises until all keys are replaced, two of them as errors. That has to wait
+# until every daemon has the fix, so they must not keep the update from being finished.
+OLD_KEYS = frozenset(
+    {
+        *("AUTH_INSECURE_SERVICE_KEY_TYPE", "AUTH_INSECURE_SERVICE_TICKETS", "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE"),
+        *("AUTH_INSECURE_CLIENT_KEY_TYPE", "AUTH_INSECURE_KEYS_ALLOWED", "AUTH_INSECURE_KEYS_CREATABLE"),
+    }
+)
+HARMLESS = PAST | MIXED | OF_CLIENTS | OLD_KEYS
 
 
 def checks(health: Object) -> list[str]:

@@ -32,7 +32,7 @@ SHAPES = tuple(
     re.compile(shape)
     for shape in (
         rf"(?s)({_BEGIN}(?:(?!-----BEGIN ).){{0,16000}}?-----END [A-Z ]*-----|{_BEGIN}(?:[A-Za-z0-9+/=\n]|\\+n)*)",
-        r"(AQ[A-Za-z0-9+/]{36}==)",  # Ceph's keys
+        r"(AQ[A-Za-z0-9+/]{36}==|Ag[A-Za-z0-9+/]{57}=)",  # Ceph's keys, of the types aes and aes256k
         r"(\$(?:[156y]|2[abxy]|apr1|argon2\w+|scrypt)\$[\w$./+=,-]{12,})",  # hashes of passwords
         r"(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)",  # JSON Web Tokens
         r"\$ANSIBLE_VAULT;[\w.;-]+((?:(?:\s|\\n)+[0-9a-f]{2,}\b)+)",

@@ -16,6 +16,7 @@ BODY = base64.b64encode(random.Random(1).randbytes(96)).decode()
 CEPH = "AQBkZXlzAAAAABAAabcdefghijklmnopqrstuv=="
 SHAPED = [
     ("key = {}", CEPH),
+    ("key = {}", "AgBkZ2lz0a1b2CAAabcdefghijklmnopqrstuvwxyz0123456789abcdefg="),  # of the type aes256k
     ("loaded {} from disk", f"-----BEGIN EC PRIVATE KEY-----\n{BODY[:64]}\nabc=\n-----END EC PRIVATE KEY-----"),
     ('"val": "{}"', f"-----BEGIN PRIVATE KEY-----\\n{BODY[:64]}\\nabc=\\n-----END PRIVATE KEY-----"),
     ("cut off: {}", f"-----BEGIN OPENSSH PRIVATE KEY-----\n{BODY[:20]}"),
