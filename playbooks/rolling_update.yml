@@ -22,7 +22,13 @@
     campaign: cairn-update
     # An interrupted run may be months old. Nodes that are up to date stay in service anyway.
     campaign_all: true
+    rolling_storage_vm: &storage_vm >-
+      {{ rolling_storage_vms | selectattr('vm_node', 'equalto', inventory_hostname) | map(attribute='inventory_hostname') | first }}
+    rolling_storage_vms: &storage_vms "{{ groups['storage_vms'] | map('extract', hostvars) }}"
   tasks:
+    - name: Check all nodes for updates, before the first one is changed
+      ansible.builtin.import_tasks: rolling/ask_updates.yml
+
     - name: Start, or continue an interrupted run
       ansible.builtin.import_tasks: rolling/campaign.yml
 
@@ -34,8 +40,8 @@
     campaign: cairn-update
     speaker: "{{ _asked.speakers | reject('equalto', inventory_hostname) | first }}"
     rolling_mark: "{{ rolling_own.nodes[0].attributes[campaign] | default('') }}"
-    rolling_storage_vm: "{{ rolling_storage_vms | selectattr('vm_node', 'equalto', inventory_hostname) | map(attribute='inventory_hostname') | first }}"
-    rolling_storage_vms: "{{ groups['storage_vms'] | map('extract', hostvars) }}"
+    rolling_storage_vm: *storage_vm
+    rolling_storage_vms: *storage_vms
     rolling_storage_due: >-
       {{ inventory_hostname in _asked.with_storage_vm
          and (rolling_storage_pending is changed or rolling_storage_before.outdated.values() is any) }}
@@ -46,27 +52,10 @@
       delegate_to: "{{ speaker }}"
       register: rolling_own
 
-    - name: Check for updates
+    # Hours may have passed since the first look.
+    - name: Check for updates again
+      ansible.builtin.import_tasks: rolling/ask_updates.yml
       when: rolling_mark | length > 0
-      block:
-        - name: Update the package lists
-          ansible.builtin.apt:
-            update_cache: true
-          changed_when: false
-
-        - name: Check for package updates
-          ansible.builtin.apt:
-            upgrade: dist
-          check_mode: true
-          register: rolling_pending
-
-        - name: Check the storage VM for updates
-          ansible.builtin.include_tasks: rolling/ask_storage_vm.yml
-          when: inventory_hostname in _asked.with_storage_vm
-
-        - name: Find services that still use replaced files
-          cairn.hci.outdated_info:
-          register: rolling_before
 
     - name: Take the node out of service and update it
       when:

@@ -16,7 +16,12 @@ description:
   - A reboot is needed if a newer kernel is installed, or if a program or library of the init process or the message bus
     was replaced.
 extends_documentation_fragment: cairn.hci._attributes.info
-options: {}
+options:
+  ceph:
+    description: Whether to return RV(ceph), too. This needs C(python3-apt), and uses the package lists as they are.
+    type: bool
+    default: false
+    version_added: 1.2.0
 seealso:
   - module: cairn.hci.node_info
 """
@@ -35,18 +40,33 @@ outdated:
   sample:
     reboot: ["kernel 6.12.57+deb13-amd64 is installed, but 6.12.48+deb13-amd64 is running"]
     services: [ceph-osd@0.service, libvirtd.service]
+ceph:
+  description:
+    - C(now) lists the major releases of Ceph that are installed or still run.
+    - C(updated) lists those that would be installed after C(apt full-upgrade).
+  returned: if O(ceph=true)
+  type: dict
+  version_added: 1.2.0
+  sample: {now: [18], updated: [19]}
 """
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.release import releases_around_update
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
 from ansible_collections.cairn.hci.plugins.module_utils.node.outdated import outdated
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+
+def look(params: Object, _check_mode: bool) -> Object:
+    """Return the module's result."""
+    ceph = {"ceph": releases_around_update()} if params["ceph"] else {}
+    return {"changed": False, "outdated": outdated(os.uname().release), **ceph}
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    module.exit_json(changed=False, outdated=outdated(os.uname().release))
+    run_function(look, {"ceph": {"type": "bool", "default": False}})
 
 
 if __name__ == "__main__":

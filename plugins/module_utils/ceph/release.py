@@ -1,15 +1,36 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The oldest release of Ceph that OSDs may run; raising it is the last step of an upgrade.
+"""The releases of Ceph on a node, and the oldest one that OSDs may run; raising that is the last step of an upgrade.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import ROOT, ask_daemon
+from ansible_collections.cairn.hci.plugins.module_utils.node.ceph_packages import majors, planned_releases
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, import_library
+
+
+def running_releases(root: Path = ROOT) -> set[int]:
+    """Return the major releases of the daemons that answer on this node."""
+    sockets = (path for kind in ("mon", "mgr", "osd", "mds") for path in root.glob(f"run/ceph/ceph-{kind}.*.asok"))
+    return majors((ask_daemon(path, {"prefix": "version"}) or {}).get("version", "") for path in sockets)
+
+
+def releases_around_update(root: Path = ROOT) -> dict[str, list[int]]:
+    """Return the major releases that run or are installed `now`, and those that a full upgrade leaves `updated`."""
+    try:
+        cache = import_library("apt", "python3-apt").Cache()
+        cache.upgrade(dist_upgrade=True)
+    except SystemError as error:
+        raise ResourceError(f"apt can't plan an update: {error} Correct that in /etc/apt.") from error
+    installed, updated = planned_releases(cache)
+    return {"now": sorted(installed | running_releases(root)), "updated": sorted(updated)}
 
 
 class CephRelease(CephResource):

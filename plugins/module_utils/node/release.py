@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run
+from ansible_collections.cairn.hci.plugins.module_utils.node.ceph_packages import planned_releases
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import ROOT, installed_packages, read_text, system
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -27,6 +28,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
 
 # For each release, the one that it follows and its number.
 RELEASES = {"trixie": ("bookworm", "13")}
+# The major release of Ceph in each. playbooks/upgrade.yml knows the way to no other.
+CEPH_RELEASES = {"trixie": 18}
 PREPARED = "var/lib/cairn/upgrade"
 # The package lists of the new release stay here, so that the next run needn't fetch them again.
 REHEARSAL = "var/cache/cairn-upgrade"
@@ -168,7 +171,9 @@ class DebianRelease(Resource):
             raise apt_refusal(f"{error.args[0]}.") from error
         folder = self.root / PREPARED
         prepared = {str(path.relative_to(folder)): read_text(path) for path in folder.rglob("*") if path.is_file()}
+        ceph_before, ceph_after = planned_releases(cache)
         return {
+            "new_ceph": sorted(ceph_after - ceph_before),
             "leads_to": cache["base-files"].candidate.version.partition(".")[0],
             "upgraded": cache.install_count,
             "removed": sorted(package.name for package in cache.get_changes() if package.marked_delete),
@@ -203,6 +208,11 @@ class DebianRelease(Resource):
             problems.append(f"apt would not install {name}; use the suite {old} in /etc/apt, and remove pins to it.")
         elif lost := sorted(wanted["keep"].intersection(found["removed"])):
             problems.append(f"The upgrade would remove {', '.join(lost)}; uninstall what conflicts with {name}.")
+        if other := [major for major in found["new_ceph"] if major != CEPH_RELEASES[name]]:
+            problems.append(
+                f"apt would install Ceph {other[-1]}, but this upgrade only leads to Debian's Ceph "
+                f"{CEPH_RELEASES[name]}; remove the other source of Ceph's packages from /etc/apt."
+            )
         if problems:
             raise ResourceError("\n".join(problems))
         return [] if found["downloaded"] else [Change("downloaded", False, True)]

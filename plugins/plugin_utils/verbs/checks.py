@@ -31,6 +31,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "drain": cluster.drain,
     "undrain": cluster.undrain,
     "rolling": cluster.rolling,
+    "keep_ceph_release": cluster.keep_ceph_release,
     "reboot": cluster.reboot,
     "upgrade": cluster.upgrade,
     "plan_upgrade": cluster.plan_upgrade,

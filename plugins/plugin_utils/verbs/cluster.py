@@ -39,6 +39,25 @@ def rolling(run: Run) -> None:
             run.refuse("silent_node", text, name)
 
 
+def keep_ceph_release(run: Run) -> None:
+    """Check that an update leaves each system at its major release of Ceph. Of an external Ceph, nodes are clients."""
+    crossing: dict[tuple[int, int], list[str]] = {}
+    for node in (name for name in run.hosts if not run.facts(name)["ceph"]["external"]):
+        for system, result in ((node, "rolling_before"), (f"the storage VM of {node}", "rolling_storage_before")):
+            ceph = run.result_of(node, result).get("ceph")
+            if ceph and len(releases := {*ceph["now"], *ceph["updated"]}) > 1:
+                old, new = min(releases), max(releases)
+                crossing.setdefault((old, new) if new in ceph["updated"] else (new, old), []).append(system)
+    for (old, new), systems in crossing.items():
+        run.refuse(
+            "other_ceph_release",
+            f"Not updated: {', '.join(systems)} would go from Ceph {old} to {new}, and a new major release needs all "
+            f"monitors first, not one node at a time. Keep Ceph {new} out of the package sources (ceph_repository), or "
+            "upgrade Ceph by hand; see docs/handbook/maintenance/rolling.md#a-new-major-release-of-ceph.",
+            field="ceph_repository",
+        )
+
+
 def reboot(run: Run) -> Object:
     """Return the one node that is `rebooting`, if the others can do without it."""
     names = run.names("node")

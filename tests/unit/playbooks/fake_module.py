@@ -95,6 +95,10 @@ class World:
             return {"ceph": {"quorum": [], "osds": list(self.osds.values())}}
         return {"ceph": {"healthy": wait >= self.state["heals_in"], "checks": self.state["checks"]}}
 
+    def outdated_info(self, **_options: Any) -> Object:
+        ceph = self.state["ceph_releases"].get(self.host, {"now": [18], "updated": [18]})
+        return {"outdated": {"reboot": [], "services": []}, "ceph": ceph}
+
     def tls_certificate(self, **_options: Any) -> Object:
         return {"changed": True}
 
@@ -110,8 +114,11 @@ class World:
     def ceph_settle(self, **_options: Any) -> Object:
         return dict(self.state.get("trouble", {}).get(self.host, {}))
 
-    def cluster_node_info(self) -> Object:
-        return {"nodes": self.state["nodes"]}
+    def ceph_flag(self, **_options: Any) -> Object:
+        return {"changed": True}
+
+    def cluster_node_info(self, name: str | None = None) -> Object:
+        return {"nodes": [one for one in self.state["nodes"] if name is None or one["name"] == name]}
 
     def cluster_node(self, **_options: Any) -> Object:
         return {"changed": True}

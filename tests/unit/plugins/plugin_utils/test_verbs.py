@@ -282,6 +282,25 @@ def release(name: str) -> Object:
     return {"base_download": {"releases": [{"running": name}]}}
 
 
+def updating(now: list[int], updated: list[int], result: str = "rolling_before") -> Object:
+    return {"vars": {result: {"ceph": {"now": now, "updated": updated}}}}
+
+
+@table(
+    (every(updating([18], [18])), {}),
+    (every(updating([18], [19])), "other_ceph_release: node1, node2, node3 would go from Ceph 18 to 19"),
+    ({"node3": updating([19], [18])}, "other_ceph_release: node3 would go from Ceph 19 to 18"),
+    # Somebody has installed the packages. A restart of the services would change the release.
+    ({"node2": updating([18, 19], [19])}, "other_ceph_release: node2 would go from Ceph 18 to 19"),
+    ({"node2": updating([18], [20], "rolling_storage_before")}, "other_ceph_release: the storage VM of node2 would"),
+    # upgrade.yml has upgraded its first node.
+    (every(updating([16], [16])) | {"node1": updating([18], [18])}, {}),
+    (every(updating([18], [19]) | EXTERNAL), {}),
+)
+def test_an_update_keeps_the_major_release_of_ceph(given, wanted):
+    expect("keep_ceph_release", given, wanted)
+
+
 UPGRADED = every({"vars": release("trixie")}) | STORAGE_VM | {"store2": {"vm_node": "node2"} | release("bookworm")}
 BEGUN = {"upgrade_nodes": {"nodes": [{"name": "node3", "attributes": {"cairn-upgrade": "begun"}}]}}
 WITH_VM = STORAGE_VM | {"node2": {"vars": {"ceph_osd_placement": "vm"}}}

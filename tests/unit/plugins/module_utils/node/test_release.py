@@ -91,6 +91,17 @@ def test_a_package_of_the_cluster_would_be_lost(root: Path) -> None:
         prepare()
 
 
+def test_no_other_ceph_than_debians(root: Path) -> None:
+    ceph = "\nPackage: ceph-mon\nArchitecture: all\nVersion: {}\n"
+    write(root / "var/lib/dpkg/status", INSTALLED + ceph.format("16.2.15+ds-0") + "Status: install ok installed\n")
+    publish(root, ceph.format("18.2.7+ds-1") + "Filename: ceph.deb\nSize: 3\n")
+    assert prepare(check=True)["changed"]
+    publish(root, ceph.format("20.2.4-1trixie") + "Filename: ceph.deb\nSize: 3\n")
+    with pytest.raises(ResourceError, match="would install Ceph 20, but"):
+        prepare()
+    assert not (root / release.PREPARED).exists()
+
+
 @pytest.mark.usefixtures("root")
 def test_a_full_file_system(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(release.ROOM, "boot", 1 << 60)
