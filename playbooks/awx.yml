@@ -78,6 +78,8 @@
         scm_url: "{{ awx_project }}"
         scm_branch: "{{ awx_branch | default('') }}"
         scm_update_on_launch: true
+        # AWX only accepts a template for a playbook that it has seen in the project's last update.
+        update_project: true
         credential: "{{ ('Source Control' in awx_credentials) | ternary(awx_cluster ~ ': Source Control', omit) }}"
         default_environment: "{{ awx_cluster }}"
 

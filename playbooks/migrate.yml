@@ -3,6 +3,6 @@
 #
 # Deprecated, with no date of removal: use playbooks/vm/migrate.yml.
 - name: Migrate VMs (deprecated name of cairn.hci.vm.migrate)
-  ansible.builtin.import_playbook: vm/migrate.yml
+  import_playbook: vm/migrate.yml
   vars:
     _need_groups: true # As in 0.1.

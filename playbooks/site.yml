@@ -1,5 +1,6 @@
 ---
-- {name: Compare the inventory with the manager's, ansible.builtin.import_playbook: steps/inventory.yml}
+- name: Compare the inventory with the manager's
+  import_playbook: steps/inventory.yml # AWX only lists a playbook with such a line.
 - {name: Check the inventory and the nodes; install Debian on empty ones, ansible.builtin.import_playbook: steps/installer.yml}
 - {name: Check a Ceph that comes from ceph-ansible, ansible.builtin.import_playbook: steps/consent.yml}
 - {name: Find the roles that have work; only those run, ansible.builtin.import_playbook: steps/work.yml}

@@ -1,6 +1,6 @@
 ---
 # ansible-playbook playbooks/vm/resync.yml -e vms=web1,web2
 - name: Make the disks copies again
-  ansible.builtin.import_playbook: mirror/give_away.yml
+  import_playbook: mirror/give_away.yml
   vars:
     mirror_discard: true

@@ -81,8 +81,8 @@ def test_what_is_no_part_of_the_inventory_may_stay_beside_it(tmp_path: Path) -> 
 @pytest.mark.parametrize("name", [name for name in PLAYBOOKS if name not in ("bootstrap.yml", "support.yml")])
 def test_it_is_the_first_step_of_each_playbook(name: str) -> None:
     path = ROOT / "playbooks" / name
-    while step := yaml.safe_load(path.read_text())[0].get("ansible.builtin.import_playbook"):
-        path = path.parent / step
+    while steps := [step for key, step in yaml.safe_load(path.read_text())[0].items() if "import_playbook" in key]:
+        path = path.parent / steps[0]
     assert path.name == "read.yml"
 
 
