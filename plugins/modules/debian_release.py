@@ -63,7 +63,7 @@ releases:
   type: list
   elements: dict
   sample:
-    - {name: trixie, running: bookworm, downloaded: true, upgraded: 612, removed: [libssl3], new_ceph: [18], changed: true}
+    - {name: trixie, running: bookworm, downloaded: true, upgraded: 612, removed: [libssl3], new_ceph: [18]}
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module

@@ -19,16 +19,21 @@ MARKED = {"availability": "active", "online": True, "attributes": {"cairn-update
 WORLD = {"nodes": [MARKED | {"name": name} for name in ("node1", "node2")], "heals_in": 0, "checks": []}
 
 
+@pytest.fixture(autouse=True)
+def own_apt(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Ansible's module apt is the real one. It gets a system without packages, instead of this machine."""
+    pytest.importorskip("apt")
+    monkeypatch.setenv("APT_CONFIG", str(apt_root(tmp_path / "apt", {}, {})))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("system", "options", "named"),
     [("node2", (), "node2"), ("store2", ("--check",), "the storage VM of node2"), ("none", (), "")],
 )
 def test_no_node_is_touched_if_one_would_get_another_ceph(
-    play: Play, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, system: str, options: tuple[str, ...], named: str
+    play: Play, system: str, options: tuple[str, ...], named: str
 ) -> None:
-    pytest.importorskip("apt")
-    monkeypatch.setenv("APT_CONFIG", str(apt_root(tmp_path / "apt", {}, {})))
     world = WORLD | {"ceph_releases": {system: {"now": [18], "updated": [19]}}}
     done = play("playbooks/rolling_update.yml", HOSTS, world, "--forks=1", *options)
     assert bool(done.status) == (f"Not updated: {named} would go from Ceph 18 to 19" in done.words) == bool(named)
