@@ -144,15 +144,29 @@ def commit(root: Path, names: Sequence[str]) -> str:
     raise Refusal(f"There is no commit {' or '.join(names)}; pass one, such as SINCE=HEAD~3, or a range as SINCE=A..B.")
 
 
+def common(root: Path, first: str, last: str) -> str:
+    """Return where two commits have parted. What the first has gained since then is no change of the last."""
+    try:
+        return git(root, "merge-base", first, last).strip()
+    except Refusal:
+        raise Refusal(
+            f"{first[:8]} and {last[:8]} have no commit in common; in a shallow clone, run 'git fetch --unshallow'. "
+            "Or pass another commit, such as SINCE=HEAD~3."
+        ) from None
+
+
 def changes(root: Path, since: str) -> tuple[str, set[str]]:
     """Return the span in words, and the files that have changed in it. A renamed file has both names."""
     diff = ("diff", "--name-only", "--no-renames", "-z")
     if ".." in since:
-        first, last = (commit(root, [name or "HEAD"]) for name in since.split("..", 1))
-        span, listed = f"from {first[:8]} to {last[:8]}", git(root, *diff, f"{first}...{last}", "--")
+        older, newer = (name or "HEAD" for name in re.split(r"\.{2,3}", since, maxsplit=1))
+        first, last = commit(root, [older]), commit(root, [newer])
+        base = common(root, first, last)
+        if base == last != first:
+            raise Refusal(f"{since} has no commits; name the older one first: SINCE={newer}..{older}.")
+        span, listed = f"from {base[:8]} to {last[:8]}", git(root, *diff, base, last, "--")
     else:
-        # What another branch has gained meanwhile is no change of this one.
-        base = git(root, "merge-base", commit(root, [since] if since else MAIN_BRANCHES), "HEAD").strip()
+        base = common(root, commit(root, [since] if since else MAIN_BRANCHES), "HEAD")
         span = f"since {base[:8]}"
         listed = git(root, *diff, base, "--") + git(root, *diff, "--cached", base, "--")
         listed += git(root, "ls-files", "--others", "--exclude-standard", "-z")

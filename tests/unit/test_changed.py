@@ -187,6 +187,28 @@ def test_a_bad_commit_is_named(clone: Path, capfd: pytest.CaptureFixture[str], s
     )
 
 
+def test_a_range_may_have_three_dots(clone: Path) -> None:
+    commit_all(clone, "ours")
+    assert changes(clone, "main...work")[1] == changes(clone, "main...")[1] == {"ours"}
+
+
+def test_a_reversed_range_is_not_taken_for_no_change(clone: Path, capfd: pytest.CaptureFixture[str]) -> None:
+    commit_all(clone, "ours")
+    assert main(["--since=work..main"], clone) == 2
+    assert capfd.readouterr() == ("", "work..main has no commits; name the older one first: SINCE=main..work.\n")
+    assert changes(clone, "work..work")[1] == set()
+
+
+@pytest.mark.parametrize("since", ["", "main", "main..apart"])
+def test_a_branch_without_a_common_commit_is_explained(
+    clone: Path, capfd: pytest.CaptureFixture[str], since: str
+) -> None:
+    git(clone, "switch", "--orphan", "apart")
+    commit_all(clone, "ours")
+    assert main([f"--since={since}"], clone) == 2
+    assert "have no commit in common; in a shallow clone, run 'git fetch --unshallow'" in capfd.readouterr().err
+
+
 def test_the_choice_is_printed_before_anything_runs(
     clone: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
