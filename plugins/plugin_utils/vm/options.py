@@ -16,7 +16,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import (
+    cluster_interface,
+    node_addresses,
+    storage_interface,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     Inventory,
@@ -403,6 +407,7 @@ def check(inventory: Inventory, networks: VmNetworks, problems: Problems, bad: s
             used += [(vm.name, nic) for nic in attempt(problems, vm.name, vm_nics, vm, networks) or []]
         problems.extend(vm.name, _check_vm(vm, places[vm.name], nodes, inventory))
     _check_addresses(inventory, used, networks, problems)
+    _check_name_servers(inventory, used, {name for name, there in places.items() if there}, problems)
     return among
 
 
@@ -501,6 +506,41 @@ def _outside_addresses(inventory: Inventory, used: list[tuple[str, Object]]) -> 
             yield owner, found
 
 
+def _server_addresses(inventory: Inventory) -> Iterator[tuple[ip.Address, str]]:
+    """All addresses of the nodes and of their BMCs, each with its owner."""
+    for node in inventory.nodes.values():
+        written = [one for bridge in node.get("network_bridges").values() for one in listed(bridge.get("addresses"))]
+        own = [*node_addresses(node), *written, or_none(cluster_interface, node) if node.facts else None]
+        bmc = (node.get("ha_bmc") or {}).get("address")
+        for text, owner in (*((one, node.name) for one in own), (bmc, f"the BMC of {node.name}")):
+            if found := ip.address(str(text).partition("/")[0]):
+                yield found, owner
+
+
+def _check_name_servers(
+    inventory: Inventory, used: list[tuple[str, Object]], existing: set[str], problems: Problems
+) -> None:
+    """Check that no VM takes the address of a name server by mistake. One that exists may be that server."""
+    written = [one for node in inventory.nodes.values() for one in (node.facts or {}).get("name_servers", [])]
+    for node in inventory.nodes.values():
+        written += [one for bridge in node.get("network_bridges").values() for one in listed(bridge.get("dns"))]
+    servers = {ip.address(one) for one in written} - {None}
+    for name, nic in used:
+        address = ip.address((nic["address"] or "").partition("/")[0])
+        if address not in servers:
+            continue
+        own = [one for each in inventory.vms[name].get("vm_nics") for one in each.get("dns") or []]
+        if address not in map(ip.address, own):
+            text = (
+                f"{address} is the address of a name server of the nodes; choose another one. If this VM is that "
+                "server, list the address in dns of its interface in vm_nics."
+            )
+            if name in existing or not inventory.answered():
+                problems.warn(name, text)
+            else:
+                problems.add(name, mistake("ansible_host", text))
+
+
 def _check_addresses(
     inventory: Inventory, used: list[tuple[str, Object]], networks: VmNetworks, problems: Problems
 ) -> None:
@@ -526,6 +566,9 @@ def _check_addresses(
     addresses = [(vm.name, vm.address) for vm in inventory.present() if vm.address]
     addresses += [(name, ip.parse(nic["address"].partition("/")[0], name)) for name, nic in used if nic["address"]]
     addresses += outside
+    # An isolated network may have the same range as one of the servers.
+    inside = {ip.address(nic["lease"]) for _name, nic in used if nic["lease"]}
+    taken = {**{one: owner for one, owner in _server_addresses(inventory) if one not in inside}, **taken}
     check_once(addresses, "address", problems, taken)
     links = [(node, link) for node in inventory.nodes.values() for link in node.interfaces]
     of_nodes = {link["mac"]: node.name for node, link in links if link["kind"] == "ether"}
