@@ -49,6 +49,9 @@
           retries: 150
           delay: 2
 
+    - name: Check Grafana's data source
+      ansible.builtin.import_tasks: grafana_health.yml
+
     - name: Check that Grafana's port asks for the console's login
       ansible.builtin.uri:
         url: https://127.0.0.1:{{ lookup('cairn.hci.checked', 'monitoring_grafana_port') }}/

@@ -120,6 +120,7 @@ monitoring_server_files:
 
 # The console has the same socket in its settings.
 monitoring_grafana_socket: /run/cairn-grafana/socket
+monitoring_grafana_retries: 10
 monitoring_grafana_unit: /etc/systemd/system/grafana-server.service.d/cairn.conf
 monitoring_grafana_state: "{{ cairn_node.services['grafana-server.service'] }}"
 monitoring_grafana_files:
