@@ -105,8 +105,11 @@ class Directory(BaseModel, hide_input_in_errors=True):
             return None
         dn, values = entries[0]
         # Someone with several names is one user, with one second factor.
-        own = min((one.decode().lower() for names in values.values() for one in names), default=name.lower())
-        roles = [role for group, role in self.roles.items() if self._is_member(ldap, server, group, dn, own)]
+        names = [one.decode() for each in values.values() for one in each] or [name]
+        own = min(one.lower() for one in names)
+        # Unlike uid, memberUid is compared with its upper and lower case (RFC 2307).
+        spellings = sorted({*names, own})
+        roles = [role for group, role in self.roles.items() if self._is_member(ldap, server, group, dn, spellings)]
         try:
             server.simple_bind_s(dn, password)
         except (
@@ -118,9 +121,10 @@ class Directory(BaseModel, hide_input_in_errors=True):
             return None
         return Member(own, roles) if NAME.fullmatch(own) else None
 
-    def _is_member(self, ldap: Any, server: Any, group: str, dn: str, name: str) -> bool:
+    def _is_member(self, ldap: Any, server: Any, group: str, dn: str, names: list[str]) -> bool:
         escaped = import_module("ldap.filter").escape_filter_chars
-        ways = f"(member={escaped(dn)})(uniqueMember={escaped(dn)})(memberUid={escaped(name)})"
+        ways = f"(member={escaped(dn)})(uniqueMember={escaped(dn)})"
+        ways += "".join(f"(memberUid={escaped(name)})" for name in names)
         if self.name_attribute.lower() in ("samaccountname", "userprincipalname"):
             ways = f"(member={escaped(dn)})(member:{IN_CHAIN}:={escaped(dn)})"
         try:
