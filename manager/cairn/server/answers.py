@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from fastapi import FastAPI, Request, WebSocket
+from fastapi.concurrency import run_in_threadpool
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse, Response
 from starlette.exceptions import HTTPException
@@ -11,14 +12,16 @@ from starlette.routing import Route
 from cairn.errors import Refused, TooLarge
 from cairn.models import Problem
 from cairn.server import web
+from cairn.server.access import refusal_for
 
 
 async def answer(connection: Request | WebSocket, error: Exception) -> Response:
     """Say what is wrong."""
     refused = _translate(error)
+    seen = await run_in_threadpool(refusal_for, getattr(connection.state, "user", None), refused)
     if isinstance(connection, Request) and not connection.url.path.startswith("/api/"):
-        return web.error_page(connection, refused)
-    problems = [problem.model_dump(mode="json") for problem in refused.problems]
+        return web.error_page(connection, refused, seen)
+    problems = [problem.model_dump(mode="json") for problem in seen]
     headers = {"Allow": ", ".join(_methods(connection))} if refused.status == 405 else None
     if isinstance(refused, TooLarge):  # Otherwise, the server would read the gigabytes, only to drop them.
         headers = {"Connection": "close"}

@@ -1,4 +1,4 @@
-"""What protects the requests: logins, rights, and what a tenant may see."""
+"""What protects the requests: who asks (guard), where they get (gate), what they see (scope) and do (rights)."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ from fastapi import FastAPI
 from starlette.middleware.sessions import SessionMiddleware
 
 from cairn.server.access import openid
-from cairn.server.access.guard import CurrentUser, address, check_intent, csrf_token, inside, log_in, log_out, require
+from cairn.server.access.gate import admit, admit_request
+from cairn.server.access.guard import CurrentUser, address, csrf_token, inside, log_in, log_out, require
 from cairn.server.access.headers import SecureHeaders
 from cairn.server.access.rights import (
     check_change,
@@ -19,33 +20,50 @@ from cairn.server.access.rights import (
     check_run,
     check_shell,
     check_start,
-    check_vm,
 )
-from cairn.server.access.scope import change_for, diff_for, run_for, state_for, verbs_for
+from cairn.server.access.scope import (
+    change_for,
+    changes_for,
+    declared_for,
+    diff_for,
+    problems_for,
+    refusal_for,
+    run_for,
+    runs_for,
+    started_by,
+    state_for,
+    verbs_for,
+)
 from cairn.server.access.size import SmallRequests
 
 __all__ = [
     "CurrentUser",
     "address",
+    "admit",
+    "admit_request",
     "change_for",
+    "changes_for",
     "check_change",
     "check_console",
     "check_edits",
-    "check_intent",
     "check_power",
     "check_role",
     "check_run",
     "check_shell",
     "check_start",
-    "check_vm",
     "csrf_token",
+    "declared_for",
     "diff_for",
     "inside",
     "log_in",
     "log_out",
+    "problems_for",
     "protect",
+    "refusal_for",
     "require",
     "run_for",
+    "runs_for",
+    "started_by",
     "state_for",
     "verbs_for",
 ]

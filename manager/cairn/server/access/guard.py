@@ -94,7 +94,7 @@ def log_in(request: Request, response: Response, person: Person, *, by_provider:
 
 def log_out(request: Request, response: Response) -> None:
     """End the session of a browser."""
-    request.app.state.manager.users.sessions.end(fingerprint(request.state.secret))
+    request.app.state.manager.users.sessions.log_out(fingerprint(request.state.secret))
     response.delete_cookie(COOKIE, secure=True, httponly=True, samesite="lax")
 
 

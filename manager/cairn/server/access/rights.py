@@ -9,8 +9,10 @@ from typing import Any
 
 from cairn.errors import Forbidden, Missing
 from cairn.models import Change, Edit, Role, Run, User, Verb
+from cairn.server.access.scope import check_vm
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, Users
+from cairn.server.people.tenant import tenancy_of
 from cairn.words import hint
 
 # What a tenant may set. All else can reach beyond their VMs: networks, nodes, devices, the order after a failure.
@@ -42,12 +44,6 @@ FROM = re.compile(r"(?P<backup>backup(?::|(?=@)|$))?(?P<vm>[^@]*)(?:@(?P<point>.
 VITAL = ("manager", "storage_vms")
 
 
-def check_vm(user: User, vm: str) -> None:
-    """Hide other people's VMs from a tenant."""
-    if user.vms is not None and vm not in user.vms + user.groups:
-        raise Missing(f"There is no VM {vm}.")
-
-
 def check_role(users: Users, user: User, role: Role | str, vms: Sequence[str] = ()) -> None:
     """Refuse what the user's role doesn't include, for these VMs or else for the whole cluster."""
     for vm in vms:
@@ -75,23 +71,40 @@ def check_shell(parts: Manager, user: User) -> None:
 def is_vital(parts: Manager, name: str) -> bool:
     """Whether a VM, or one of a group, is a part of the cluster. One that the inventory doesn't have may be a copy."""
     groups = parts.inventory.declared().groups
-    ours = {vm for group in VITAL for vm in groups.get(group, [])}
-    return any(vm in ours or vm not in groups.get("vms", []) for vm in groups.get(name, [name]))
+    return _is_part(parts.users, name) or any(vm not in groups.get("vms", []) for vm in groups.get(name, [name]))
+
+
+def _is_part(users: Users, name: str) -> bool:
+    """Whether the inventory says that a VM, or one of a group, is a part of the cluster."""
+    groups = users.groups
+    return any(vm in groups.get(name, [name]) for group in VITAL for vm in groups.get(group, []))
 
 
 def check_edits(users: Users, user: User, edits: Iterable[Edit]) -> None:
     """Refuse changes of the inventory that aren't the user's to make. Starting and stopping is an operator's work."""
     for edit in edits:
-        role = Role.OPERATE if edit.is_power() else Role.CHANGE
+        harmless = edit.is_power() and (edit.settings["vm_power"] == "running" or not _is_part(users, edit.host))
+        role = Role.OPERATE if harmless else Role.CHANGE
         check_role(users, user, role, [] if user.vms is None else [edit.group if edit.new else edit.host])
-        if user.vms is not None and edit.new and users.has_remains(edit.host):
-            raise Forbidden(f"There was another {edit.host}, whose disks may still be there. Choose another name.")
-        if user.vms is not None and edit.settings.get("vm_from"):
-            check_source(users, user, edit)
-        foreign = sorted(set(edit.settings) - TENANTS)
-        if user.vms is not None and foreign:
-            what = ", ".join(foreign) + (hint(foreign[0], TENANTS, 0.8) or ".")
-            raise Forbidden(f"{edit.host}: only users with rights for the whole cluster may set {what}")
+        if user.vms is not None:
+            _check_tenants_edit(users, user, edit)
+
+
+def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
+    """Refuse what reaches beyond a tenant's VMs."""
+    if edit.new and not _has_own_disks(user, edit.host) and users.has_remains(edit.host):
+        raise Forbidden(f"There was another {edit.host}, whose disks may still be there. Choose another name.")
+    if edit.settings.get("vm_from"):
+        check_source(users, user, edit)
+    if foreign := sorted(set(edit.settings) - TENANTS - ({"vm_delete_disks"} if edit.remove else set())):
+        what = ", ".join(foreign) + (hint(foreign[0], TENANTS, 0.8) or ".")
+        raise Forbidden(f"{edit.host}: only users with rights for the whole cluster may set {what}")
+
+
+def _has_own_disks(user: User, vm: str) -> bool:
+    """Whether the disks with a VM's name are the tenant's: they have the VM, or were the last to have it."""
+    tenancy = tenancy_of(user)
+    return vm in tenancy.removed or (vm in tenancy.declared and vm in (user.vms or []))
 
 
 def check_source(users: Users, user: User, edit: Edit) -> None:
@@ -113,7 +126,13 @@ def check_change(users: Users, user: User, change: Change) -> None:
     """Refuse to apply, revert or discard a change that isn't the user's to make. What was pushed may be anything."""
     if change.pushed:
         check_role(users, user, Role.CHANGE)
-    check_edits(users, user, change.edits)
+    edits, tenancy = change.edits, tenancy_of(user)
+    if user.vms is not None:
+        # A removal takes the VM out of the tenant's group before its run begins.
+        user = user.model_copy(update={"vms": [*user.vms, *tenancy.removed]})
+        if tenancy.restores(change.id, user.name):  # The VM gets back what others had set, too.
+            edits = [edit.model_copy(update={"settings": {}}) for edit in edits]
+    check_edits(users, user, edits)
 
 
 def check_run(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:
@@ -122,7 +141,7 @@ def check_run(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -
     named = [answers.get(question.name) for question in verb.questions if question.type in {"vm", "vms"}]
     vms = [vm for names in named if names for vm in ([names] if isinstance(names, str) else names)]
     check_role(users, user, verb.role, vms if verb.about == "vm" else [])
-    if verb.about == "vm" and user.vms is None and any(is_vital(parts, vm) for vm in vms):
+    if verb.about == "vm" and any(is_vital(parts, vm) if user.vms is None else _is_part(users, vm) for vm in vms):
         # Whoever gets its disks, or a copy that runs, has the keys of all nodes.
         check_role(users, user, Role.CHANGE, vms)
     if user.vms is not None:
@@ -143,7 +162,9 @@ def check_power(parts: Manager, user: User, vms: Sequence[str], state: str) -> N
     there = parts.inventory.declared().vms.keys() | {vm.name for vm in parts.cluster.state().vms}
     if unknown := [vm for vm in vms if vm not in there]:
         raise Missing(f"There is no VM {unknown[0]}.")
-    edited = {edit.host for edit in parts.changes.power_edits(vms, state)}
+    edits = parts.changes.power_edits(vms, state)
+    check_edits(parts.users, user, edits)
+    edited = {edit.host for edit in edits}
     if others := [vm for vm in vms if vm not in edited]:
         check_run(parts, user, parts.catalogue.verb("power"), {"vms": others, "power": state})
 

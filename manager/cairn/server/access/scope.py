@@ -1,13 +1,121 @@
-"""What a tenant sees of the cluster: their VMs, and nothing that names others."""
+"""What a user sees of the cluster, the inventory, the history and a refusal. A tenant: nothing of others' VMs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+from typing import Any, TypeVar, cast
 
+from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Incident, Problem, Run, State, Storage, User, Verb
+from cairn.server.inventory import Declared
+from cairn.server.inventory.findings import Quoted
+from cairn.server.inventory.history import Record
 from cairn.server.manager import Manager
+from cairn.server.people.tenant import tenancy_of
+from cairn.server.runs.past import KEPT
+from cairn.server.texts import rewritten, without_logins
+from cairn.words import matches
 
-OTHERS = "Something that doesn't belong to you is in the way. Ask who runs the cluster."
+OTHERS = "Something that doesn't belong to you is in the way, such as a lack of room. Ask who runs the cluster."
+OTHER_VM = "another VM"
+SHARED_LINE = "(a line that also has other VMs)"
+# The settings whose values are the names of VMs.
+NAMING = ("vm_from", "vm_start_after")
+WORD = re.compile(r"\w(?:[\w.-]*\w)?")
+RESOURCE = "vm-"  # Pacemaker has this before the name of a VM.
+Value = TypeVar("Value")
+
+
+# -- whose it is
+
+
+def check_vm(user: User, vm: str) -> None:
+    """Answer a tenant who names somebody else's VM or group as if there were none."""
+    if user.vms is not None and vm not in user.vms + user.groups:
+        raise Missing(f"There is no VM {vm}.")
+
+
+def _own(user: User) -> set[str]:
+    """Return a tenant's VMs, also the removed ones, and groups."""
+    return {*(user.vms or []), *user.groups, *tenancy_of(user).removed}
+
+
+def _owns(user: User, hosts: Collection[str], at: datetime) -> bool:
+    """Whether all that something concerned at a time is the tenant's, and no earlier VM with the same name."""
+    tenancy, vms = tenancy_of(user), user.vms or []
+    return all(
+        (host in vms or host in user.groups or host in tenancy.removed) and tenancy.since.get(host, at) <= at
+        for host in hosts
+    )
+
+
+def _sees(user: User, change: Change | Record) -> bool:
+    """Whether a user may know of a change. A new VM is theirs by its group."""
+    if user.vms is None:
+        return True
+    if not change.edits:  # such as their own new password
+        return change.author == user.name
+    return _owns(user, [one.host for one in change.edits if not (one.new and one.group in user.groups)], change.at)
+
+
+# -- texts
+
+
+def _masked(user: User, value: Value, known: Iterable[str] = ()) -> Value:
+    """Return a value without the names of other people's VMs, except for those that the tenant has given."""
+    own, names = {*_own(user), *known}, tenancy_of(user).names
+
+    def mask(word: re.Match[str]) -> str:
+        # Disks and names in DNS begin with that of their VM, which may have dots itself.
+        for start in (word[0], word[0].removeprefix(RESOURCE)):
+            name = start[:250]
+            while name and name not in own and name not in names:
+                name = name.rpartition(".")[0]
+            if name:
+                return word[0] if name in own else OTHER_VM
+        return word[0]
+
+    return cast(Value, rewritten(value, partial(WORD.sub, mask)))
+
+
+def _masked_settings(user: User, settings: dict[str, Any]) -> dict[str, Any]:
+    return settings | {name: _masked(user, settings[name]) for name in NAMING if settings.get(name)}
+
+
+def problems_for(user: User, problems: Sequence[Problem], known: Collection[str] = ()) -> list[Problem]:
+    """Return what preflight or a run has said: to a tenant, what is about their VMs, and one sentence for the rest."""
+    if user.vms is None:
+        return list(problems)
+    own = {*_own(user), *known}
+    # Without `about`, a sentence begins with its object.
+    kept = [one for one in problems if own.intersection(WORD.findall(one.about) or WORD.findall(one.text)[:1])]
+    return _masked(user, kept, known) + ([Problem(text=OTHERS)] if len(kept) < len(problems) else [])
+
+
+def refusal_for(user: User | None, error: Refused) -> list[Problem]:
+    """Return why a request is refused. What is missing or forbidden only repeats the request, as `about` does."""
+    problems = [without_logins(one) for one in error.problems]
+    if user is None or user.vms is None or isinstance(error, Missing | Forbidden):
+        return problems
+    if isinstance(error, Quoted):
+        return problems_for(user, problems, error.hosts)
+    return [_masked(user, one, [one.about]) for one in problems]
+
+
+def diff_for(user: User, diff: str, known: Collection[str] = ()) -> str:
+    """Return a diff as a user may see it: a tenant's without the lines around it, which may be of another VM."""
+    if user.vms is None:
+        return diff
+    lines = [line for line in diff.splitlines() if line.startswith(("+", "-", "@"))]
+    pairs = zip(lines, _masked(user, lines, known), strict=True)
+    return "\n".join(line if line == masked else line[0] + SHARED_LINE for line, masked in pairs)
+
+
+# -- the cluster and the inventory
 
 
 def state_for(user: User, state: State) -> State:
@@ -15,58 +123,20 @@ def state_for(user: User, state: State) -> State:
     if user.vms is None:
         return state
     vms = [vm for vm in state.vms if vm.name in user.vms]
-    problems = [problem for problem in state.problems if problem.about in user.vms]
+    problems = [_masked(user, problem) for problem in state.problems if problem.about in user.vms]
     return state.model_copy(
         update={"vms": vms, "nodes": [], "storage": Storage(), "problems": problems, "routers": None}
     )
 
 
-def incidents_for(user: User, incidents: Sequence[Incident]) -> list[Incident]:
-    """Return what has happened as a user may see it: a tenant only that their VMs were restarted."""
+def declared_for(user: User, declared: Declared) -> Declared:
+    """Return the inventory as a user may see it. That of a tenant is for showing, not for editing."""
     if user.vms is None:
-        return list(incidents)
-    own = [(one, {vm: node for vm, node in one.vms.items() if vm in user.vms}) for one in incidents]
-    return [one.model_copy(update={"vms": vms, "node": ""}) for one, vms in own if vms]
-
-
-def run_for(user: User, run: Run) -> Run | None:
-    """Return a run as a user may see it, or None: a tenant's comes without the table of the cluster."""
-    if user.vms is None:
-        return run
-    if not _owns(user, run.about):
-        return None
-    steps = [step.model_copy(update={"notes": [], "effects": []}) for step in run.steps]
-    return run.model_copy(update={"steps": steps, "table": "", "problems": _known(user, run.problems)})
-
-
-def diff_for(user: User, diff: str) -> str:
-    """Return a diff as a user may see it: a tenant's without the lines around it, which may be of another VM."""
-    if user.vms is None:
-        return diff
-    return "\n".join(line for line in diff.splitlines() if line.startswith(("+", "-", "@")))
-
-
-def change_for(user: User, change: Change) -> Change | None:
-    """Return a change as a user may see it: a tenant's without the lines around it, and without all of a push."""
-    if user.vms is None:
-        return change
-    if not _owns(user, [edit.host for edit in change.edits]) and change.author != user.name:
-        return None
-    diff = "" if change.pushed else diff_for(user, change.diff)
-    effects = [effect for effect in change.effects if effect.about in user.vms]
-    problems = _known(user, change.problems)
-    return change.model_copy(update={"diff": diff, "effects": effects, "problems": problems})
-
-
-def _known(user: User, problems: Sequence[Problem]) -> list[Problem]:
-    """Return problems without those of other people's VMs and nodes."""
-    own = [problem for problem in problems if problem.about in ("", *(user.vms or []))]
-    return own if len(own) == len(problems) else [*own, Problem(text=OTHERS)]
-
-
-def _owns(user: User, hosts: Iterable[str]) -> bool:
-    names = set(hosts)
-    return bool(names) and names <= set(user.vms or [])
+        return declared
+    shown = partial(_masked_settings, user)
+    vms = {name: shown(values) for name, values in declared.vms.items() if name in user.vms}
+    groups = {name: hosts for name, hosts in declared.groups.items() if name in user.groups}
+    return replace(declared, vms=vms, nodes={}, groups=groups, findings=[], users=None, shown=shown)
 
 
 def verbs_for(user: User, parts: Manager) -> list[Verb]:
@@ -77,3 +147,62 @@ def verbs_for(user: User, parts: Manager) -> list[Verb]:
     elif parts.cluster.state(watching=False).storage.external:
         verbs = [verb for verb in verbs if verb.about != "disk"]
     return [verb for verb in verbs if parts.users.may(user.model_copy(update={"vms": None}), verb.role)]
+
+
+# -- the history
+
+
+def incidents_for(user: User, incidents: Sequence[Incident]) -> list[Incident]:
+    """Return what has happened as a user may see it: a tenant only that their VMs were restarted."""
+    if user.vms is None:
+        return list(incidents)
+    own = [(one, {vm: node for vm, node in one.vms.items() if _owns(user, [vm], one.at)}) for one in incidents]
+    return [one.model_copy(update={"vms": vms, "node": ""}) for one, vms in own if vms]
+
+
+def run_for(user: User, run: Run) -> Run | None:
+    """Return a run as a user may see it, or None."""
+    return started_by(user, run) if user.vms is None or (run.about and _owns(user, run.about, run.queued)) else None
+
+
+def started_by(user: User, run: Run) -> Run:
+    """Return a run as the user sees it who has just started it: a tenant without what it says about the cluster."""
+    if user.vms is None:
+        return run
+    steps = [step.model_copy(update={"notes": [], "effects": []}) for step in run.steps]
+    texts = _masked(user, {"title": run.title, "answers": run.answers, "steps": steps}, run.about)
+    return run.model_copy(update=texts | {"table": "", "problems": problems_for(user, run.problems, run.about)})
+
+
+def runs_for(user: User, parts: Manager, *, limit: int, text: str = "", who: str = "") -> list[Run]:
+    """Return the latest runs that a user may see. Those of others don't count for the limit."""
+    found: list[Run] = []
+    for run in parts.runs.list(text=text, who=who, limit=limit if user.vms is None else KEPT):
+        if len(found) < limit and (seen := run_for(user, run)) and matches(text, seen.title):
+            found.append(seen)
+    return found
+
+
+def change_for(user: User, change: Change) -> Change | None:
+    """Return a change as a user may see it, or None. A tenant gets no diff of a push, which may have anything."""
+    if user.vms is None:
+        return change
+    if not _sees(user, change):
+        return None
+    hosts = [edit.host for edit in change.edits]
+    own = {*_own(user), *hosts}
+    edits = [one.model_copy(update={"settings": _masked_settings(user, one.settings)}) for one in change.edits]
+    effects = [effect for effect in change.effects if effect.about in own]
+    return change.model_copy(
+        update={
+            **_masked(user, {"title": change.title, "why": change.why, "effects": effects}, hosts),
+            "edits": edits,
+            "diff": "" if change.pushed else diff_for(user, change.diff, hosts),
+            "problems": problems_for(user, change.problems, hosts),
+        }
+    )
+
+
+def changes_for(user: User, parts: Manager, *, limit: int) -> list[Change]:
+    """Return the latest changes that a user may see. Those of others don't count for the limit."""
+    return [seen for one in parts.changes.list(limit, partial(_sees, user)) if (seen := change_for(user, one))]

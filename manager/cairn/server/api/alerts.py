@@ -8,14 +8,13 @@ from fastapi import APIRouter, Depends
 
 from cairn.models import Delivery, Receiver, Role, User
 from cairn.server.access import require
-from cairn.server.api.common import Everything
 from cairn.server.manager import Parts
 
 router = APIRouter(tags=["alerts"])
 
 
 @router.get("/alerts/receivers")
-def receivers(parts: Parts, _user: Everything) -> list[Receiver]:
+def receivers(parts: Parts) -> list[Receiver]:
     """Return who gets the alerts, without the secret parts of their addresses."""
     return parts.cluster.receivers.all()
 

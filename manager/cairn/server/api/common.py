@@ -4,12 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated, Any
 
-from fastapi import Depends, Path, Query
+from fastapi import Path, Query
 
-from cairn.models import Role, User
-from cairn.server.access import require
-
-Everything = Annotated[User, Depends(require(Role.LOOK))]  # a user who may see the whole cluster, not a tenant
 NodeName = Annotated[str, Path(examples=["node1"])]
 VmName = Annotated[str, Path(examples=["web1"])]
 Limit = Annotated[int, Query(ge=1, le=1000, description="How many at most")]

@@ -22,7 +22,6 @@ from cairn.models import (
     User,
 )
 from cairn.server.access import require
-from cairn.server.api.common import Everything
 from cairn.server.guests import discard, images, imports
 from cairn.server.manager import Parts
 
@@ -33,7 +32,7 @@ router = APIRouter(tags=["images"])
 
 
 @router.get("/images")
-def list_images(parts: Parts, _user: Everything) -> list[Image]:
+def list_images(parts: Parts) -> list[Image]:
     """Return the images and CDs that VMs can use."""
     return images.images(parts)
 
@@ -58,7 +57,7 @@ def room(parts: Parts, _user: Admin, size: Annotated[int, Query(ge=0, descriptio
 
 
 @router.get("/uploads")
-def list_uploads(parts: Parts, _user: Everything) -> list[Upload]:
+def list_uploads(parts: Parts) -> list[Upload]:
     """Return the files that the manager keeps, the last one first."""
     return parts.uploads.list()
 
@@ -84,7 +83,7 @@ async def download(wanted: Download, parts: Parts, user: Admin) -> Upload:
 
 
 @router.get("/uploads/{upload}")
-def show_upload(upload: str, parts: Parts, _user: Everything) -> Upload:
+def show_upload(upload: str, parts: Parts) -> Upload:
     """Return an upload."""
     return parts.uploads.get(upload)
 

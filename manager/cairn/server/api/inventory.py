@@ -10,9 +10,17 @@ from pydantic import Field
 from cairn.errors import Missing, Refused
 from cairn.limits import EDITS
 from cairn.models import Change, Edit, Networks, Problem, Proposal, Run, Setting, User
-from cairn.server.access import CurrentUser, change_for, check_change, check_edits, check_vm
+from cairn.server.access import (
+    CurrentUser,
+    change_for,
+    changes_for,
+    check_change,
+    check_edits,
+    declared_for,
+    started_by,
+)
 from cairn.server.access.rights import TENANTS
-from cairn.server.api.common import Everything, Limit, VmName
+from cairn.server.api.common import Limit, VmName
 from cairn.server.cluster.picture.networks import networks
 from cairn.server.inventory.files.rules import settings_of
 from cairn.server.inventory.networks.kinds import KINDS
@@ -44,14 +52,13 @@ def setting_names(parts: Parts, user: CurrentUser) -> dict[str, list[str]]:
 @router.get("/settings/{host}")
 def settings(host: VmName, parts: Parts, user: CurrentUser) -> list[Setting]:
     """Return the variables of a VM or node, with the file and line that set them."""
-    check_vm(user, host)
-    declared = parts.inventory.declared()
+    declared = declared_for(user, parts.inventory.declared())
     found = declared.settings(host)
     return [each.model_copy(update={"value": declared.lean(each.name, each.value)}) for each in found]
 
 
 @router.get("/networks")
-def show_networks(parts: Parts, _user: Everything) -> Networks:
+def show_networks(parts: Parts) -> Networks:
     """Return the networks that VMs can use, their routers and balancers, and who may talk to whom."""
     return networks(parts.inventory.declared(), parts.cluster.state())
 
@@ -59,7 +66,7 @@ def show_networks(parts: Parts, _user: Everything) -> Networks:
 @router.get("/changes")
 def changes(parts: Parts, user: CurrentUser, limit: Limit = 100) -> list[Change]:
     """Return the latest changes, the last one first."""
-    return [seen for each in parts.changes.list(limit=limit) if (seen := change_for(user, each))]
+    return changes_for(user, parts, limit=limit)
 
 
 @router.post("/changes", status_code=201)
@@ -82,7 +89,7 @@ def change(change: str, parts: Parts, user: CurrentUser) -> Change:
 def apply(change: str, parts: Parts, user: CurrentUser) -> Run:
     """Write a change to the inventory, and start the run that applies it."""
     _check(parts, user, change)
-    return parts.changes.apply(change, user)
+    return started_by(user, parts.changes.apply(change, user))
 
 
 @router.post("/changes/{change}/revert", status_code=201)
@@ -102,7 +109,7 @@ def discard(change: str, parts: Parts, user: CurrentUser) -> None:
 def _show(user: User, change: Change) -> Change:
     if seen := change_for(user, change):
         return seen
-    raise Missing(f"There is no change {change.id}.")
+    raise Missing(f"There is no change {change.id}; see the history.")
 
 
 def _check(parts: Manager, user: User, change: str) -> None:

@@ -25,8 +25,8 @@ from cairn.models import (
     VmDetails,
     VmState,
 )
-from cairn.server.access import CurrentUser, check_role, check_vm, state_for
-from cairn.server.api.common import Everything, NodeName, VmName
+from cairn.server.access import CurrentUser, check_role, declared_for, state_for
+from cairn.server.api.common import NodeName, VmName
 from cairn.server.declaration import declaration
 from cairn.server.manager import Parts
 
@@ -40,13 +40,13 @@ def state(parts: Parts, user: CurrentUser) -> State:
 
 
 @router.get("/nodes")
-def nodes(parts: Parts, _user: Everything) -> list[Node]:
+def nodes(parts: Parts) -> list[Node]:
     """Return all nodes."""
     return parts.cluster.state().nodes
 
 
 @router.get("/nodes/{node}")
-def node(node: NodeName, parts: Parts, _user: Everything) -> Node:
+def node(node: NodeName, parts: Parts) -> Node:
     """Return one node."""
     for each in parts.cluster.state().nodes:
         if each.name == node:
@@ -55,13 +55,13 @@ def node(node: NodeName, parts: Parts, _user: Everything) -> Node:
 
 
 @router.get("/nodes/{node}/loss")
-def loss(node: NodeName, parts: Parts, _user: Everything) -> Loss:
+def loss(node: NodeName, parts: Parts) -> Loss:
     """Return what would happen if a node were lost now."""
     return parts.cluster.without(node)
 
 
 @router.get("/newcomers")
-def newcomers(parts: Parts, _user: Everything) -> list[Newcomer]:
+def newcomers(parts: Parts) -> list[Newcomer]:
     """Return the servers that have booted the installer from the manager."""
     return parts.newcomers.waiting()
 
@@ -83,8 +83,7 @@ def vms(parts: Parts, user: CurrentUser) -> list[Vm]:
 @router.get("/vms/{vm}")
 def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
     """Return a VM as it is, and as the inventory declares it."""
-    check_vm(user, vm)
-    declared = parts.inventory.declared()
+    declared = declared_for(user, parts.inventory.declared())
     live = next((each for each in parts.cluster.state().vms if each.name == vm), None)
     if not live and vm not in declared.vms:
         raise Missing(f"There is no VM {vm}.")
@@ -106,15 +105,13 @@ def declare(vm: VmName, parts: Parts, user: CurrentUser) -> Offer:
 @router.get("/vms/{vm}/places")
 def places(vm: VmName, parts: Parts, user: CurrentUser) -> list[Place]:
     """Return on which nodes a VM may run, and why not on the others."""
-    check_role(parts.users, user, Role.LOOK)
     details(vm, parts, user)
     return parts.cluster.places(vm)
 
 
 @router.get("/load/{name}")
-def load(name: VmName, parts: Parts, user: CurrentUser, hours: Annotated[int, Query(ge=1, le=24 * 366)] = 3) -> Load:
+def load(name: VmName, parts: Parts, hours: Annotated[int, Query(ge=1, le=24 * 366)] = 3) -> Load:
     """Return how busy a VM or node was in the last hours."""
-    check_vm(user, name)
     state = parts.cluster.state()
     if name not in {each.name for each in state.vms} | {each.name for each in state.nodes}:
         raise Missing(f"There is no VM or node {name}.")
@@ -128,7 +125,7 @@ def disks(parts: Parts, user: CurrentUser) -> dict[str, list[Disk]]:
 
 
 @router.get("/storage")
-def storage(parts: Parts, _user: Everything) -> Storage:
+def storage(parts: Parts) -> Storage:
     """Return what Ceph stores, and how well it is."""
     return parts.cluster.state().storage
 
@@ -136,7 +133,6 @@ def storage(parts: Parts, _user: Everything) -> Storage:
 @router.get("/capacity")
 def capacity(
     parts: Parts,
-    _user: Everything,
     memory: Annotated[int, Query(description="Bytes for each VM", ge=1 << 20, le=1 << 50)] = 4 << 30,
     vcpus: Annotated[int, Query(ge=1, le=4096)] = 2,
 ) -> Capacity:

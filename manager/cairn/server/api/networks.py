@@ -7,7 +7,6 @@ from fastapi import APIRouter
 from cairn.errors import Refused
 from cairn.models import Change, NetworkEdit, NetworkPart, Role
 from cairn.server.access import CurrentUser, check_role
-from cairn.server.api.common import Everything
 from cairn.server.inventory.networks.edits import checked_edits
 from cairn.server.inventory.networks.parts import parts_of
 from cairn.server.manager import Parts
@@ -16,7 +15,7 @@ router = APIRouter(tags=["inventory"])
 
 
 @router.get("/networks/parts")
-def network_parts(parts: Parts, _user: Everything) -> list[NetworkPart]:
+def network_parts(parts: Parts) -> list[NetworkPart]:
     """Return each network, VLAN, bond, router, balancer and security group, with its options and its users."""
     return parts_of(parts.inventory.declared())
 

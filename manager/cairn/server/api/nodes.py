@@ -9,20 +9,20 @@ from fastapi import APIRouter, Query
 from cairn.models import Hardware, Incident, Journal, JournalSearch, Occupant, Role, Updates
 from cairn.server.access import CurrentUser, check_role
 from cairn.server.access.scope import incidents_for
-from cairn.server.api.common import Everything, Limit, NodeName
+from cairn.server.api.common import Limit, NodeName
 from cairn.server.manager import Parts
 
 router = APIRouter(tags=["cluster"])
 
 
 @router.get("/nodes/{node}/hardware")
-def hardware(node: NodeName, parts: Parts, _user: Everything) -> Hardware:
+def hardware(node: NodeName, parts: Parts) -> Hardware:
     """Ask a node for its disks, with their health and OSDs, and for its network interfaces."""
     return parts.cluster.hardware(node)
 
 
 @router.get("/nodes/{node}/updates")
-def updates(node: NodeName, parts: Parts, _user: Everything) -> Updates:
+def updates(node: NodeName, parts: Parts) -> Updates:
     """Ask a node which updates wait, and whether it needs a reboot."""
     return parts.cluster.waiting_updates(node)
 
@@ -41,6 +41,6 @@ def incidents(parts: Parts, user: CurrentUser, limit: Limit = 100) -> list[Incid
 
 
 @router.get("/storage/occupants")
-def occupants(parts: Parts, _user: Everything) -> list[Occupant]:
+def occupants(parts: Parts) -> list[Occupant]:
     """Return the VMs and images that fill the pools, the fullest first."""
     return parts.cluster.occupants()

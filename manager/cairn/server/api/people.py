@@ -146,10 +146,10 @@ def create(program: Program, request: Request, parts: Parts, user: CurrentUser) 
 
 @router.delete("/tokens/{token}", status_code=204, response_model=None)
 def revoke(token: str, request: Request, parts: Parts, user: CurrentUser) -> None:
-    """End one of your logins, by its ID."""
+    """End one of your logins, by its ID, and the tokens that it has created. To log out leaves those."""
     found = [key for key in parts.users.sessions.of(user.name) if key[:16] == token]
     if not found:
         raise Missing(f"You have no login {token}.")
     if found != [fingerprint(request.state.secret)]:
         parts.users.check_unlimited(request.state.secret)
-    parts.users.sessions.end(*found)
+    parts.users.revoke(found[0], request.state.secret)

@@ -9,8 +9,8 @@ from fastapi.responses import PlainTextResponse, Response
 
 from cairn.errors import Missing
 from cairn.models import Order, Power, Run, User, Verb
-from cairn.server.access import CurrentUser, check_power, check_run, run_for, verbs_for
-from cairn.server.api.common import Everything, Limit, media
+from cairn.server.access import CurrentUser, check_power, check_run, run_for, runs_for, started_by, verbs_for
+from cairn.server.api.common import Limit, media
 from cairn.server.manager import Parts
 from cairn.server.references import check_nodes
 
@@ -32,7 +32,7 @@ def runs(
     limit: Limit = 100,
 ) -> list[Run]:
     """Return the latest runs, the last one first."""
-    return [seen for each in parts.runs.list(text=text, who=who, limit=limit) if (seen := run_for(user, each))]
+    return runs_for(user, parts, text=text, who=who, limit=limit)
 
 
 @router.post("/runs", status_code=202)
@@ -41,14 +41,14 @@ def start(order: Order, parts: Parts, user: CurrentUser) -> Run:
     answers = parts.catalogue.answers(order.verb, order.answers)
     check_run(parts, user, parts.catalogue.verb(order.verb), answers)
     check_nodes(parts, parts.catalogue.verb(order.verb), answers)
-    return parts.runs.start(order.verb, order.answers, user, check=order.check)
+    return started_by(user, parts.runs.start(order.verb, order.answers, user, check=order.check))
 
 
 @router.post("/power", status_code=202)
 def power(wanted: Power, parts: Parts, user: CurrentUser) -> list[Run]:
     """Start, stop, pause, restart, power off or reset VMs. The inventory remembers the state of those that it has."""
     check_power(parts, user, wanted.vms, wanted.state)
-    return parts.changes.power(wanted.vms, wanted.state, user)
+    return [started_by(user, one) for one in parts.changes.power(wanted.vms, wanted.state, user)]
 
 
 @router.get("/runs/{run}")
@@ -58,7 +58,7 @@ def run(run: str, parts: Parts, user: CurrentUser) -> Run:
 
 
 @router.get("/runs/{run}/output", response_class=Response, responses=media("text/plain", "The output"))
-def output(run: str, parts: Parts, _user: Everything) -> Response:
+def output(run: str, parts: Parts) -> Response:
     """Return what Ansible has printed."""
     return PlainTextResponse(parts.runs.output(run))
 
@@ -79,4 +79,4 @@ def cancel(
 def _show(user: User, run: Run) -> Run:
     if seen := run_for(user, run):
         return seen
-    raise Missing(f"There is no run {run.id}.")
+    raise Missing(f"There is no run {run.id}; see the history.")

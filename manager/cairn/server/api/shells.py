@@ -11,7 +11,7 @@ from fastapi.concurrency import run_in_threadpool
 from cairn.errors import Refused, Unavailable
 from cairn.models import Shell, User, Window
 from cairn.server.access import CurrentUser, check_shell
-from cairn.server.api.common import Everything, Limit
+from cairn.server.api.common import Limit
 from cairn.server.api.relay import Relay, accept, close
 from cairn.server.cluster.terminal import Terminal
 from cairn.server.manager import Manager, Parts
@@ -22,7 +22,7 @@ router = APIRouter(tags=["cluster"])
 
 
 @router.get("/shells")
-def shells(parts: Parts, _user: Everything, limit: Limit = 100) -> list[Shell]:
+def shells(parts: Parts, limit: Limit = 100) -> list[Shell]:
     """Return who has opened a shell on which node, and how it ended; the last one first."""
     return parts.shells.all[:limit]
 

@@ -33,7 +33,7 @@ async def events(request: Request, parts: Parts, _user: CurrentUser) -> EventSou
             user = await run_in_threadpool(parts.users.token, request.state.secret)
             if not user:
                 return
-            if seen := view(user, one):
+            if seen := await run_in_threadpool(view, user, one):
                 await out.send(ServerSentEvent(seen.model_dump_json(), event=type(seen).__name__.lower()))
 
     async def send() -> None:

@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from cairn.errors import Conflict, Missing, Refused
@@ -17,6 +18,7 @@ from cairn.models import Change, ChangeState, Edit, Problem, Role, Run, RunState
 from cairn.server.changes import progress
 from cairn.server.changes.effects import POWER
 from cairn.server.inventory.declared import first_cd
+from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.history import OWN, Record, hosts_of
 from cairn.server.inventory.inventory import Draft, Overtaken
 from cairn.server.inventory.networks.edits import rebased
@@ -49,10 +51,10 @@ class Changes:
         self.inventory.notice_pushes()
         return self._show(self.history.get(change))
 
-    def list(self, limit: int = 100) -> list[Change]:
-        """Return the latest changes, the last one first."""
+    def list(self, limit: int = 100, only: Callable[[Record], bool] | None = None) -> list[Change]:
+        """Return the latest changes, or the latest of `only` some; the last one first."""
         self.inventory.notice_pushes()
-        return [self._show(record) for record in self.history.list()[:limit]]
+        return [self._show(record) for record in islice(filter(only, self.history.list()), limit)]
 
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))
@@ -93,7 +95,10 @@ class Changes:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
             raise Conflict(f"{record.title}: this can't be reverted; change the user again.")
-        return self._propose(self.inventory.way_back(record), None, user, record)
+        # A VM that comes back by an edit must be the tenant's again.
+        own = {vm: group for vm, groups in record.left.items() for group in groups if group in user.groups}
+        edits = [edit.model_copy(update={"group": own.get(edit.host, edit.group)}) for edit in record.edits]
+        return self._propose(self.inventory.way_back(record.model_copy(update={"edits": edits})), None, user, record)
 
     def _propose(self, draft: Draft, title: str | None, user: User, reverts: Record | None = None) -> Change:
         commit, through = self._write(draft, title or draft.title, user)
@@ -113,6 +118,7 @@ class Changes:
             reverts=reverts.id if reverts else "",
             pushed=bool(reverts and reverts.pushed),
             trashed=self._trashed(draft.edits, through or commit),
+            left=draft.left,
         )
         vms = draft.before.vms.keys() | draft.after.vms.keys()
         record.of_vms = "tags" in progress.how(record)[2] and set(hosts_of(record)) <= vms
@@ -215,7 +221,7 @@ class Changes:
             if now.state in progress.FINAL:
                 raise Conflict(f"{record.title}: this change can't be applied, it is {now.state}.")
             if now.state == ChangeState.REFUSED:
-                raise Refused(*now.problems)
+                raise Quoted(*now.problems, hosts=hosts_of(record))
             if not record.merged:
                 record = self._merge(record, user, why)
             verb, answers, about = self._how(record)
@@ -248,7 +254,7 @@ class Changes:
         commit, through = self._write(draft, record.title, user)
         fields: dict[str, Any] = {"base": head, "commit": commit, "through": through, "overtaken": bool(touched)}
         fields["warnings"] = list(draft.warnings)
-        fields |= {"edits": list(draft.edits), "foretold": draft.foretold}
+        fields |= {"edits": list(draft.edits), "foretold": draft.foretold, "left": draft.left}
         fields["trashed"] = self._trashed(record.edits, through or commit)
         if not touched:
             return record.model_copy(update=fields | {"diff": self.inventory.diff(head, commit)})

@@ -47,9 +47,8 @@ def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bo
     latest = run or check
     problems = [*record.problems, *(latest.problems if latest else [])]
     if record.merged and state in (ChangeState.FAILED, ChangeState.READY):
-        problems.append(
-            Problem(text=KEYS if record.users else f"{HALF} Apply it{' again' if run else ''}, or revert it.")
-        )
+        text = KEYS if record.users else f"{HALF} Apply it{' again' if run else ''}, or revert it."
+        problems.append(Problem(text=text, about=", ".join(hosts_of(record))))
     more = {
         "effects": [*record.warnings, *_effects(record, latest)],
         "problems": problems,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -17,7 +17,8 @@ from cairn.errors import Missing
 from cairn.models import Edit, Setting
 from cairn.server.inventory.files.layout import Layout
 from cairn.server.inventory.findings import Finding
-from cairn.server.inventory.secrets import HIDDEN, Secrets
+from cairn.server.inventory.secrets import Secrets
+from cairn.server.texts import HIDDEN
 
 CONNECTION = ("ansible_host", "ansible_user")
 # What VMs choose from. It is no setting of a single one.
@@ -40,6 +41,7 @@ class Declared:
     # The only secrets here: manager_users with its hashes, which nobody may be shown. None if it can't be read.
     users: list[dict[str, Any]] | None = field(default=None, repr=False)
     manager_groups: list[str] = field(default_factory=list, repr=False)
+    shown: Callable[[dict[str, Any]], dict[str, Any]] = field(default=dict, repr=False)  # of a group's variables
 
     @property
     def monitored(self) -> dict[str, str]:
@@ -63,7 +65,7 @@ class Declared:
             return None
         places = self.layout.own(name)
         values = {new_name(key): value for place in places for key, value in self.layout.values(place).items()}
-        return dict(Secrets(self.specs).hide(values))
+        return self.shown(Secrets(self.specs).hide(values))
 
     def lean(self, name: str, value: Any) -> Any:
         """Return the value of a variable as people write it."""

@@ -12,6 +12,14 @@ from cairn.errors import Refused
 from cairn.models import Edit, Problem
 
 
+class Quoted(Refused):
+    """A refusal in the words of Ansible or preflight, which may be about more than the `hosts` of the request."""
+
+    def __init__(self, *problems: Problem | str, hosts: Collection[str] = ()) -> None:
+        super().__init__(*problems)
+        self.hosts = hosts
+
+
 @dataclass(frozen=True)
 class Finding:
     """A sentence of preflight, and the hosts that share it."""
@@ -62,7 +70,7 @@ def findings_in(answer: Mapping[str, Any]) -> list[Finding]:
 def check_read(findings: Iterable[Finding]) -> None:
     """Raise Refused if an inventory could not be read."""
     if reasons := [finding.text for finding in findings if finding.fatal]:
-        raise Refused(*reasons)
+        raise Quoted(*reasons)
 
 
 def check_lines(findings: Iterable[Finding]) -> None:

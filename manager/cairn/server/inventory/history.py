@@ -39,6 +39,7 @@ class Record(BaseModel):
     foretold: list[Effect] = []  # what it does to networks and security groups
     of_vms: bool = False  # its edits only concern VMs
     trashed: list[str] = []  # the VMs that it removes together with their disks
+    left: dict[str, list[str]] = {}  # the groups of each VM that it removes
     check: str = ""  # the run that predicts it
     run: str = ""  # the run that applies it
     merged: bool = False  # the main branch has it

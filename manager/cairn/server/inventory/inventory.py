@@ -33,6 +33,7 @@ from cairn.server.inventory.secrets import Secrets
 from cairn.server.inventory.trees import Trees
 from cairn.server.inventory.words import title_of
 from cairn.server.settings import Settings
+from cairn.server.texts import without_logins
 from cairn.values import for_json
 
 KEPT = 16  # commits whose declarations stay in memory
@@ -62,6 +63,12 @@ class Draft:
     def foretold(self) -> list[Effect]:
         """What will happen to networks and security groups, which needs no look at the nodes."""
         return [] if self.problems else foretell(self.before, self.after)
+
+    @property
+    def left(self) -> dict[str, list[str]]:
+        """The groups of each VM that is removed."""
+        gone = [edit.host for edit in self.edits if edit.remove and edit.host in self.before.vms]
+        return {vm: self.before.order[vm] for vm in gone}
 
     @property
     def problems(self) -> list[Problem]:
@@ -311,6 +318,6 @@ class Inventory:
         return [self.public(record.as_change()) for record in self.history.list(host) if record.merged][:limit]
 
     def public(self, change: Change) -> Change:
-        """Return a change without the secrets in its edits."""
+        """Return a change without the secrets in its edits, and without the logins in its URLs."""
         edits = [edit.model_copy(update={"settings": self.secrets.hide(edit.settings)}) for edit in change.edits]
-        return change.model_copy(update={"edits": edits})
+        return without_logins(change.model_copy(update={"edits": edits}))

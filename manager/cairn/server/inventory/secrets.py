@@ -1,4 +1,4 @@
-"""Keeps secrets out of values and diffs. They are recognized by the names of their variables."""
+"""Keeps secrets out of values and diffs. They are recognized by the names of their variables, and in URLs."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
 
 from cairn.server.inventory.files.document import CannotEdit, parse
+from cairn.server.texts import HIDDEN, hide_logins
 
-HIDDEN = "secret"
 # These say nothing, whatever their names, such as cloud-init's lock_passwd.
 NOTHING: tuple[object, ...] = (None, True, False, [], {})
 NAME = re.compile(
@@ -46,6 +46,8 @@ class Secrets:
                 name: HIDDEN if self.is_secret(name) and item not in NOTHING else self.hide(item)
                 for name, item in value.items()
             }
+        if isinstance(value, str):
+            return hide_logins(value)
         return [self.hide(item) for item in value] if isinstance(value, list) else value
 
     def _hide_lines(self, text: str) -> list[str]:
@@ -57,7 +59,7 @@ class Secrets:
         except CannotEdit:
             document = None
         if not document or not isinstance(document.root, yaml.CollectionNode):
-            return [self._line.sub(rf"\1{HIDDEN}", line) for line in text.split("\n")]
+            return [self._line.sub(rf"\1{HIDDEN}", hide_logins(line)) for line in text.split("\n")]
         parts, done = [document.mark], 0
         spans = {(node.start_mark.index, node.end_mark.index) for node in self._find(document.root, set())}
         for start, end in sorted(spans):
@@ -66,7 +68,7 @@ class Secrets:
                 # Each line stays, so that the diff still knows it.
                 parts += [document.text[done:start], HIDDEN, f"\n  {HIDDEN}" * whole.count("\n")]
                 done = start + len(whole)
-        lines = "".join([*parts, document.text[done:]]).split("\n")
+        lines = map(hide_logins, "".join([*parts, document.text[done:]]).split("\n"))
         return [COMMENT.sub(lambda found: self._line.sub(rf"\1{HIDDEN}", found[0]), line) for line in lines]
 
     def _find(self, node: yaml.Node, seen: set[int]) -> Iterator[yaml.Node]:

@@ -31,6 +31,7 @@ class Session(BaseModel):
     person: Person | None = None  # as the OpenID provider or the directory described them
     directory: bool = False  # it was the latter
     role: Role | None = None  # the most that it may do
+    creators: list[str] = []  # the fingerprints of the session that created it, of that one's creator, and so on
 
     def holds(self, now: datetime) -> bool:
         """Whether it was used lately, and isn't too old."""
@@ -78,10 +79,22 @@ class Sessions:
             self._save()
 
     def end(self, *keys: str) -> None:
-        """Forget sessions, by the fingerprints of their secrets."""
+        """Forget sessions, by the fingerprints of their secrets, and all that they have created."""
+        ended = set(keys)
         with self._lock:
-            if [self._sessions.pop(key) for key in keys if key in self._sessions]:
+            kept = {key: one for key, one in self._sessions.items() if ended.isdisjoint([key, *one.creators])}
+            if len(kept) < len(self._sessions):
+                self._sessions = kept
                 self._save()
+
+    def log_out(self, key: str) -> None:
+        """End a session at its own wish. The tokens that a person has created for programs outlast their login."""
+        with self._lock:
+            if key in self._sessions and not self._sessions[key].creators:
+                del self._sessions[key]
+                self._save()
+                return
+        self.end(key)
 
     def of(self, name: str) -> dict[str, Session]:
         """Return a user's sessions by fingerprint."""

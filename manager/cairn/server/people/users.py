@@ -16,6 +16,7 @@ from cairn.server.people.passwords import matches
 from cairn.server.people.person import RANK, People, Person
 from cairn.server.people.roster import Roster
 from cairn.server.people.sessions import Session, Sessions, fingerprint
+from cairn.server.people.tenant import Tenancy, Tenant
 
 if TYPE_CHECKING:
     from cairn.server.cluster import Cluster
@@ -51,6 +52,11 @@ class Users:
         """The directory whose users may log in."""
         file = self._settings.ldap
         return Directory.model_validate_json(file.read_bytes()) if file.exists() else None
+
+    @property
+    def groups(self) -> dict[str, list[str]]:
+        """The groups of the inventory, with their hosts."""
+        return self._inventory.declared().groups
 
     def person(self, name: str) -> Person | None:
         """Return a declared user."""
@@ -109,16 +115,26 @@ class Users:
         session, user, now = self.sessions.find(secret), self.token(secret), datetime.now(UTC)
         if not session or not user:
             raise Forbidden("A token from the inventory can't create others. Log in with your password.")
-        session = session.model_copy(update={"address": address, "created": now, "used": now})
-        session = self._stamped(_for_program(session, user.role, program))
-        if not self.token(secret):  # The new stamp may be that of a new password.
+        creators = [fingerprint(secret), *self.sessions.of(session.name).keys() & session.creators]
+        session = session.model_copy(update={"address": address, "created": now, "used": now, "creators": creators})
+        new = self.sessions.start(self._stamped(_for_program(session, user.role, program)))
+        if not self.token(secret):  # It was revoked meanwhile, or the new stamp is that of a new password.
+            self.sessions.end(fingerprint(new))
             raise NotLoggedIn(CHANGED)
-        return self.sessions.start(session)
+        return new
+
+    def revoke(self, key: str, secret: str) -> None:
+        """End a session by its fingerprint, for the session with this secret."""
+        if key == fingerprint(secret):
+            self.sessions.log_out(key)
+        else:
+            self.sessions.end(key)
 
     def keep(self, secret: str) -> None:
         """Let one session outlast its user's new password, and end the others."""
         if session := self.sessions.find(secret):
-            self.sessions.replace(secret, self._stamped(session))
+            # It must not end with its creator, and its user has just given the password.
+            self.sessions.replace(secret, self._stamped(session.model_copy(update={"creators": []})))
             self.sessions.end(*self.sessions.of(session.name).keys() - {fingerprint(secret)})
 
     def logins(self, name: str) -> dict[str, Session]:
@@ -219,10 +235,16 @@ class Users:
             return None
         if person.vms is None:
             return User(name=person.name, role=person.role)
-        groups = self._inventory.declared().groups
-        vms = {vm for name in person.vms for vm in groups.get(name, [name])}
-        own = [name for name in person.vms if name in groups]
-        return User(name=person.name, role=person.role, vms=sorted(vms), groups=own)
+        declared = self._inventory.declared()
+        vms = {vm for name in person.vms for vm in declared.groups.get(name, [name])}
+        own = [name for name in person.vms if name in declared.groups]
+        tenancy = Tenancy(
+            person.vms,
+            declared.vms.keys(),
+            self._inventory.history.list,
+            lambda: (vm.name for vm in self._cluster.state(watching=False).vms),
+        )
+        return Tenant(name=person.name, role=person.role, vms=sorted(vms), groups=own, tenancy=tenancy)
 
 
 def _for_program(session: Session, own: Role, program: Program) -> Session:

@@ -17,6 +17,7 @@ from pydantic import BaseModel
 from cairn.models import Problem, Run, RunState, Step
 from cairn.private import write_private
 from cairn.server.runs.former import effects_in
+from cairn.server.texts import without_logins
 
 PLAY = (sys.executable, "-m", "cairn.server.play")
 NEVER = "The manager was restarted before this began, and nothing was changed. Run it again."
@@ -116,17 +117,24 @@ class Folder:
         return found
 
     def run(self) -> Run:
+        """Return the run, without the logins in its URLs."""
+        return without_logins(self._run())
+
+    def _run(self) -> Run:
         """Return the run. One without a result and without a process was interrupted."""
         run = Run.model_validate_json((self.path / "run.json").read_bytes())
-        alive = self.is_alive()
+        alive, about = self.is_alive(), ", ".join(run.about)
         try:
             progress = self.progress()
         except FileNotFoundError:
-            return run.model_copy(update={"state": RunState.INTERRUPTED, "problems": [Problem(text=NEVER)]})
+            return run.model_copy(
+                update={"state": RunState.INTERRUPTED, "problems": [Problem(text=NEVER, about=about)]}
+            )
         if progress.ended is None and not alive:
             progress.state = RunState.INTERRUPTED
             progress.ended = datetime.fromtimestamp(self.version() / 1e9, UTC)
-            progress.problems.append(Problem(text=self.error() or CUT_OFF))
+            error = self.error()
+            progress.problems.append(Problem(text=error) if error else Problem(text=CUT_OFF, about=about))
         if progress.steps and progress.since and progress.steps[-1].state == "now":
             progress.steps[-1].seconds = ((progress.ended or datetime.now(UTC)) - progress.since).total_seconds()
         known = {name: value for name, value in progress if name in Run.model_fields}

@@ -21,12 +21,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple, Self, TypedDict, Unpack
 from cairn.errors import Conflict, Missing, Refused, Unavailable
 from cairn.models import UNDER_WAY, Level, Problem, Role, Run, RunState, User
 from cairn.server.background import Background
+from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
 from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Folder, Progress
 from cairn.server.runs.order import Shortcut, as_yaml, lasting, order, sources
 from cairn.server.runs.past import Past, undone
 from cairn.server.settings import Settings
+from cairn.server.texts import hide_logins, without_logins
 from cairn.words import matches
 
 if TYPE_CHECKING:
@@ -134,7 +136,7 @@ class Runs(Background):
         with self._lock:
             active = self._active.get(identity)
             if active and active.run.state == RunState.QUEUED:
-                return active.run
+                return without_logins(active.run)
         return self._past.get(identity)
 
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
@@ -144,7 +146,7 @@ class Runs(Background):
 
     def output(self, identity: str) -> str:
         """Return what ansible-playbook has printed."""
-        return self._past.folder(identity).output()
+        return hide_logins(self._past.folder(identity).output())
 
     def page(self, identity: str) -> str:
         """Return the page that a run has written. Raise Missing if it has none."""
@@ -186,7 +188,7 @@ class Runs(Background):
             if active.run.verb == "power" or (not any(running) if active.changes else running.count(False) < MOST):
                 self._launch(active)
             elif active.changes:
-                active.run.problems = [Problem(text=WAITS, level=Level.WARNING)]
+                active.run.problems = [Problem(text=WAITS, level=Level.WARNING, about=", ".join(active.run.about))]
 
     def _launch(self, active: Active) -> None:
         """Start the process of a run."""
@@ -199,7 +201,9 @@ class Runs(Background):
             how = order(self.settings, active.folder, playbook, checkout, self._options(active))
             shortcut = self._shortcut(active, checkout)
         except Refused as error:
-            self._give_up(active, RunState.REFUSED, error.problems)
+            about = "" if isinstance(error, Quoted) else ", ".join(run.about)
+            problems = [one.model_copy(update={"about": one.about or about}) for one in error.problems]
+            self._give_up(active, RunState.REFUSED, problems)
             return
         except (GitError, OSError) as error:  # Such as a full disk. The others must not wait for this one.
             self._give_up(active, RunState.REFUSED, [Problem(text=f"The manager can't begin this: {error}.")])

@@ -10,6 +10,7 @@ from fastapi.responses import HTMLResponse, RedirectResponse, Response
 from starlette.staticfiles import StaticFiles
 
 from cairn.errors import NotLoggedIn, Refused
+from cairn.models import Problem
 from cairn.server.settings import Settings
 from cairn.server.web import live
 from cairn.server.web.pages import routers
@@ -27,14 +28,14 @@ def serve_files(app: FastAPI, settings: Settings) -> None:
     app.mount("/static", StaticFiles(directory=Path(__file__).parent / "static"))
 
 
-def error_page(request: Request, error: Refused) -> Response:
+def error_page(request: Request, error: Refused, problems: list[Problem]) -> Response:
     """Answer a page's request that failed; who isn't logged in gets the login."""
     from_page = bool(request.headers.get("hx-request"))
     if isinstance(error, NotLoggedIn):
         login = f"/login?to={quote(request.url.path if request.method == 'GET' else '/')}"
         return Response(headers={"HX-Redirect": login}) if from_page else RedirectResponse(login, 303)
     template = TEMPLATES.get_template("drawers/error.html" if from_page else "pages/error.html")
-    answer = HTMLResponse(template.render(problems=error.problems), error.status)
+    answer = HTMLResponse(template.render(problems=problems), error.status)
     if from_page:  # The drawer says it, wherever the answer was to go.
         answer.headers.update({"HX-Retarget": "#drawer", "HX-Reswap": "innerHTML"})
     return answer

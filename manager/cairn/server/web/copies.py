@@ -14,7 +14,7 @@ from cairn.server.access.rights import FROM, TENANTS, VITAL
 from cairn.server.inventory import Declared
 from cairn.server.inventory.declared import SHARED
 from cairn.server.inventory.files.losses import words_in
-from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.texts import HIDDEN
 from cairn.server.web.fields import label
 from cairn.words import Clock, names
 

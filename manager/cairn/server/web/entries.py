@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from cairn.errors import Missing
 from cairn.models import UNDER_WAY, Change, RunState
-from cairn.server.access import change_for
+from cairn.server.access import change_for, run_for
 from cairn.server.web.entry import Entry
-from cairn.server.web.search import limited
 
 if TYPE_CHECKING:
     from cairn.server.web.view import View
@@ -16,26 +16,24 @@ if TYPE_CHECKING:
 
 def find(view: View, identity: str) -> Entry:
     """Return a line by its ID."""
-    runs = view.parts.runs
-    try:
-        change = view.parts.changes.get(identity)
-        entry = Entry(change, runs.get(change.run) if change.run else None)
-    except Missing:
-        run = runs.get(identity)
-        if run.change:
+    runs, user = view.parts.runs, view.user
+    with suppress(Missing):
+        change = change_of(view, identity)
+        return Entry(change, run_for(user, runs.get(change.run)) if change.run else None)
+    run = runs.get(identity)
+    if run.change:
+        with suppress(Missing):
             return find(view, run.change)
-        entry = Entry(None, run)
-    seen = limited(view.user, entry)
-    if not seen:
-        raise Missing(f"There is no change or run {identity}.")
-    return seen
+    elif seen := run_for(user, run):
+        return Entry(None, seen)
+    raise Missing(f"There is no run {identity}; see the history.")
 
 
 def change_of(view: View, identity: str) -> Change:
     """Return a change that the user may see."""
     if seen := change_for(view.user, view.parts.changes.get(identity)):
         return seen
-    raise Missing(f"There is no change {identity}.")
+    raise Missing(f"There is no change {identity}; see the history.")
 
 
 def established(view: View) -> Entry | None:

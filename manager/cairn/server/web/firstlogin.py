@@ -10,7 +10,7 @@ from passlib.hash import sha512_crypt
 
 from cairn.errors import Refused
 from cairn.models import Problem
-from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.texts import HIDDEN
 
 # Options, the type and the key itself, as in authorized_keys.
 KEY = re.compile(r"(.* )?(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]*( .*)?")

@@ -26,7 +26,7 @@ from markupsafe import Markup
 from sse_starlette import EventSourceResponse
 
 from cairn.errors import Missing, Refused, Unavailable
-from cairn.server.access import CurrentUser
+from cairn.server.access import CurrentUser, admit
 from cairn.server.manager import Manager, Parts
 from cairn.server.web.view import TEMPLATES, Look, View
 
@@ -48,9 +48,10 @@ class Part:
     def render(self, view: View, path: list[str], query: dict[str, str]) -> str:
         """Return the part as HTML."""
         try:
-            inspect.signature(self.fill).bind(view, *path, **query)
+            _view, *values = inspect.signature(self.fill).bind(view, *path, **query).arguments.values()
         except TypeError as error:
             raise Missing(f"There is no part {self.name} with these values.") from error
+        admit(view.user, f"PART {self.name}", values)
         return view.render(f"parts/{self.template}.html", **self.fill(view, *path, **query))
 
 
@@ -85,7 +86,7 @@ def live(view: View, address: str) -> Markup:
     try:
         return Markup(found.render(view, path, query))
     except Unavailable as error:  # The rest of the page can still help.
-        return Markup(view.render("refused.html", problems=error.problems))
+        return Markup(view.render("refused.html", problems=view.refusal(error)))
 
 
 TEMPLATES.globals["live"] = live
@@ -125,7 +126,8 @@ class News:
     async def render(self, view: View, address: str) -> str:
         """Return a part as HTML, from the last one who needed the same."""
         found, path, query = find(address)
-        key = address, view.user.role, tuple(view.user.vms or [view.whole]), view.request.cookies.get("zone")
+        who = None if view.whole else view.user.model_dump_json()
+        key = address, view.user.role, who, view.request.cookies.get("zone")
         async with self.rendering:
             now, began = self.version, time.monotonic()  # News that come while it is rendered are for the next time.
             version, made, html = self.rendered.get(key, (-1, 0.0, ""))
@@ -169,8 +171,10 @@ async def stream(
         news: News = request.app.state.news
         shown: dict[str, str] = {}
         version = news.version
-        while user == await run_in_threadpool(parts.users.token, request.state.secret):
-            view = View(request, parts, user)
+        while now := await run_in_threadpool(parts.users.token, request.state.secret):
+            if now.model_dump() != user.model_dump():
+                return
+            view = View(request, parts, now)
             fresh = {address: await _render(news, view, address) for address in part}
             changed = {address: html for address, html in fresh.items() if shown.get(address) != html}
             shown |= changed
@@ -185,4 +189,4 @@ async def _render(news: News, view: View, address: str) -> str:
     try:
         return await news.render(view, address)
     except Refused as error:
-        return view.render("refused.html", problems=error.problems)
+        return view.render("refused.html", problems=await run_in_threadpool(view.refusal, error))

@@ -14,14 +14,14 @@ from fastapi.responses import RedirectResponse, Response
 from cairn.errors import Refused
 from cairn.models import Change, ChangeState, Edit, Problem, Run
 from cairn.server.access import check_edits
-from cairn.server.web.entries import find
+from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import OPEN
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
 from cairn.server.web.view import View
 
 PROPOSING = Lock()
-RECENT = 20  # changes among which a proposal's predecessor is
+RECENT = 20  # changes of its author among which a proposal's predecessor is
 
 
 async def _answers(request: Request) -> dict[str, str]:
@@ -66,11 +66,11 @@ def propose(view: View, make: Callable[[], list[Edit]], fields: list[str], **mor
         with PROPOSING:
             if edits := make():
                 check_edits(view.parts.users, view.user, edits)
-                change = view.parts.changes.propose(edits, view.user)
+                change = change_of(view, view.parts.changes.propose(edits, view.user).id)
                 problems = change.problems
                 forget_others(view, change)
     except Refused as error:
-        problems = error.problems
+        problems = view.refusal(error)
     if change and not view.request.headers.get("hx-request"):
         return RedirectResponse(f"/changes/{change.id}", 303)
     edited = [name for edit in (change.edits if change else []) for name in edit.settings]
@@ -103,8 +103,8 @@ def at_field(view: View, identity: str, names: str = "", first: str = "") -> dic
 def forget_others(view: View, new: Change) -> None:
     """Discard what the user has proposed for the same hosts before, and stop checking it."""
     hosts = [edit.host for edit in new.edits]
-    for change in view.parts.changes.list(limit=RECENT):
-        same = change.author == new.author and [edit.host for edit in change.edits] == hosts
+    for change in view.parts.changes.list(RECENT, lambda record: record.author == new.author):
+        same = [edit.host for edit in change.edits] == hosts
         if same and change.id != new.id and change.state in {*OPEN, ChangeState.REFUSED}:
             with suppress(Refused):
                 view.parts.changes.discard(change.id)

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from pydantic import BaseModel
 
 from cairn.models import ChangeState
-from cairn.server.access import change_for, run_for
+from cairn.server.access import changes_for, runs_for
 from cairn.server.access.scope import incidents_for
 from cairn.server.web.entry import FILTERS, UNDECIDED, Entry
 from cairn.server.web.happening import AUTHOR, FILTER, Happening
@@ -40,13 +40,6 @@ class Search(BaseModel):
 
 EVERYTHING = Search()
 LATEST, ALL = 100, 10000  # changes and runs to look at
-
-
-def limited(user: User, entry: Entry) -> Entry | None:
-    """Return a line as the user may see it, or None."""
-    change = change_for(user, entry.change) if entry.change else None
-    run = run_for(user, entry.run) if entry.run else None
-    return Entry(change, run) if change or run else None
 
 
 def entries(parts: Manager, user: User, search: Search = EVERYTHING) -> Iterator[Entry]:
@@ -81,19 +74,18 @@ def shells(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
 def deeds(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
     """Yield the changes and runs, the last one first."""
     most = LATEST if search == EVERYTHING else ALL
-    runs = parts.runs.list(text=search.text, who=search.who, limit=most)
+    runs = runs_for(user, parts, text=search.text, who=search.who, limit=most)
     by_id = {run.id: run for run in runs}
     found = [Entry(None, run) for run in runs if not run.change]
     found += [
         Entry(change, by_id.get(change.run))
-        for change in parts.changes.list(limit=most)
+        for change in changes_for(user, parts, limit=most)
         if change.state != ChangeState.DISCARDED and search.who in ("", change.author)
         if matches(search.text, change.title, change.commit)
     ]
     states = FILTERS.get(search.result)
-    for entry in sorted(found, key=lambda one: one.at, reverse=True):
-        seen = limited(user, entry)
-        if not seen or (search.before and seen.at >= search.before):
+    for seen in sorted(found, key=lambda one: one.at, reverse=True):
+        if search.before and seen.at >= search.before:
             continue
         # A form proposes while somebody types, so a refused proposal is a typo, and nothing that happened.
         typo = bool(seen.change and not seen.change.pushed and seen.state == ChangeState.REFUSED)

@@ -17,9 +17,11 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from cairn import words
-from cairn.errors import Forbidden, Missing
-from cairn.models import Node, Role, State, User, Vm, VmState
-from cairn.server.access import CurrentUser, check_role, csrf_token, state_for
+from cairn.errors import Missing, Refused
+from cairn.models import Node, Problem, Role, State, User, Vm, VmState
+from cairn.server.access import CurrentUser, check_role, csrf_token, declared_for, refusal_for, state_for
+from cairn.server.access.rights import TENANTS
+from cairn.server.inventory import Declared
 from cairn.server.manager import Manager, Parts
 from cairn.server.web import diffs
 from cairn.server.web.entry import Entry
@@ -78,6 +80,11 @@ class View:
         return state_for(self.user, self.parts.cluster.state())
 
     @cached_property
+    def declared(self) -> Declared:
+        """The inventory; a tenant's has only the tenant's VMs."""
+        return declared_for(self.user, self.parts.inventory.declared())
+
+    @cached_property
     def history(self) -> list[Entry]:
         """The latest lines of the history, the last one first."""
         return list(entries(self.parts, self.user))
@@ -92,14 +99,17 @@ class View:
         """Whether the user may see the whole cluster."""
         return self.user.vms is None
 
-    def check_whole(self) -> None:
-        """Refuse what only users of the whole cluster may see."""
-        if not self.whole:
-            raise Forbidden("Only users of the whole cluster may see this. You see your own VMs.")
+    def refusal(self, error: Refused) -> list[Problem]:
+        """Return the reasons of a refusal, as far as the user may know them."""
+        return refusal_for(self.user, error)
 
     def may(self, role: Role | str, vm: str | None = None) -> bool:
         """Whether the user has a role, for one VM or for the whole cluster."""
         return self.parts.users.may(self.user, role, vm)
+
+    def may_set(self, host: str, *names: str) -> bool:
+        """Whether the user may change these settings of a VM or group."""
+        return self.may(Role.CHANGE, host) and (self.whole or TENANTS.issuperset(names))
 
     def check(self, role: Role, *vms: str) -> None:
         """Refuse who doesn't have a role: for the whole cluster, or as a tenant for these VMs."""
@@ -125,13 +135,12 @@ class View:
     def vm(self, name: str) -> Vm:
         """Return a VM, also one that is declared but was never created."""
         found = next((vm for vm in self.state.vms if vm.name == name), None)
-        if not found and not (self.sees(name) and name in self.parts.inventory.declared().vms):
+        if not found and name not in self.declared.vms:
             raise Missing(f"There is no VM {name}.")
         return found or Vm(name=name, state=VmState.UNKNOWN)
 
     def node(self, name: str) -> Node:
         """Return a node."""
-        self.check_whole()
         for node in self.state.nodes:
             if node.name == name:
                 return node

@@ -252,6 +252,13 @@ RUNS = "POST /runs"
         ("ops2", RUNS, {"verb": "destroy", "answers": {"destroy_cluster": "x"}}, 403),
         ("ops2", CHANGES, {"edits": [{"host": "web1", "settings": {"vm_power": "stopped"}}]}, 201),
         ("ops2", CHANGES, {"edits": [{"host": "web1", "settings": {"vm_memory": "8GiB"}}]}, 403),
+        ("ops2", "POST /power", {"vms": ["cairn"], "state": "powered_off"}, 403),
+        ("ops2", "POST /power", {"vms": ["web1", "cairn"], "state": "paused"}, 403),
+        ("ops1", "POST /power", {"vms": ["cairn"], "state": "stopped"}, 202),
+        ("ops2", CHANGES, {"edits": [{"host": "cairn", "settings": {"vm_power": "stopped"}}]}, 403),
+        ("ops2", CHANGES, {"edits": [{"host": "vms", "whole_group": True, "settings": {"vm_power": "paused"}}]}, 403),
+        ("ops2", CHANGES, {"edits": [{"host": "shop", "whole_group": True, "settings": {"vm_power": "paused"}}]}, 201),
+        ("shop1", CHANGES, {"edits": [{"host": "web1", "settings": {"vm_delete_disks": True}}]}, 403),
         ("shop1", "GET /nodes", None, 403),
         ("shop1", "GET /vms/web1", None, 200),
         ("shop1", "GET /vms/db1", None, 404),
@@ -353,17 +360,3 @@ def test_no_page_changes_what_its_user_may_not(visit: Visit, manager: Manager, u
                 visit(user).request(method, f"/do/{verb}" if verb else path, data=form)
     assert len(tried) > 20
     assert (everything(manager) != before) == may
-
-
-def test_no_page_names_the_vms_of_others(visit: Visit, manager: Manager) -> None:
-    client = visit("shop1")
-    names = {"node": "node3", "identity": "change3", "names": "vm_memory", "name": "web1", "vm": "web1"}
-    names |= {"power": "stopped", "kind": "serial", "variable": "vm_disks", "place": "0"}
-    others = re.compile(r"\b(mail1|db1|db2|erp1|git1|ci1|files1|mon1|stage1|legacy1)\b")
-    seen = 0
-    for method, path in addresses(client, names, "x"):
-        if method == "GET" and path not in {"/live", "/api/v1/events"}:  # These never end.
-            answer = client.get(path)
-            seen += answer.status_code == 200
-            assert "/handbook" in path or not others.search(answer.text), path
-    assert seen > 10

@@ -62,7 +62,8 @@ def parts() -> Iterator[Any]:
         home = Path(name)
         settings = Settings(home=home, users=home / "users.json", grafana_socket=home / "socket", grafana_port=0)
         settings.users.write_text(People(users=PEOPLE).model_dump_json())
-        inventory: Any = SimpleNamespace(declared=lambda: SimpleNamespace(groups={}))
+        declared = SimpleNamespace(groups={}, vms={})
+        inventory: Any = SimpleNamespace(declared=lambda: declared, history=SimpleNamespace(list=list))
         yield SimpleNamespace(settings=settings, users=Users(settings, inventory, inventory))
         grafana.shutdown()
 

@@ -9,6 +9,7 @@ import sys
 import time
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -330,3 +331,66 @@ def test_the_commands(visit: Visit, monkeypatch: pytest.MonkeyPatch, capsys: pyt
     assert client.login("ops1", "cairn", "test", spare[0])
     cairn("factor remove", spare[1])
     assert not client.accounts()[0].has_factor
+
+
+def token_of(visit: Visit, creator: TestClient, program: str) -> TestClient:
+    client = visit()
+    token = creator.post("/api/v1/tokens", json={"program": program}).json()["token"]
+    client.headers["Authorization"] = f"Bearer {token}"
+    return client
+
+
+@pytest.mark.parametrize(
+    ("by", "ended", "working"),
+    [
+        ("login", "first", {"login", "other"}),
+        ("login", "second", {"login", "other", "first"}),
+        ("first", "first", {"login", "other"}),
+        ("other", "login", set()),
+        ("login", "login", {"other", "first", "second", "third"}),
+    ],
+)
+def test_a_revoked_token_takes_along_those_that_it_created(visit: Visit, by: str, ended: str, working: set) -> None:
+    clients = {"login": visit("ops2")}
+    for name, creator in (("other", "login"), ("first", "login"), ("second", "first"), ("third", "second")):
+        clients[name] = token_of(visit, clients[creator], name)
+    (identity,) = (one["id"] for one in clients[ended].get("/api/v1/tokens").json() if one["this"])
+    assert clients[by].delete(f"/api/v1/tokens/{identity}").status_code == 204
+    assert {name for name, client in clients.items() if client.get(ME).status_code == 200} == working
+
+
+def test_a_token_that_changes_the_password_outlasts_its_creator(visit: Visit) -> None:
+    login = visit("ops2")
+    token = token_of(visit, login, "laptop")
+    assert token.post(f"{ME}/password", json={"password": "cairn", "new": NEW}).status_code == 204
+    assert [client.get(ME).status_code for client in (login, token)] == [401, 200]
+
+
+@pytest.mark.parametrize(
+    ("names", "listed", "member"),
+    [
+        (["MRossi"], "MRossi", True),
+        (["MRossi"], "mrossi", True),
+        (["MRossi", "Maria"], "MRossi", True),
+        (["MRossi"], "MRossi2", False),
+    ],
+)
+def test_member_uid_is_asked_as_the_directory_writes_it(
+    monkeypatch: pytest.MonkeyPatch, names: list[str], listed: str, member: bool
+) -> None:
+    class Server:
+        """Compares memberUid exactly."""
+
+        def search_s(self, base: str, _scope: int, wanted: str, _attributes: list[str]) -> list[Any]:
+            if base == "dc=test":
+                return [("cn=Maria Rossi,dc=test", {"uid": [name.encode() for name in names]})]
+            return [(base, {})] if f"(memberUid={listed})" in wanted else []
+
+        def simple_bind_s(self, _dn: str, _password: str) -> None:
+            """Each password is right."""
+
+    ldap = SimpleNamespace(SCOPE_SUBTREE=2, SCOPE_BASE=0, escape_filter_chars=str)
+    monkeypatch.setattr("cairn.server.people.directory.import_module", lambda _name: ldap)
+    directory = Directory(urls=[], base="dc=test", roles={"cn=night,dc=test": Role.OPERATE})
+    found = directory._ask(ldap, Server(), "mrossi", "sesame")
+    assert found == Member(min(names, key=str.lower).lower(), [Role.OPERATE] if member else [])

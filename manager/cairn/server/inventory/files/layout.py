@@ -14,7 +14,7 @@ import yaml
 
 from cairn.server.inventory.files.compare import load
 from cairn.server.inventory.files.document import CannotEdit, Document, Path, name_of, pairs, parse
-from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.texts import HIDDEN
 from cairn.values import for_json
 
 # Ansible takes these for something else than a part of an inventory folder.

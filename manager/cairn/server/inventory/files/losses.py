@@ -11,7 +11,7 @@ import yaml
 from cairn.server.inventory.files.document import Document, name_of, nodes_in, pairs
 from cairn.server.inventory.files.steps import Step
 from cairn.server.inventory.files.text import TEMPLATE
-from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.texts import HIDDEN, lacks_login
 from cairn.values import BINARY, NOT_FINITE
 
 
@@ -37,6 +37,8 @@ def stand_in(document: Document | None, steps: list[Step], old: Any) -> str:
     written -= Counter(node.value for node in replaced(document, steps, "put", "drop") if isinstance(node.value, str))
     if BINARY in written or NOT_FINITE in written:
         return "binary data" if BINARY in written else "a number that isn't finite"
+    if any(map(lacks_login, written)):  # Also if the rest of the URL was edited.
+        return "a secret"
     return "a secret" if any(HIDDEN in word and word in written for word in words_in(old)) else ""
 
 

@@ -129,5 +129,5 @@ def end(view: Look, user: Owner, key: str) -> Response:
     """End a login."""
     if key not in view.parts.users.sessions.of(user.name):
         raise Missing("You have no such login.")
-    view.parts.users.sessions.end(key)
+    view.parts.users.revoke(key, view.request.state.secret)
     return RedirectResponse("/me", 303)

@@ -32,7 +32,6 @@ def _page(view: View, refusal: str = "") -> Response:
 @router.get("/alerts")
 def show(view: Look) -> Response:
     """Show the receivers, each with the result of the last test."""
-    view.check_whole()
     return _page(view)
 
 

@@ -41,7 +41,6 @@ def alarms(view: View) -> dict[str, Any]:
 @part("health")
 def health(view: View) -> dict[str, Any]:
     """Say how the cluster is, and what else is wrong."""
-    view.check_whole()
     headline = overview.headline(view.state)
     return {"headline": headline, "problems": [one for one in view.state.problems if one != headline.problem]}
 
@@ -62,7 +61,6 @@ def losses(view: View) -> list[Loss]:
 @part("facts")
 def facts(view: View) -> dict[str, Any]:
     """Sum up the cluster."""
-    view.check_whole()
     state = view.state
     declared = view.parts.inventory.declared().vms
     off = [vm.name for vm in state.vms if not picture.has_memory(vm)]
@@ -87,7 +85,6 @@ def facts(view: View) -> dict[str, Any]:
 @part("nodes")
 def nodes(view: View, without: str = "") -> dict[str, Any]:
     """Draw the cluster as it is, or as it would be without a node."""
-    view.check_whole()
     if not without:
         busy = {name: f"{entry.what(name)}, {entry.result}" for name, entry in entries.under_way(view).items()}
         return {"boxes": picture.now(view.state, view.clock, busy), "without": ""}
@@ -98,7 +95,6 @@ def nodes(view: View, without: str = "") -> dict[str, Any]:
 @part("lost")
 def lost(view: View) -> dict[str, Any]:
     """Say what the loss of each node would mean."""
-    view.check_whole()
     copies = min((pool.copies for pool in view.state.storage.pools), default=0)
     found = losses(view)
     if len(found) > MOST:

@@ -27,9 +27,9 @@ router = APIRouter()
 
 def drawer(view: View, template: str, *about: str, **context: Any) -> Response:
     """Answer with a drawer: alone if a page asks for it, else over the page of its VM, the list, or the cluster."""
-    there = view.parts.inventory.declared().vms.keys() | {one.name for one in view.state.vms} if about else set()
+    there = view.declared.vms.keys() | {one.name for one in view.state.vms} if about else set()
     several = len(about) > 1 and there.issuperset(about)
-    if not several and (name := next((one for one in about if one in there and view.sees(one)), "")):
+    if not several and (name := next((one for one in about if one in there), "")):
         back, page, beneath = f"/vms/{name}", "vm", vm.about(view, name)
     elif view.whole and not several:
         back, page, beneath = "/", "cluster", {"without": ""}
@@ -111,7 +111,7 @@ def apply(view: Look, identity: str, why: Annotated[str, Form()] = "") -> Respon
     try:
         view.parts.changes.apply(identity, view.user, why.strip())
     except Conflict as error:  # Somebody was faster: the drawer shows the change as it is now.
-        return show(view, identity, str(error))
+        return show(view, identity, " ".join(one.text for one in view.refusal(error)))
     return RedirectResponse(f"/changes/{identity}", 303)
 
 
@@ -143,7 +143,6 @@ def stop(view: Look, identity: str) -> Response:
 @router.get("/runs/{identity}/output")
 def output(view: Look, identity: str) -> Response:
     """Return what Ansible has printed."""
-    view.check(Role.LOOK)
     text = view.parts.runs.output(identity)
     # A page puts the answer into itself as HTML. What tenants and guests write is in it, too.
     return HTMLResponse(escape(text)) if view.request.headers.get("hx-request") else PlainTextResponse(text)
@@ -152,6 +151,5 @@ def output(view: Look, identity: str) -> Response:
 @router.get("/runs/{identity}/page")
 def page(view: Look, identity: str) -> Response:
     """Return the page that a run has written, as a file to save: it is no page of the console."""
-    view.check(Role.LOOK)
     text, run = view.parts.runs.page(identity), view.parts.runs.get(identity)
     return HTMLResponse(text, headers={"Content-Disposition": f'attachment; filename="{run.verb}-{run.id}.html"'})

@@ -21,7 +21,6 @@ def leave(view: Look, to: str = "/d/cairn-hci") -> Response:
     port = view.parts.settings.grafana_port
     if not port:
         raise Missing("This manager runs no Grafana. The variable monitoring_grafana turns it on.")
-    view.check_whole()
     address = str(view.request.base_url.replace(port=port, path="")) + quote(inside(to), safe=punctuation)
     answer = view.page("pages/grafana.html", address=address)
     # After the login's form, browsers follow no redirect to another origin (form-action).

@@ -22,7 +22,7 @@ router = APIRouter()
 def _known(view: View, group: str, name: str) -> tuple[dict[str, Any], dict[str, Field]]:
     """Return what the group sets itself, and the field of one setting."""
     view.check(Role.CHANGE, group)
-    declared = view.parts.inventory.declared()
+    declared = view.declared
     if group not in declared.groups or name not in declared.specs:
         raise Missing(f"The inventory has no group {group} with a setting {name}.")
     known, spec = vm_fields(view.parts.settings.collection), declared.specs[name]

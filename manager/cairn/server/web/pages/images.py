@@ -30,21 +30,18 @@ router = APIRouter()
 @router.get("/images")
 def index(view: Look) -> Response:
     """List the images, and ask for another."""
-    view.check_whole()
     return view.page("pages/images.html")
 
 
 @part("images")
 def listed(view: View) -> dict[str, Any]:
     """Show the images."""
-    view.check_whole()
     return {"images": images.images(view.parts)}
 
 
 @part("uploads")
 def waiting(view: View) -> dict[str, Any]:
     """Show the files that are neither an image nor a VM yet."""
-    view.check_whole()
     used = {image.get("path") for image in images.entries(view.parts).values()}
     return {"uploads": [one for one in view.parts.uploads.list() if one.problem or one.path not in used]}
 

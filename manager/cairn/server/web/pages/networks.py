@@ -42,14 +42,12 @@ router = APIRouter()
 @router.get("/networks")
 def networks(view: Look) -> Response:
     """Show the networks."""
-    view.check_whole()
     return view.page("pages/networks.html")
 
 
 @part("networks")
 def lans(view: View) -> dict[str, Any]:
     """Show each network with its nodes and VMs, and the security groups with their rules."""
-    view.check_whole()
     declared, state = view.parts.inventory.declared(), view.state
     every = parts_of(declared)
     links = [(node, link) for node in state.nodes for link in node.links]

@@ -34,7 +34,6 @@ router = APIRouter()
 @part("newcomers")
 def waiting(view: View) -> dict[str, Any]:
     """List the servers that wait, but not those that are being installed."""
-    view.check_whole()
     return {"newcomers": [one for one in view.parts.newcomers.waiting() if one.node not in under_way(view)]}
 
 

@@ -18,7 +18,7 @@ from cairn.server.access.rights import FROM
 from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.files.rules import objection
 from cairn.server.inventory.inherited import Inherited, inherited
-from cairn.server.inventory.secrets import HIDDEN
+from cairn.server.texts import HIDDEN
 from cairn.server.web.copies import UNIQUE, Copy, copy_of, free_name
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
@@ -145,7 +145,7 @@ def create(view: Look, given: Answers) -> Response:
             notes["note-network"] = _address_note(base, {**base.values, **wanted})
         name = given.get("name", "").strip()
         if why := objection(Edit(host=name, new=True, group=group), base.declared) if name else "The VM needs a name.":
-            raise Refused(Problem(text=why, field="name"))
+            raise Refused(Problem(text=why, about=name, field="name"))
         settings = base.own(dict(sorted(wanted.items(), key=lambda pair: (*FIRST, pair[0]).index(pair[0]))))
         _check_secrets(settings, base)
         return [Edit(host=name, new=True, group=group, settings=settings)]

@@ -9,7 +9,7 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Missing, Refused
 from cairn.models import Role, Vm, VmState
-from cairn.server.access import check_power, diff_for
+from cairn.server.access import check_power, diff_for, problems_for
 from cairn.server.access.rights import VITAL
 from cairn.server.inventory.declared import first_cd
 from cairn.server.runs.catalogue import words
@@ -94,6 +94,7 @@ def ask(view: Look, name: str, power: str) -> Response:
     way, called = WAYS[power], [vm.name for vm in vms]
     edits = view.parts.changes.power_edits(called, power)
     diff, problems = view.parts.inventory.preview(edits) if edits else ("", [])
+    own = [one for one in problems if one.about in called]
     context = {
         "title": f"{names(called)}: {way.word[0].lower()}{way.word[1:]}",
         "word": way.word,
@@ -101,7 +102,7 @@ def ask(view: Look, name: str, power: str) -> Response:
         "waits": sorted({one for vm in vms for one in vm.waits}) if power in ("restarted", "from_cd") else [],
         "left": left,
         "diff": diff_for(view.user, diff),
-        "warnings": [*_warnings(view, vms, power), *(one.text for one in problems if one.about in called)],
+        "warnings": [*_warnings(view, vms, power), *(one.text for one in problems_for(view.user, own))],
         "action": f"/vms/{','.join(called)}/power/{power}",
     }
     return drawer(view, "power", *(vm.name for vm in chosen), **context)

@@ -20,14 +20,12 @@ router = APIRouter()
 @router.get("/storage")
 def storage(view: Look, show: str = "") -> Response:
     """Show the storage."""
-    view.check_whole()
     return view.page("pages/storage.html", show="all" if show == "all" else "")
 
 
 @part("storage")
 def ceph(view: View) -> dict[str, Any]:
     """Say how the storage is, and when it will be full."""
-    view.check_whole()
     verbs = [verb for verb in verbs_for(view.user, view.parts) if verb.about == "disk"]
     full = None
     with suppress(Unavailable):
@@ -38,7 +36,6 @@ def ceph(view: View) -> dict[str, Any]:
 @part("pools")
 def pools(view: View) -> dict[str, Any]:
     """Show pools and OSDs."""
-    view.check_whole()
     replaces = any(verb.name == "replace_disk" for verb in verbs_for(view.user, view.parts))
     return {"storage": view.state.storage, "nodes": view.state.nodes, "replaces": replaces}
 
@@ -46,7 +43,6 @@ def pools(view: View) -> dict[str, Any]:
 @part("occupants", every=10)
 def occupants(view: View, show: str = "") -> dict[str, Any]:
     """Say what fills the pools, and who keeps them busy."""
-    view.check_whole()
     found = view.parts.cluster.occupants()
     used, own = sum(one.used or 0 for one in found), {pool for one in found for pool in one.pools}
     stored = sum(pool.stored for pool in view.state.storage.pools if pool.name in own)

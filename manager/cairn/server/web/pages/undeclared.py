@@ -17,7 +17,6 @@ router = APIRouter()
 @router.post("/vms/{name}/declare")
 def add(view: Look, name: str) -> Response:
     """Declare a VM as it is. If that may change it, show the prediction first."""
-    view.check_whole()
     view.check(Role.CHANGE)
     change, remarks = declare(view.parts, name, view.user)
     said = f"?{urlencode({'said': ' '.join(remarks)})}" if remarks else ""

@@ -73,7 +73,7 @@ def do(view: Look, name: str, given: Answers, check: bool = False, typing: bool 
         _check(view, verb, answers)
         run = view.parts.runs.start(name, answers, view.user, check=check)
     except Refused as error:
-        return _form(view, verb, answers, error.problems)
+        return _form(view, verb, answers, view.refusal(error))
     return RedirectResponse(f"/runs/{run.id}", 303)
 
 
@@ -91,7 +91,7 @@ def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:
     try:
         _check(view, verb, given)
     except Refused as error:
-        problems = error.problems
+        problems = view.refusal(error)
     at = {name: [one.text for one in problems if one.field == name and text.strip()] for name, text in given.items()}
     return view.page("at_fields.html", at_fields=at, checked={})
 

@@ -178,7 +178,6 @@ def screen(view: View, name: str) -> dict[str, Any]:
 @part("places")
 def places(view: View, name: str) -> dict[str, Any]:
     """Say on which nodes a VM may run, and why not on the others."""
-    view.check_whole()
     created = any(vm.name == name for vm in view.state.vms)
     return {"vm": view.vm(name), "places": view.parts.cluster.places(name) if created else []}
 
@@ -186,13 +185,12 @@ def places(view: View, name: str) -> dict[str, Any]:
 @part("settings")
 def settings(view: View, name: str) -> dict[str, Any]:
     """Show the most important settings."""
-    declared = view.parts.inventory.declared()
+    declared = view.declared
     if name not in declared.vms:
         return {"name": view.vm(name).name, "settings": []}
     values, fields = declared.vms[name], vm_fields(view.parts.settings.collection)
     get = {key: values.get(key, field.default) for key, field in fields.items()}
-    seen = {vm: other for vm, other in declared.vms.items() if view.sees(vm)}
-    lower = [vm for vm, other in seen.items() if other.get("vm_priority", 0) < get["vm_priority"]]
+    lower = [vm for vm, other in declared.vms.items() if other.get("vm_priority", 0) < get["vm_priority"]]
     nodes = f"Only {get['vm_node']}" if get["vm_node"] else names(get["vm_nodes"]) or "All"
     prefer = f", {names(get['vm_prefer'])} preferred" if get["vm_prefer"] else ""
     texts = {

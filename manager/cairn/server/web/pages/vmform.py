@@ -41,7 +41,7 @@ router = APIRouter()
 def check(view: View, name: str) -> dict[str, Any]:
     """Return the settings of a VM that the user may change."""
     view.check(Role.CHANGE, name)
-    declared = view.parts.inventory.declared().vms
+    declared = view.declared.vms
     if name not in declared:
         raise Missing(f"The inventory has no VM {name}.")
     return declared[name]
@@ -49,7 +49,7 @@ def check(view: View, name: str) -> dict[str, Any]:
 
 def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | None = None) -> dict[str, Field]:
     """Offer what there is: networks, images, nodes and pools."""
-    declared, state = view.parts.inventory.declared(), view.state
+    declared, state = view.declared, view.state
     systems, cds = kinds_of(declared, images or declared.images)
     there = {
         "network": list(declared.networks),
@@ -67,7 +67,7 @@ def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | Non
 def index(view: Look, name: str) -> Response:
     """List all settings of a VM, and where each is set."""
     view.vm(name)
-    declared = view.parts.inventory.declared()
+    declared = view.declared
     found = [
         each.model_copy(update={"value": declared.lean(each.name, each.value)}) for each in declared.settings(name)
     ]
@@ -170,7 +170,7 @@ def _suggested(view: View, name: str, variable: str) -> Item:
     """Return what the form for a new disk or network begins with."""
     if variable == "vm_disks":
         return {"size": NEW_DISK}
-    declared = view.parts.inventory.declared()
+    declared = view.declared
     used = [nic.get("network") for nic in declared.vms[name]["vm_nics"]]
     network = min(declared.networks, key=used.count, default="")
     return {"network": network, "address": None if used else ip.address(declared.vms[name].get("ansible_host"))}

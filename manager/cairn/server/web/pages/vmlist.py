@@ -42,7 +42,7 @@ router = APIRouter()
 def known(view: View) -> list[Vm]:
     """Return all VMs, also those that are declared but were never created."""
     there = {vm.name for vm in view.state.vms}
-    new = [name for name in view.parts.inventory.declared().vms if name not in there and view.sees(name)]
+    new = [name for name in view.declared.vms if name not in there]
     return ordered([*view.state.vms, *(Vm(name=name, state=VmState.UNKNOWN) for name in new)])
 
 
