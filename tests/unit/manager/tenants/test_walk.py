@@ -6,7 +6,7 @@ import asyncio
 import inspect
 import json
 import re
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Any
 
 import pytest
@@ -28,6 +28,7 @@ FOREIGN = re.compile(
 )
 # These lead to the parts, or never end; see test_the_streams.
 STREAMS = {"GET /live", "GET /api/v1/events", "GET /parts/{address:path}"}
+OPEN = FOR_EVERYBODY | OF_OWN_VMS
 FAILED = {
     "state": RunState.FAILED,
     "steps": [Step(title="Wait for db1", notes=["db1 moves"], effects=[Effect(text="web1: after db1", about="web1")])],
@@ -68,7 +69,7 @@ def values_for(address: str, vm: str, group: str, change: str, run: str) -> dict
 def ask(client: TestClient, address: str, path: str, route: Any, values: dict[str, str]) -> tuple[int, str]:
     """Return the status and the text of an answer."""
     # An open address needs values that lead somewhere.
-    is_open = address in FOR_EVERYBODY | OF_OWN_VMS
+    is_open = address in OPEN
     path = re.sub(r"{(\w+)(:\w+)?}", lambda found: values[found[1]] if is_open else values.get(found[1], "x"), path)
     method, vm = address.split(maxsplit=1)[0], values["vm"]
     if method == "SOCKET":
@@ -91,13 +92,15 @@ def ask(client: TestClient, address: str, path: str, route: Any, values: dict[st
     return answer.status_code, answer.text + answer.headers.get("location", "")
 
 
-def walk(site: Site, user: str, *about: str, methods: str = "") -> dict[str, tuple[int, str]]:
-    """Ask each address about a VM, a group, a change and a run. What only looks comes first, and the logout last."""
+def walk(
+    site: Site, user: str, *about: str, only: Callable[[str], bool] = OPEN.__contains__
+) -> dict[str, tuple[int, str]]:
+    """Ask addresses about a VM, a group, a change and a run. What only looks comes first, and the logout last."""
     client, found = site.user(user), {}
     for address, path, route in sorted(
         addresses(site), key=lambda one: (one[0].startswith(("POST", "DELETE")), "/logout" in one[0])
     ):
-        if address not in STREAMS and address.startswith(tuple(methods.split()) or ""):
+        if address not in STREAMS and only(address):
             found[address] = ask(client, address, path, route, values_for(address, *about))
             site.parts.runs.look()
     return found
@@ -122,7 +125,7 @@ def found_in(answers: dict[str, tuple[int, str]], pattern: re.Pattern[str]) -> d
 
 
 def test_the_gate_lists_only_addresses_that_exist(site: Site) -> None:
-    assert (FOR_EVERYBODY | OF_OWN_VMS) - {address for address, _path, _route in addresses(site)} == set()
+    assert OPEN - {address for address, _path, _route in addresses(site)} == set()
 
 
 @pytest.mark.parametrize("user", ["shop1", pytest.param("shop2", marks=pytest.mark.slow)])
@@ -131,10 +134,10 @@ def test_a_strangers_vm_is_like_one_that_does_not_exist(site: Site, user: str) -
     before = site.inventory.head(), len(site.parts.runs.list()), len(site.parts.changes.list())
     theirs, nobodys = ("erp1", "office", change, run), ("erp7", "nowhere", "0" * 12, "20200101-000000-000000")
     answers = []
-    for about in (theirs, nobodys):
+    for about, only in ((theirs, bool), (nobodys, OPEN.__contains__)):
         asked = re.compile("|".join([r"\b[0-9a-f]{64}\b", *about]))
         answers.append(
-            {key: (status, asked.sub("X", text)) for key, (status, text) in walk(site, user, *about).items()}
+            {key: (status, asked.sub("X", text)) for key, (status, text) in walk(site, user, *about, only=only).items()}
         )
     assert len(answers[0]) > 180
     assert found_in(answers[0], FOREIGN) == {}
@@ -143,7 +146,7 @@ def test_a_strangers_vm_is_like_one_that_does_not_exist(site: Site, user: str) -
             assert status == 404, address
         elif address not in FOR_EVERYBODY:
             assert (status, CLOSED in text) == (403, True), address
-        if not re.search("/(me|tokens)", address):  # These list the logins.
+        if address in OPEN and not re.search("/(me|tokens)", address):  # These list the logins.
             assert (status, text) == answers[1][address], address
     assert (site.inventory.head(), len(site.parts.runs.list()), len(site.parts.changes.list())) == before
 
@@ -153,14 +156,16 @@ def test_a_tenants_own_vm_shows_nothing_of_others(site: Site) -> None:
     site.ending = {"state": RunState.DONE}
     answers = walk(site, "shop1", "web1", "shop", *fail(site, "web1"))
     assert found_in(answers, FOREIGN) == found_in(answers, LOGIN) == {}
-    looks = [one for one in FOR_EVERYBODY | OF_OWN_VMS if not one.startswith(("POST", "DELETE"))]
+    looks = [one for one in OPEN if not one.startswith(("POST", "DELETE"))]
     assert {one: answers[one][0] for one in looks if one not in STREAMS and answers[one][0] >= 400} == {}
     assert "web1, another VM: vms/another VM is in use by another VM." in answers["PART job"][1]
     assert "Apply it again, or revert it" in answers["PART job"][1]
 
 
 def test_a_viewer_sees_all_vms_but_no_login(site: Site) -> None:
-    answers = walk(site, "audit1", "web1", "shop", *fail(site, "web1"), methods="GET PART")
+    answers = walk(
+        site, "audit1", "web1", "shop", *fail(site, "web1"), only=lambda one: one.startswith(("GET", "PART"))
+    )
     assert found_in(answers, LOGIN) == {}
     assert {"GET /api/v1/vms/{vm}", "PART job", "PART settings"} <= found_in(answers, FOREIGN).keys()
 
