@@ -72,8 +72,9 @@ options:
       - With V(1), each vCPU is a socket. With V(2), the vCPUs are the cores of one socket, an I/O thread serves virtio
         and SCSI disks, new virtio NICs have a queue for each vCPU (at most 8), the guest returns free memory to its
         node unless it has O(hugepages), and O(hyperv) includes C(tlbflush) and C(frequencies).
+      - V(3), added in 1.2.0, is V(2) with a socket for each vCPU. Unlike V(2), it migrates between Debian 12 and 13.
     type: int
-    choices: [1, 2]
+    choices: [1, 2, 3]
     version_added: 1.1.0
   firmware: &firmware
     description:

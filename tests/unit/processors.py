@@ -27,6 +27,7 @@ class Node(Processor):
 
     def __init__(self, *features: str, version: int = 11, **more: Any) -> None:
         self.version = version
+        self.reports_topology = version > 9
         self.cpu = cpu_with(*features, **more)
         self.answers = {}
 

@@ -19,6 +19,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect_to
+from ansible_collections.cairn.hci.plugins.module_utils.resource import warn
 
 # The children of <cpu> that count. A guest gets the address size (maxphysaddr) of its node only if its XML asks for it.
 DESCRIPTION = ("model", "vendor", "feature")
@@ -26,6 +27,14 @@ DESCRIPTION = ("model", "vendor", "feature")
 PASSED_THROUGH = ("host-passthrough", "maximum")
 # No processor ever had this feature. Debian 12's QEMU emulates it, and its guests run on in Debian 13's, which doesn't.
 WITHDRAWN = "pcommit"
+# QEMU gives these to each guest with several vcpus in a socket, whatever its node has. It only tells libvirt so since
+# release 10 (x86_cpu_expand_features in target/i386/cpu.c).
+OF_TOPOLOGY = ("ht", "cmp_legacy")
+REPORTS_TOPOLOGY = 10_000_000
+OTHER_RELEASE = (
+    "{} can't move to {}: several vCPUs in one socket don't migrate between Debian 12 and 13. Set vm_hardware: 3, run "
+    "site.yml and restart, or shut down first."
+)
 
 
 def domain_capabilities(connection: Any, domain_type: str | None) -> ET.Element:
@@ -47,7 +56,7 @@ def cpu_text(element: ET.Element | None) -> str:
     if element is None or element.find("model") is None:
         return ""
     found = ET.Element("cpu")
-    described = [one for one in element if one.tag in DESCRIPTION and one.get("name") != WITHDRAWN]
+    described = [one for one in element if one.tag in DESCRIPTION and one.get("name") not in (WITHDRAWN, *OF_TOPOLOGY)]
     found.extend(sorted(described, key=lambda one: (DESCRIPTION.index(one.tag), one.get("name", ""))))
     return ET.canonicalize(ET.tostring(found, "unicode"), strip_text=True)
 
@@ -69,6 +78,7 @@ class Processor:
         """Ask the node. The type None stands for libvirt's own choice."""
         self.connection, self.domain_type = connection, domain_type
         self.version: int = connection.getLibVersion()
+        self.reports_topology: bool = connection.getVersion() >= REPORTS_TOPOLOGY
         self.cpu = cpu_text(domain_capabilities(connection, domain_type).find("cpu/mode[@name='host-model']"))
         self.answers: dict[str, bool] = {}
 
@@ -77,6 +87,20 @@ class Processor:
         if cpu not in self.answers:
             self.answers[cpu] = self.compare(cpu)
         return self.answers[cpu]
+
+    def known_part(self, cpu: str) -> str:
+        """The CPU of a guest that runs here, without the features that libvirt denies this node nevertheless."""
+        if self.accepts(cpu):
+            return cpu
+        root = ET.fromstring(cpu)
+        required = root.findall("feature[@policy='require']")
+        known = [one for one in root if one not in required]
+        for feature in required:
+            root[:] = [*known, feature]
+            if self.accepts(cpu_text(root)):
+                known.append(feature)
+        root[:] = known
+        return cpu_text(root)
 
     def has_model_of(self, other: Processor) -> bool:
         """Whether both have the same model. Releases of libvirt differ in how they name its variants."""
@@ -103,7 +127,7 @@ class Processor:
 
 def alike(nodes: Mapping[str, Processor]) -> bool:
     """Whether guests get the same CPU on all nodes."""
-    return len({node.cpu for node in nodes.values()}) < 2
+    return len({(node.cpu, node.reports_topology) for node in nodes.values()}) < 2
 
 
 def common_cpu(nodes: list[Processor], kept: str) -> str:
@@ -147,7 +171,29 @@ def guest_cpus(nodes: Mapping[str, Processor], kept: Mapping[str, str]) -> dict[
     return found
 
 
+def depends_on_qemu(guest: ET.Element) -> bool:
+    """Whether a running guest can't move between a QEMU that reports the flags OF_TOPOLOGY and one that doesn't.
+
+    libvirt insists on the same flags on both sides (virCPUx86UpdateLive), unless the processor is passed through.
+    """
+    cpu, topology = guest.find("cpu"), guest.find("cpu/topology")
+    if cpu is None or topology is None or cpu.get("mode") in PASSED_THROUGH or cpu.find("model") is None:
+        return False
+    return any(int(count) > 1 for level, count in topology.items() if level != "sockets")
+
+
+def closed_by_release(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]:
+    """The nodes to which a running guest can't move from its `home`, because of their release of QEMU."""
+    others = {name for name, node in nodes.items() if node.reports_topology != nodes[home].reports_topology}
+    return others if others and depends_on_qemu(ET.fromstring(guest)) else set()
+
+
 def closed_to(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]:
+    """The nodes to which a running guest can't move from its `home`, for whatever reason."""
+    return closed_by_features(guest, home, nodes) | closed_by_release(guest, home, nodes)
+
+
+def closed_by_features(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]:
     """The nodes to which a running guest can't move from its `home`, because they lack features of its CPU.
 
     With the processor itself, it can't move to another model either. But a node whose microcode or kernel is newer has
@@ -160,11 +206,17 @@ def closed_to(guest: str, home: str, nodes: Mapping[str, Processor]) -> set[str]
     cpu = nodes[home].cpu if itself else cpu_text(element)
     if not cpu:
         return set()
+    cpu = nodes[home].known_part(cpu)
+    if not nodes[home].accepts(cpu):
+        warn(
+            f"{home}: libvirt rejects the CPU {model_of(cpu)} of VMs that run there, so it is unknown where they can "
+            "move; try a migration before you drain the node."
+        )
+        return set()
     found = {name for name, node in nodes.items() if not node.accepts(cpu)}
     if itself:
         found |= {name for name, node in nodes.items() if not node.has_model_of(nodes[home])}
-    # If even its own node seems to lack them, the answers mean nothing.
-    return set() if home in found else found
+    return found
 
 
 def failing_moves(moves: Mapping[str, tuple[str, str]]) -> dict[str, str]:
@@ -179,7 +231,10 @@ def failing_moves(moves: Mapping[str, tuple[str, str]]) -> dict[str, str]:
             with suppress(binding().libvirtError):
                 guest = connections[home].lookupByName(name).XMLDesc()
                 kind = ET.fromstring(guest).get("type")
-                if closed_to(guest, home, {node: processor(node, kind) for node in (home, to)}):
+                both = {node: processor(node, kind) for node in (home, to)}
+                if closed_by_release(guest, home, both):
+                    found[name] = OTHER_RELEASE.format(name, to)
+                elif closed_by_features(guest, home, both):
                     found[name] = (
                         f"{name} can't move to {to}, which lacks features of its CPU; run site.yml, which tells "
                         "Pacemaker where it can go, or shut it down first."

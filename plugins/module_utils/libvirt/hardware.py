@@ -4,8 +4,9 @@
 """The versions of a domain's virtual hardware. Pure.
 
 Version 1 is what libvirt gives a domain by itself. Version 2 has its vcpus as the cores of one socket, an I/O thread
-for its disks, a queue for each vcpu on its NICs, free page reporting, and more of Hyper-V's interfaces. A domain keeps
-its version, which is noted in its metadata, and devices that are added later follow it.
+for its disks, a queue for each vcpu on its NICs, free page reporting, and more of Hyper-V's interfaces. Version 3 is
+version 2 with a socket for each vcpu, so that it migrates between Debian 12 and 13 (`cpu.depends_on_qemu`). A domain
+keeps its version, which is noted in its metadata, and devices that are added later follow it.
 
 Private to the collection.
 """
@@ -16,8 +17,8 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child, drop_children, put_attribute
 
-PLAIN, TUNED = 1, 2
-VERSIONS = [PLAIN, TUNED]
+PLAIN, TUNED, PORTABLE = 1, 2, 3
+VERSIONS = [PLAIN, TUNED, PORTABLE]
 TAG = "{urn:cairn.hci:domain}hardware"
 # Each queue is a thread on the node, and two interrupts in the guest.
 MOST_QUEUES = 8
@@ -78,7 +79,7 @@ def enlighten(root: ET.Element) -> None:
 
 
 def set_hardware(root: ET.Element, value: int) -> None:
-    """Change to another version. A CPU topology and I/O threads that somebody has chosen are kept on the way up."""
+    """Change to another version. I/O threads that somebody has chosen are kept, and with version 2 a topology."""
     if value >= TUNED:
         child(child(root, "metadata"), TAG, version=str(value))
         tune(root)
@@ -90,10 +91,13 @@ def set_hardware(root: ET.Element, value: int) -> None:
 
 
 def tune(root: ET.Element) -> None:
-    """Add the topology, the I/O thread and the queues of version 2."""
+    """Set the topology, the I/O thread and the queues of version 2 or 3."""
     vcpu = child(root, "vcpu")
     most = vcpu.text or "1"
-    if root.find("cpu/topology") is None:
+    if hardware_of(root) == PORTABLE:
+        for cpu in root.iterfind("cpu"):
+            drop_children(cpu, "topology")
+    elif root.find("cpu/topology") is None:
         child(child(root, "cpu"), "topology", sockets="1", cores=most, threads="1")
     if not io_thread(root):
         child(root, "iothreads").text = "1"

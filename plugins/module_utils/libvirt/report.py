@@ -17,7 +17,11 @@ from xml.etree import ElementTree
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import text_digest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connection as libvirt_connection
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import cpu_models, domain_capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
+    cpu_models,
+    depends_on_qemu,
+    domain_capabilities,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -92,6 +96,7 @@ def domain(found: Any) -> Object:
         "isolated": is_isolated(tree),
         "macs": macs(tree),
         "hardware": hardware_of(tree),
+        "depends_on_qemu": depends_on_qemu(tree),
     }
 
 
@@ -138,6 +143,7 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "isolated": is_isolated(tree),
                 "macs": macs(tree),
                 "hardware": hardware_of(tree),
+                "depends_on_qemu": depends_on_qemu(tree),
             }
         )
     return found

@@ -28,9 +28,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
+    OTHER_RELEASE,
     PASSED_THROUGH,
     Processor,
     alike,
+    closed_by_release,
     closed_to,
     follows_nodes,
     guest_cpus,
@@ -176,6 +178,8 @@ class Vms(Domains):
         self.closed_now: dict[str, list[str]] = {}
         # The nodes that may run a VM, but lack the CPU model that was chosen for it.
         self.lacking: dict[str, list[str]] = {}
+        # The nodes to which each running VM can't move because of their release.
+        self.other_release: dict[str, list[str]] = {}
         # The new VMs that this task starts, each with the node that the planner chose.
         self.placed: dict[str, ChosenNode | None] = {}
         # Earlier failures don't count: they have been fixed since, or will expire.
@@ -199,8 +203,9 @@ class Vms(Domains):
 
     def close(self) -> None:
         """Disconnect, and warn of VMs that can't move to all nodes yet."""
-        for sentence in (*barred(self.closed_now, NOT_YET), *barred(self.lacking, NEVER)):
-            warn(sentence)
+        for closed, text in ((self.closed_now, NOT_YET), (self.lacking, NEVER), (self.other_release, OTHER_RELEASE)):
+            for sentence in barred(closed, text):
+                warn(sentence)
         for connection in self.remote.values():
             if connection is not self.connection:
                 connection.close()
@@ -225,6 +230,7 @@ class Vms(Domains):
         for name, adopted in names.items():
             self.closed_now.pop(name, None)
             self.lacking.pop(name, None)
+            self.other_release.pop(name, None)
             text = self.texts.get(name) or (self.definition(name) if adopted else None)
             if text is not None:
                 found[name] = self.whole_entry(name, text)
@@ -296,6 +302,8 @@ class Vms(Domains):
         name, cpus = entry["name"], self.wanted_cpus
         closed = closed_to(live, home, self.processors)
         self.closed[name] = closed | self.closed.get(name, set())
+        self.other_release[name] = sorted(closed_by_release(live, home, self.processors))
+        closed.difference_update(self.other_release[name])
         if closed and entry["cpu_model"] not in ("host-model", *PASSED_THROUGH):
             # Preflight can't ask a new node, which has no libvirt yet.
             self.lacking[name] = sorted(closed & (moves.allowed_nodes(self.cib, name) or closed))

@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
@@ -61,6 +62,19 @@ def upgrade(run: Run) -> None:
     ):
         if lacks:
             run.refuse(code, f"Nothing was changed: an upgrade needs {need}; see docs/handbook/maintenance/upgrade.md.")
+    nodes = [run.facts(name) for name in run.asked["answering"]]
+    # Only this playbook finishes a node that is half upgraded, and site.yml doesn't run until then.
+    if any(facts.get("upgrading") for facts in nodes):
+        return
+    domains = [one for facts in nodes if facts.get("version") == "12" for one in facts["domains"]]
+    bound = {one["name"] for one in domains if one.get("depends_on_qemu") and one["transient"]}
+    if names := ", ".join(sorted(name for name in bound if not name.startswith(PROOF))):
+        run.refuse(
+            "bound_vms",
+            f"Nothing was changed: {names} can't migrate to Debian 13 with several vCPUs in one socket. Set "
+            "vm_hardware: 3, run site.yml and restart each, or shut them down until the last node is upgraded.",
+            names,
+        )
 
 
 def upgrade_order(

@@ -13,14 +13,12 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, VERSIONS
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, PORTABLE, TUNED
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
-
-NEWEST = VERSIONS[-1]
 
 
 class Hardware:
@@ -31,6 +29,8 @@ class Hardware:
         self.inventory = inventory
         answers = [node.facts for node in inventory.nodes.values() if node.facts]
         self.defined = {one["name"]: one.get("hardware", PLAIN) for facts in answers for one in facts["domains"]}
+        # For a new VM, which must be able to migrate while its nodes are upgraded.
+        self.newest = PORTABLE if any(facts["version"] == "12" for facts in answers) else TUNED
         self.noted: dict[str, int] = {}
         for facts in answers:
             self.defined |= facts.get("vm_hardware") or {}
@@ -52,7 +52,7 @@ class Hardware:
                 return self.known(source.vm) or PLAIN
         disks = vm_options.vm_disks(vm, self.inventory)
         old = vm.name in self.inventory.away or any(vm_options.disk_exists(vm, one, self.inventory) for one in disks)
-        return PLAIN if old else NEWEST
+        return PLAIN if old else self.newest
 
     def note(self, vm: Machine) -> Object:
         """The option of rbd_image that notes the version on a disk of a VM that is about to be defined."""

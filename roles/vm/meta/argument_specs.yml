@@ -82,12 +82,14 @@ argument_specs:
         description: The QEMU machine type.
       vm_hardware:
         type: int
-        choices: [1, 2]
+        choices: [1, 2, 3]
         version_added: 1.1.0
         description:
-          - The version of the virtual hardware. By default, a new VM gets the newest, and any other keeps its own. A change needs a restart.
+          - The version of the virtual hardware. By default, a new VM gets V(2), or V(3) while a node has Debian 12, and any other
+            keeps its own. A change needs a restart.
           - V(2) has the virtual CPUs as cores of one socket, an I/O thread, a network queue for each virtual CPU, free page reporting, and more of
             Hyper-V's interfaces. See C(docs/handbook/vms/sizes.md).
+          - V(3) is V(2) with a socket for each virtual CPU, so that the VM can migrate between Debian 12 and 13.
       vm_firmware:
         type: str
         choices: [bios, uefi]

@@ -179,6 +179,22 @@ def test_only_a_vm_without_a_past_gets_the_newest_hardware(cluster, variables, f
     assert plan["ha_vms"][0].get("hardware") == variables.get("vm_hardware")
 
 
+@pytest.mark.parametrize(
+    ("variables", "facts", "version"),
+    [
+        ({}, {}, 3),
+        ({"vm_hardware": 2}, {}, 2),
+        ({}, {"vm_hardware": {"web1": 2}}, 2),
+        ({}, {"images": {"vms/web1.disk0": GIB}, "image_hardware": {"vms/web1.disk0": 2}}, 2),
+    ],
+)
+def test_beside_debian_12_only_a_new_vm_gets_the_hardware_that_migrates_to_13(cluster, variables, facts, version):
+    exists(cluster, **{"images": {}} | facts)
+    cluster.facts["node3"]["version"] = "12"
+    cluster.hosts["web1"] |= variables
+    assert cluster.plan()["hardware"]["web1"] == version
+
+
 def test_a_vm_keeps_its_hardware_on_another_node(world):
     exists(world, images={"vms/web1.disk0": GIB})
     world.facts["node1"]["domains"] = [running("web1", 2) | {"active": False, "transient": False, "hardware": 2}]

@@ -47,6 +47,12 @@ def only_node2(others: Object) -> Object:
     return {"ansible_play_hosts": ["node2"], "ask_others": {"results": results}}
 
 
+def with_cores(version: str, name: str = "web1", **more: bool) -> Object:
+    """A node that runs a VM with several vCPUs in one socket."""
+    domain = {"name": name, "active": True, "transient": True, "depends_on_qemu": True}
+    return {"version": version, "domains": [domain | more]}
+
+
 def rebooting(system: str, quorum: list[str]) -> Object:
     return {"upgrade_system": system, "rolling_osds": {"ceph": {"quorum": quorum, "monitors": NODES}}}
 
@@ -300,6 +306,10 @@ SUPPORT = {"support_hours": 24, "support_seconds": 30, "support_mib": 1}
     ("reboot", {"node": "node2", "node3": SILENT}, "silent_node: node3 does not answer"),
     ("reboot", {"node": "node2", "node1": OFF, "node3": OFF}, "too_few_nodes: needs another node"),
     ("upgrade", {}, {}),
+    ("upgrade", {"node1": with_cores("12"), "node3": with_cores("12", "db1")}, "bound_vms: db1, web1 can't migrate"),
+    ("upgrade", {"node1": with_cores("13"), "node2": with_cores("12", depends_on_qemu=False)}, {}),
+    ("upgrade", {"node1": with_cores("12", transient=False), "node2": with_cores("12", "cairn-proof-web1")}, {}),
+    ("upgrade", {"node1": {"upgrading": True}, "node2": with_cores("12")}, {}),
     ("upgrade", LIMITED | {"ceph_repository": {}, "node2": NO_CEPH}, "limit own_repository too_few_nodes"),
     ("plan_upgrade", UPGRADED | BEGUN, {"old": ["store2"], "now": ["node3"], "later": ["node2"], "begun": ["node3"]}),
     ("plan_upgrade", UPGRADED | BEGUN | {"no_return": "true"}, {"now": ["node3", "node2"], "speaker": "node1"}),

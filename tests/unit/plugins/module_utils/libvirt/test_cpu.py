@@ -5,6 +5,7 @@ from __future__ import annotations
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     closed_to,
     cpu_models,
@@ -90,10 +91,14 @@ def test_the_oldest_processor_is_asked() -> None:
     assert asked == [old, old]
 
 
-def guest(*features: str, mode: str = "custom") -> str:
+def guest(*features: str, mode: str = "custom", topology: str = "sockets='1' cores='2' threads='1'") -> str:
     """A running domain."""
-    text = cpu_with(*features).removeprefix("<cpu>") if mode == "custom" else "</cpu>"
-    return f"<domain><cpu mode='{mode}' check='full'><topology sockets='1' cores='2' threads='1'/>{text}</domain>"
+    names = "".join(f"<feature policy='require' name='{name}'/>" for name in features)
+    text = f"<model>Nehalem</model><vendor>Intel</vendor>{names}" if mode == "custom" else ""
+    return f"<domain><cpu mode='{mode}' check='full'>{topology and f'<topology {topology}/>'}{text}</cpu></domain>"
+
+
+RELEASES = {"a": Node(*NEW, version=9), "b": Node(*NEW), "c": Node(*NEW, version=9)}
 
 
 @pytest.mark.parametrize(
@@ -111,13 +116,27 @@ def guest(*features: str, mode: str = "custom") -> str:
         (guest(mode="maximum"), {"a": Node(*OLD, "pcommit", version=9), "b": Node(*NEW)}, set()),
         # A guest without a model has nothing that a node could lack.
         ("<domain/>", {"a": Node(*NEW), "b": Node(*OLD)}, set()),
-        # An answer that is wrong for its own node is no answer.
+        # Several vcpus in a socket have other flags there, although the processors are equal.
+        (guest(*NEW), RELEASES, {"b"}),
+        (guest(*NEW, topology="sockets='2' cores='1' threads='2'"), RELEASES, {"b"}),
+        (guest(*NEW, "ht"), {"a": Node(*NEW), "b": Node(*NEW), "c": Node(*NEW, version=9)}, {"c"}),
+        (guest(*NEW, topology="sockets='4' dies='1' cores='1' threads='1'"), RELEASES, set()),
+        (guest(*NEW, topology=""), RELEASES, set()),
+        # What its own node seems to lack says nothing, but its other features do.
+        (guest(*NEW, "ht", "cmp_legacy"), {"a": Node(*NEW), "b": Node(*OLD), "c": Node(*NEW)}, {"b"}),
+        (guest(*NEW, "topoext"), {"a": Node(*NEW), "b": Node(*OLD), "c": Node(*NEW)}, {"b"}),
         (guest("vmx"), {"a": Node(*NEW), "b": Node(*OLD)}, set()),
         (guest("vmx"), {"a": Node(*NEW), "b": Node(*NEW)}, set()),
     ],
 )
 def test_where_a_running_guest_can_t_move(running: str, nodes: dict[str, Node], closed: set[str]) -> None:
     assert closed_to(running, "a", nodes) == closed
+
+
+def test_a_node_that_rejects_its_own_guest_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(resource, "WARNINGS", [])
+    assert closed_to(guest(*NEW), "a", {"a": Node(*NEW, vendor="AMD"), "b": Node(*OLD, vendor="AMD")}) == set()
+    assert [text.partition(" of VMs")[0] for text in resource.WARNINGS] == ["a: libvirt rejects the CPU Nehalem"]
 
 
 @pytest.mark.parametrize(("kind", "models"), [("kvm", ["qemu64", "EPYC"]), ("qemu", ["qemu64", "EPYC-Milan", "EPYC"])])

@@ -7,7 +7,7 @@ from xml.etree import ElementTree as ET
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import to_dict, waiting
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import live_facts, to_dict, waiting
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan, takes_memory
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
@@ -69,6 +69,15 @@ def test_a_version_is_the_same_whether_it_is_new_or_reached():
     assert tuning(change(new(hardware=2, **VM), hardware=1)) == FIRST
 
 
+def test_the_third_version_is_the_second_with_a_socket_for_each_vcpu():
+    third = SECOND | {"topology": None}
+    assert tuning(new(hardware=3, **VM)) == third
+    assert tuning(change(new(hardware=3, **VM), vcpus=13)) == third
+    for version, other in ((1, FIRST), (2, SECOND)):
+        assert tuning(change(new(hardware=version, **VM), hardware=3)) == third
+        assert tuning(change(new(hardware=3, **VM), hardware=version)) == other
+
+
 def test_libvirt_keeps_the_version_and_a_migration_marks_its_copy():
     root = new(hardware=2, vcpus=2)
     root.set("type", "test")
@@ -88,6 +97,12 @@ def test_new_hardware_is_only_for_new_domains():
     assert plan(current, None, wanted) == []
     with pytest.raises(ResourceError, match="new_hardware is 7; choose from 1, 2"):
         new({"new_hardware": {"dc1": 7}})
+
+
+def test_a_running_domain_keeps_its_cores_when_new_ones_get_sockets():
+    root = new(hardware=2, **VM)
+    current, wanted = normal(root, common={"new_hardware": {"dc1": 3}}, restart="allowed", **VM)
+    assert plan(current, to_dict(root) | {"facts": live_facts(root)}, wanted) == []
 
 
 def test_another_version_waits_for_the_next_start():

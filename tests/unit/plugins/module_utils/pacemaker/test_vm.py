@@ -396,6 +396,21 @@ def test_moves_are_checked_against_the_running_guest(
     assert found["web1"].startswith("web1 can't move to node3, which lacks features of its CPU; run site.yml")
 
 
+@pytest.mark.parametrize(("hardware", "closed"), [(2, True), (3, False)])
+def test_cores_keep_a_vm_from_a_node_with_another_debian(
+    site: Site, vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch, hardware: int, closed: bool
+) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(vms, "warn", warnings.append)
+    monkeypatch.setattr(cpu, "connect_to", site.connections.__getitem__)
+    monkeypatch.setattr(Node, "compare", lambda _node, _cpu: True)
+    ages.update(node1=Node("aes"), node2=Node("aes"), node3=Node("aes", version=9))
+    vm(**WEB, cpu_model="Nehalem", hardware=hardware, power="running")
+    assert ("cairn-cpu-node3" in site.resources()) is closed
+    expected = [cpu.OTHER_RELEASE.format("web1", "node3")] * closed
+    assert warnings == list(cpu.failing_moves({"web1": ("node2", "node3")}).values()) == expected
+
+
 @pytest.mark.parametrize(("nodes", "warned"), [(None, True), (["node1", "node2"], False)])
 def test_a_new_server_lacks_a_chosen_cpu_model(
     vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch, nodes: list[str] | None, warned: bool
