@@ -149,7 +149,7 @@ node:
     - C(pci_devices) has the fields that M(cairn.hci.pci_device_info) returns.
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
-      to an isolated network are C(isolated).
+      to an isolated network are C(isolated). With C(depends_on_qemu), one can't migrate between Debian 12 and 13.
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
@@ -277,6 +277,7 @@ node:
     libvirt_error: null
     libvirt_hangs: false
     libvirt_secrets: {5f4c...: 9b1e...}
+    libvirt_vhost_allowed: true
     cpu_models: [qemu64, Haswell-noTSX-IBRS, Broadwell-noTSX-IBRS]
     domains:
       - {name: web1, uuid: 6b4e1c1e-3b0c-5d3e-8a43-111111111111, memory: 2147483648, vcpus: 2, active: true,

@@ -14,6 +14,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.vm import wake
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 
 # Seconds to wait at boot for the bridges and disk controllers.
@@ -99,6 +100,7 @@ def stop(connection: libvirt.virConnect, chosen: set[str], seconds: float) -> bo
             asked = now
             for name, domain in left.items():
                 try:
+                    wake(domain)
                     domain.shutdown()
                 except libvirt.libvirtError as error:
                     say(f"{name}: {error}")

@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     GUESTS,
     ceph_client,
     libvirt,
+    lock_holders,
     pacemaker_status,
     rados,
     rbd,
@@ -182,7 +183,7 @@ def take_disks(ceph: rados.Rados, name: str, images: list[tuple[str, str]]) -> N
     online, runs = cache(peers), cache(runs_at)
     for pool, image in images:
         with ceph.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
-            owners = list(opened.lock_get_owners())
+            owners = lock_holders(opened)
             watchers = {one["addr"] for one in opened.watchers_list() if one["id"] != ceph.get_instance_id()}
             for client in {one["owner"] for one in owners} | watchers:
                 node = online().get(client.rpartition(":")[0].strip("[]"))
@@ -237,33 +238,42 @@ def lives(pid: int) -> bool:
         return False
 
 
-def ask_to_stop(name: str) -> None:
-    """Ask the guest to shut down, and resume it for that if it is paused. The caller repeats this."""
+def try_with(name: str, action: Callable[[libvirt.virDomain], object]) -> int:
+    """Do something to a guest, if it runs and libvirt answers within PATIENCE. Otherwise, that is no failure."""
 
-    def ask() -> None:
+    def attempt() -> None:
         with libvirt.open("qemu:///system") as connection:
-            domain = running_domain(connection, name)
-            if domain is not None and domain.jobInfo()[0] != libvirt.VIR_DOMAIN_JOB_NONE:
-                # Or it would go on running on the target of its migration.
-                domain.abortJob()
-            if domain is not None and domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
-                domain.resume()
-            if domain is not None:
-                domain.shutdown()
+            if (domain := running_domain(connection, name)) is not None:
+                action(domain)
 
-    within(PATIENCE, ask)
+    within(PATIENCE, attempt)
+    return SUCCESS
+
+
+def wake(domain: libvirt.virDomain) -> None:
+    """Wake a guest that has gone to sleep. libvirt would neither migrate it nor ask it to shut down."""
+    if domain.state()[0] == libvirt.VIR_DOMAIN_PMSUSPENDED:
+        domain.pMWakeup()
+
+
+def ask_to_stop(name: str) -> None:
+    """Ask the guest to shut down, and resume or wake it for that. The caller repeats this."""
+
+    def ask(domain: libvirt.virDomain) -> None:
+        if domain.jobInfo()[0] != libvirt.VIR_DOMAIN_JOB_NONE:
+            # Or it would go on running on the target of its migration.
+            domain.abortJob()
+        if domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
+            domain.resume()
+        wake(domain)
+        domain.shutdown()
+
+    try_with(name, ask)
 
 
 def cut_power(name: str, pid: int) -> None:
     """End the guest's process through libvirt, or with a signal if that takes too long."""
-
-    def cut() -> None:
-        with libvirt.open("qemu:///system") as connection:
-            domain = running_domain(connection, name)
-            if domain is not None:
-                domain.destroy()
-
-    within(PATIENCE, cut)
+    try_with(name, lambda domain: domain.destroy())
     if lives(pid):
         os.kill(pid, signal.SIGKILL)
 
@@ -318,6 +328,11 @@ def arrived(name: str) -> int:
     return SUCCESS
 
 
+def unmark(domain: libvirt.virDomain) -> None:
+    """Remove the mark from a copy that has become the guest. At its next pause, it would be ended as a mere copy."""
+    library("libvirt.arrival").admit(domain, running=False)
+
+
 def cut_off(name: str) -> bool:
     """Whether Ceph has blocklisted the guest's process. Only QEMU's log has the number of the error."""
     with suppress(OSError), (LOGS / f"{name}.log").open("rb") as log:
@@ -333,20 +348,17 @@ def resume(name: str, pid: int) -> int:
         say("ocf-exit-reason:Ceph has blocklisted it, so only a restart gives it its disks back", problem=True)
         return FAILURE
 
-    def go_on() -> None:
-        with libvirt.open("qemu:///system") as connection:
-            domain = running_domain(connection, name)
-            if domain is not None and domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR]:
-                domain.resume()
+    def go_on(domain: libvirt.virDomain) -> None:
+        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR]:
+            domain.resume()
 
-    within(PATIENCE, go_on)
-    return SUCCESS
+    return try_with(name, go_on)
 
 
 def main() -> int:
     """Entry point."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("action", choices=("start", "stop", "end", "migrate", "arrived", "resume"))
+    parser.add_argument("action", choices=("start", "stop", "end", "migrate", "arrived", "resume", "wake", "unmark"))
     parser.add_argument("name")
     parser.add_argument("argument", nargs="?", default="", help="migrate: the target node; others: the guest's PID")
     options = parser.parse_args()
@@ -356,6 +368,8 @@ def main() -> int:
             return {"stop": stop, "end": end, "resume": resume}[options.action](
                 options.name, int(options.argument or 0)
             )
+        if options.action in ("wake", "unmark"):
+            return try_with(options.name, {"wake": wake, "unmark": unmark}[options.action])
         if options.action == "migrate":
             return migrate(options.name, options.argument)
         return {"start": start, "arrived": arrived}[options.action](options.name)

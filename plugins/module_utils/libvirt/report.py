@@ -23,12 +23,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     domain_capabilities,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ROOT = Path("/")
 # All facts of a node together must take less than a minute.
 LIBVIRT_PATIENCE = 20
+# What the role libvirt adds to the AppArmor profiles of all guests, and where it does so in Debian 12 and 13.
+VHOST_RULE = "/dev/vhost-net rw,"
+ADDITIONS = ("etc/apparmor.d/local/abstractions/libvirt-qemu", "etc/apparmor.d/abstractions/libvirt-qemu.d/cairn")
 
 
 def libvirt(domain_type: str | None, root: Path = ROOT) -> Object:
@@ -42,6 +46,7 @@ def libvirt(domain_type: str | None, root: Path = ROOT) -> Object:
         "libvirt_error": None,
         "libvirt_hangs": False,
         "libvirt_secrets": {},
+        "libvirt_vhost_allowed": any(VHOST_RULE in read_text(root / path).splitlines() for path in ADDITIONS),
         "cpu_models": None,
     }
     if not (root / "usr/sbin/libvirtd").exists():

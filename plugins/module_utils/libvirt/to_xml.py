@@ -77,6 +77,8 @@ CLOCK = (
     "<clock offset='utc'><timer name='rtc' tickpolicy='catchup'/><timer name='pit' tickpolicy='delay'/>"
     "<timer name='hpet' present='no'/></clock>"
 )
+# A guest that sleeps when it is idle leaves the network, and one that hibernates looks as if it was shut down.
+NO_SLEEP = "<pm><suspend-to-mem enabled='no'/><suspend-to-disk enabled='no'/></pm>"
 
 
 def put(element: ET.Element, now: Object, wanted: Object, setters: Setters) -> None:
@@ -120,6 +122,8 @@ def domain_xml(wanted: Object, host: Capabilities) -> ET.Element:
     kind.text = "hvm"
     root.append(ET.fromstring("<features><acpi/><apic/></features>"))
     root.append(ET.fromstring(CLOCK))
+    if host.arch in {"x86_64", "i686"}:
+        root.append(ET.fromstring(NO_SLEEP))
     devices = devices_of(root)
     ET.SubElement(devices, "memballoon", {"model": "virtio"})
     child(ET.SubElement(devices, "serial", {"type": "pty"}), "target", port="0")

@@ -69,6 +69,13 @@ alive() {
     is_qemu "$pid" && [ -z "$incoming" ]
 }
 
+# Take charge of a guest that runs. If the source of its migration was lost just after starting it, it still has the mark of a copy.
+adopt() {
+    # In a subshell, because the helper replaces it.
+    if grep -qs urn:cairn:migration "$RUN/$name.xml"; then (helper unmark "$name"); fi
+    return 0
+}
+
 # Whether the guest is being migrated away, or has been. Sets its target and the stage.
 leaving() {
     [ -r "$MOVES/$name" ] && read -r target stage rest < "$MOVES/$name"
@@ -108,9 +115,11 @@ gone() {
 
 monitor() {
     alive || gone
+    [ "${OCF_RESKEY_CRM_meta_interval:-0}" != 0 ] || adopt
     save_tpm
     case "$state $reason" in
         "paused ioerror") helper resume "$name" "$pid" ;;
+        pmsuspended*) helper wake "$name" ;;
         crashed*) exit $OCF_ERR_GENERIC ;;
     esac
     exit $OCF_SUCCESS
@@ -132,8 +141,8 @@ meta_data() {
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
 <resource-agent name="vm" version="0.1.0">
 <version>1.1</version>
-<longdesc lang="en">Runs a libvirt domain whose definition cairn.hci keeps in RADOS. Adopts a domain that already runs, and
-resumes one that an I/O error has paused. When it starts a domain, it cuts off previous users of its disks.</longdesc>
+<longdesc lang="en">Runs a libvirt domain whose definition cairn.hci keeps in RADOS. Adopts a domain that already runs, resumes
+one that an I/O error has paused, and wakes one that sleeps. When it starts a domain, it cuts off previous users of its disks.</longdesc>
 <shortdesc lang="en">Virtual machine of a cairn.hci cluster</shortdesc>
 <parameters>
 <parameter name="name" unique="1" required="1">
@@ -174,14 +183,14 @@ esac
 validate
 case $1 in
     monitor | status) monitor ;;
-    start) alive && exit $OCF_SUCCESS; rm -f "$SHUT/$name" "$MOVES/$name"; fetch_tpm; helper start "$name" ;;
+    start) alive && adopt && exit $OCF_SUCCESS; rm -f "$SHUT/$name" "$MOVES/$name"; fetch_tpm; helper start "$name" ;;
     stop)
         # In a subshell, because the helper replaces it.
         if alive; then (helper stop "$name" "$pid"); result=$?; save_tpm; exit $result; fi
         [ -n "$incoming" ] && is_qemu "$pid" && helper end "$name" "$pid"
         exit $OCF_SUCCESS ;;
     migrate_to) migrate_to ;;
-    migrate_from) rm -f "$SHUT/$name"; alive && exit $OCF_SUCCESS; helper arrived "$name" ;;
+    migrate_from) rm -f "$SHUT/$name"; alive && adopt && exit $OCF_SUCCESS; helper arrived "$name" ;;
     validate-all | reload-agent) exit $OCF_SUCCESS ;;
     *) exit $OCF_ERR_UNIMPLEMENTED ;;
 esac

@@ -29,6 +29,15 @@
 - name: Restart libvirt if its configuration has changed
   ansible.builtin.meta: flush_handlers
 
+# libvirt only allows it to a guest that starts with a virtio interface. It reads the rule when it plugs one in.
+- name: Let AppArmor allow vhost-net to all guests
+  ansible.builtin.lineinfile:
+    path: "{{ libvirt_apparmor_additions[cairn_node.version] }}"
+    line: /dev/vhost-net rw,
+    create: true
+    mode: "0644"
+  when: not cairn_node.libvirt_vhost_allowed
+
 - name: Enable the service that starts guests at boot
   ansible.builtin.systemd_service:
     name: cairn-guests.service

@@ -21,6 +21,11 @@ libvirt_files:
   - path: /etc/ceph/ceph.{{ cairn_guest_client }}.keyring
     secret: "[{{ cairn_guest_client }}]\n\tkey = {{ libvirt_key_value }}\n"
 
+# The profile of each guest includes this file. Debian 12 has only one, which may have the administrator's rules, too.
+libvirt_apparmor_additions:
+  "12": /etc/apparmor.d/local/abstractions/libvirt-qemu
+  "13": /etc/apparmor.d/abstractions/libvirt-qemu.d/cairn
+
 # The paths are documented in https://libvirt.org/kbase/tlscerts.html and https://www.qemu.org/docs/master/system/tls.html
 libvirt_certificate_files:
   - {path: /etc/pki/CA/cacert.pem, content: "{{ libvirt_tls_pair.authority | default('') }}"}

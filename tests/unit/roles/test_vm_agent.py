@@ -32,6 +32,9 @@ def qemu(tmp_path: Path) -> Iterator[subprocess.Popen[bytes]]:
     program = tmp_path / "qemu-system-x86"
     shutil.copy(shutil.which("sleep") or "/bin/sleep", program)
     with subprocess.Popen([program, "600"]) as process:
+        # The kernel renames it only after Popen has returned.
+        while not Path(f"/proc/{process.pid}/comm").read_text(encoding="utf-8").startswith("qemu"):
+            os.sched_yield()
         yield process
         process.kill()
 
@@ -98,6 +101,22 @@ def test_a_complete_copy_is_not_the_guest_yet(agent: Agent, qemu: subprocess.Pop
     assert agent("monitor") == NOT_RUNNING
     assert agent("stop") == agent("migrate_from") == SUCCESS
     assert called(tmp_path).splitlines() == [f"end web1 {qemu.pid}", "arrived web1"]
+
+
+@pytest.mark.parametrize("action", ["start", "migrate_from", "monitor"])
+def test_a_guest_whose_source_was_lost_after_starting_it_loses_its_mark(
+    agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path, action: str
+) -> None:
+    write_status(tmp_path, qemu.pid, "running", "unpaused")
+    assert (agent(action), called(tmp_path)) == (SUCCESS, "")
+    path = tmp_path / "run/libvirt/qemu/web1.xml"
+    path.write_text(path.read_text().replace("</domstatus>", '<cairn:arriving xmlns:cairn="urn:cairn:migration"/>'))
+    assert (agent(action), called(tmp_path)) == (SUCCESS, "unmark web1")
+
+
+def test_a_guest_that_sleeps_is_woken(agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path) -> None:
+    write_status(tmp_path, qemu.pid, "pmsuspended", "unknown")
+    assert (agent("monitor", OCF_RESKEY_CRM_meta_interval="10000"), called(tmp_path)) == (SUCCESS, "wake web1")
 
 
 def test_a_move_is_declined_unless_the_guest_is_there(

@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import m
 
 from tests.unit.programs import AGENTS, load_program
 
-from ..ceph import Ceph
+from ..ceph import Ceph, Image, rbd
 
 libvirt = pytest.importorskip("libvirt")
 
@@ -61,6 +61,34 @@ def test_the_target_starts_a_copy_that_the_source_could_not(site):
     copy.suspend()
     assert site.agent.arrived("web1") == site.agent.SUCCESS
     assert (copy.state()[0], site.agent.ARRIVING in copy.XMLDesc()) == (libvirt.VIR_DOMAIN_RUNNING, False)
+
+
+def test_a_guest_that_has_lost_its_mark_outlives_a_pause(site, monkeypatch):
+    guest = site.node2.createXML(marked(XML, running=True))
+    monkeypatch.setattr("sys.argv", ["vm.py", "unmark", "web1"])
+    assert site.agent.main() == site.agent.SUCCESS
+    guest.suspend()
+    assert site.agent.guest(site.node2, "web1") is not None
+
+
+def test_a_disk_without_exclusive_lock_is_taken_like_any_other(site, monkeypatch):
+    def refuse(_image):
+        raise rbd.InvalidArgument("the image has no exclusive-lock")
+
+    monkeypatch.setattr(Image, "lock_get_owners", refuse)
+    site.take()
+    site.node2.createXML(XML)
+    with pytest.raises(site.agent.Failure, match="web1 runs on node2"):
+        site.take()
+
+
+def test_a_guest_that_sleeps_is_woken_before_it_is_asked_to_shut_down(site, monkeypatch):
+    calls = []
+    guest = SimpleNamespace(jobInfo=lambda: [libvirt.VIR_DOMAIN_JOB_NONE], shutdown=lambda: calls.append("shutdown"))
+    guest.state, guest.pMWakeup = lambda: [libvirt.VIR_DOMAIN_PMSUSPENDED, 0], lambda: calls.append("wake")
+    monkeypatch.setattr(site.agent, "running_domain", lambda _connection, _name: guest)
+    site.agent.ask_to_stop("web1")
+    assert calls == ["wake", "shutdown"]
 
 
 START = "2027-01-01 06:00:00.000+0000: starting up libvirt version: 11.3.0\n"

@@ -118,6 +118,7 @@ def facts(place: int) -> dict[str, Any]:
         "libvirt_version": None,
         "libvirt_error": None,
         "libvirt_hangs": False,
+        "libvirt_vhost_allowed": True,
         "free_percent": 80,
         "domains": [],
         "missing_packages": ["ceph-mon"],

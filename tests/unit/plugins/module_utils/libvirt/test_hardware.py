@@ -105,6 +105,13 @@ def test_a_running_domain_keeps_its_cores_when_new_ones_get_sockets():
     assert plan(current, to_dict(root) | {"facts": live_facts(root)}, wanted) == []
 
 
+def test_a_new_guest_can_t_sleep_and_an_old_one_stays_as_it_is():
+    root = new(**VM)
+    assert {one.tag: one.get("enabled") for one in root.find("pm")} == {"suspend-to-mem": "no", "suspend-to-disk": "no"}
+    root.remove(root.find("pm"))
+    assert change(root, vcpus=8).find("pm") is None
+
+
 def test_another_version_waits_for_the_next_start():
     assert "hardware" in waiting(to_dict(change(new(**VM), hardware=2)), to_dict(new(**VM)))
 

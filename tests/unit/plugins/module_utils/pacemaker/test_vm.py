@@ -396,9 +396,9 @@ def test_moves_are_checked_against_the_running_guest(
     assert found["web1"].startswith("web1 can't move to node3, which lacks features of its CPU; run site.yml")
 
 
-@pytest.mark.parametrize(("hardware", "closed"), [(2, True), (3, False)])
+@pytest.mark.parametrize("hardware", [2, 3])
 def test_cores_keep_a_vm_from_a_node_with_another_debian(
-    site: Site, vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch, hardware: int, closed: bool
+    site: Site, vm: Run, ages: dict[str, Node], monkeypatch: pytest.MonkeyPatch, hardware: int
 ) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(vms, "warn", warnings.append)
@@ -406,6 +406,7 @@ def test_cores_keep_a_vm_from_a_node_with_another_debian(
     monkeypatch.setattr(Node, "compare", lambda _node, _cpu: True)
     ages.update(node1=Node("aes"), node2=Node("aes"), node3=Node("aes", version=9))
     vm(**WEB, cpu_model="Nehalem", hardware=hardware, power="running")
+    closed = hardware == 2
     assert ("cairn-cpu-node3" in site.resources()) is closed
     expected = [cpu.OTHER_RELEASE.format("web1", "node3")] * closed
     assert warnings == list(cpu.failing_moves({"web1": ("node2", "node3")}).values()) == expected
