@@ -4,8 +4,8 @@
 """Never start a VM that the other cluster may run.
 
 The other cluster is asked before each start. If it is silent, a VM may still fail over from node to node, as long as
-the cluster has not been down as a whole since it last had contact: nobody takes over VMs that run. A node's temporary
-attribute in Pacemaker remembers that; it is gone when the cluster or its Ceph was down, and new nodes copy it.
+the cluster has not been down as a whole since it last had contact: nobody takes over VMs that run. Each node with a
+monitor remembers that in a temporary attribute of Pacemaker, which is gone when the cluster or its Ceph was down.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -20,6 +20,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECON
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 CONTACT, ANSWERS, QUIET = "cairn-contact", "answers", "quiet"
+# To ask for its disks shows whether a cluster answers, and reads none.
+NO_VM = "/"
 # The guests' user, which every node has.
 GUESTS: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.libvirt", "timeout": 20}
 
@@ -53,6 +55,17 @@ def remember_contact(value: str) -> None:
     run("attrd_updater", "--name", CONTACT, "--update", value, expected=ANY)
     if before is None:
         run("crm_resource", "--cleanup", expected=ANY)
+
+
+def share_contact(settings: Object) -> None:
+    """Remember on this node, too, that there has been contact, so that this outlives the node that made it.
+
+    The value is this node's own finding. If the nodes copied it from each other, an outdated one would never end.
+    """
+    answers = ask_other_site(settings, NO_VM, SECONDS) is not None
+    # The first contact is for the node that stops the VMs which were taken over.
+    if contact() is not None:
+        remember_contact(ANSWERS if answers else QUIET)
 
 
 def forget_contact() -> None:

@@ -9,21 +9,23 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import (
     ANSWERS,
     QUIET,
     forget_contact,
     remember_contact,
+    share_contact,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import copied_points, newest_common, taken_at
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import newest_copy, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     Held,
     put_json,
@@ -75,9 +77,17 @@ def require_storage(settings: Object) -> None:
 def run_job(settings: Object) -> None:
     """Do what is due."""
     require_storage(settings)
+    try:
+        run_round(settings)
+    except Taken:
+        share_contact(settings)
+
+
+def run_round(settings: Object) -> None:
+    """Copy the VMs, and report on them. Raise Taken if another node does that."""
     with Cluster(ADMIN) as cluster, VmFinder(cluster, settings["pool"]) as finder:
         pool = finder.pools[settings["pool"]]
-        with suppress(Taken), exclusive(pool, "mirror"):
+        with exclusive(pool, "mirror"):
             here = read_side(pool)
             old = {name: json.loads(value) for name, value in read_omap(pool, STATE).items()}
             other = other_site(settings)
@@ -131,7 +141,7 @@ def send_all(mirror: Mirror, here: dict[str, list[Held]], there: dict[str, list[
             if there.get(vm) and term_of(there[vm]) == term_of(disks):
                 raise ResourceError(f"{settings['peer']} has a VM of this name, too; rename one of them")
             point = mirror.send(found, disks)
-        except (ResourceError, mirror.rbd.Error, librados().Error) as error:
+        except (ResourceError, mirror.rbd.Error, librados().Error, binding().libvirtError) as error:
             problem = str(error)
         states[vm] = describe_copy(settings, settings["site"], point, problem)
     return states
@@ -189,10 +199,7 @@ def stop_at_once(vm: FoundVm) -> None:
 def received(pools: Pools, pool: str, disks: list[Held]) -> str | None:
     """Return the newest point that all disks of a copy have here."""
     there = {disk.image for disk in disks}
-    found = []
-    for name in disks[0].images or there:
-        if name not in there:
-            return None
-        with open_image(pools, f"{pool}/{name}", read_only=True) as image:
-            found.append(copied_points(image))
-    return newest_common(found)
+    names = next((disk.images for disk in disks if disk.images), there)
+    with ExitStack() as stack:
+        images = {name: stack.enter_context(open_image(pools, f"{pool}/{name}", read_only=True)) for name in there}
+        return newest_copy(names, images)[0]

@@ -6,17 +6,20 @@
 Ceph copies each disk for itself, so one may be ahead of another when a cluster is lost. That is why every copy begins
 with a snapshot of the whole VM, which is copied, too: the newest one that is complete on all disks is what the other
 cluster starts from. The next one is taken only when the last one has arrived everywhere, so two are enough, and a
-second cluster that is away costs no space.
+second cluster that is away costs no space. After a disk is added, the last point without it counts until one with it
+has arrived.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import json
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import librbd
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import RECORD, split
 
 # Before the time at which a point was taken.
 POINT = "mirror-"
@@ -76,6 +79,36 @@ def newest_common(disks: Iterable[dict[str, int]]) -> str | None:
     first, *others = list(disks) or [{}]
     common = [name for name in first if all(name in other for other in others)]
     return max(common, key=lambda name: first[name], default=None)
+
+
+def disks_of_points(name: str, image: Any) -> dict[str, list[str]]:
+    """Return the disks that its VM had at each point, if an open image was the first of them."""
+    found = {}
+    for key, value in image.metadata_list():
+        if key.startswith(RECORD + POINT):
+            found[key.removeprefix(RECORD)] = [split(path)[1] for path in json.loads(value).get("disks", ())]
+    # A clone has inherited the records of its parent.
+    return {point: disks for point, disks in found.items() if disks[:1] == [name]}
+
+
+def newest_whole(there: Mapping[str, dict[str, int]], had: Mapping[str, list[str]]) -> tuple[str | None, list[str]]:
+    """Return the newest point from which a VM can start, and with which disks.
+
+    `there` has the points of each of its present disks, and `had` the disks of each point.
+    """
+    if common := newest_common(there.values()):
+        return common, list(there)
+    for point in sorted(had, reverse=True):
+        disks = [name for name in had[point] if name in there]
+        if disks and all(point in there[name] for name in disks):
+            return point, disks
+    return None, list(there)
+
+
+def newest_copy(names: Iterable[str], images: Mapping[str, Any]) -> tuple[str | None, list[str]]:
+    """Return `newest_whole` of a VM with these disks. `images` are the open copies of those that exist here."""
+    had = {point: disks for name, image in images.items() for point, disks in disks_of_points(name, image).items()}
+    return newest_whole({name: copied_points(images[name]) if name in images else {} for name in names}, had)
 
 
 def taken_at(point: str | None) -> str | None:

@@ -9,21 +9,30 @@ Private to the collection.
 from __future__ import annotations
 
 import json
+import struct
 from contextlib import ExitStack
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
-    copied_points,
     has_demotion,
     is_given,
-    newest_common,
+    last_transfer,
+    newest_copy,
     snapshots,
+    transfers,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held, put_json, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
+    NON_PRIMARY,
+    RECORD,
+    Held,
+    put_json,
+    record_text,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, ROLLED_BACK, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import go_back
@@ -51,17 +60,22 @@ class Promotion:
         return open_image(self.pools, f"{self.pool}/{name}", read_only=read_only)
 
     def look(self, *, forced: bool = False) -> Object:
-        """Return the newest `point` that all disks have, and whether they may be `uneven`: of different age.
+        """Return the newest `point` and its `disks`, and whether the copies may be `uneven`: of different age.
 
+        The copies of disks that were added `later` are of no use with that point.
         Once a disk is promoted, Ceph forgets what has arrived. So a promotion notes this before it begins.
         """
         note = read_omap(self.pools[self.pool], NOTES).get(self.vm)
         if note and not all(disk.copy for disk in self.disks):
-            return {"uneven": forced, **json.loads(note)}
+            return {"uneven": forced, "disks": self.names, "later": [], **json.loads(note)}
         with ExitStack() as stack:
-            images = [stack.enter_context(self.open(name, read_only=True)) for name in self.names if not self.missing]
-            whole = images and (all(map(has_demotion, images)) or all(map(is_given, images)))
-            return {"point": newest_common(map(copied_points, images)), "uneven": forced and not whole}
+            there = [name for name in self.names if name not in self.missing]
+            images = {name: stack.enter_context(self.open(name, read_only=True)) for name in there}
+            ended = any(all(map(end, images.values())) for end in (has_demotion, is_given))
+            whole = ended and images and not self.missing
+            point, disks = newest_copy(self.names, images)
+        later = [disk.image for disk in self.disks if disk.copy and disk.image not in disks]
+        return {"point": point, "disks": disks, "later": later, "uneven": forced and not whole}
 
     def has_arrived(self, there: list[Held]) -> bool:
         """Whether the copies have all that the other cluster wrote. Ceph accepts any demotion, also an old one."""
@@ -86,7 +100,11 @@ class Promotion:
                 "restore it from a backup."
             )
         put_json(self.pools[self.pool], NOTES, {self.vm: note}, set())
-        for name in self.names:
+        names = note["disks"] if uneven else self.names
+        for disk in self.disks:
+            if uneven and disk.image in note["later"]:
+                discard_disk(self.pools, self.pool, disk.image)
+        for name in names:
             with self.open(name) as image:
                 if not image.mirror_image_get_info()["primary"]:
                     self.promote(image, name, forced=forced, seconds=seconds)
@@ -95,18 +113,18 @@ class Promotion:
                     go_back(self.pools.rbd, image, str(point))
                 # The map of changes is rbd-mirror's work, which a backup from before the VM has left can't rely on.
                 image.metadata_set(ROLLED_BACK, utc_time())
-        self.register(point)
+        self.register(point, note["disks"][0])
         # A lost cluster may have raised the term without having copied that yet.
-        text = record_text(self.vm, self.site, self.term + (2 if forced else 1), self.names)
+        text = record_text(self.vm, self.site, self.term + (2 if forced else 1), names)
         # The first disk last: only then is the VM this cluster's.
-        for name in reversed(self.names):
+        for name in reversed(names):
             with self.open(name) as image:
                 image.metadata_set(RECORD, text)
         put_json(self.pools[self.pool], NOTES, {}, {self.vm})
 
-    def register(self, point: str | None) -> None:
+    def register(self, point: str | None, first: str) -> None:
         """Register the VM as the other cluster defined it, with its UUID, unless this one knows it."""
-        with self.open(self.names[0], read_only=True) as image:
+        with self.open(first, read_only=True) as image:
             text = dict(image.metadata_list()).get(f"{DEFINITION}{point}")
         if text and self.vm not in registry.read(self.pools[self.pool])[0]:
             registry.write_definitions(self.pools.cluster, self.pool, {self.vm: text}, [])
@@ -124,6 +142,23 @@ class Promotion:
 
         if not wait(done, seconds):
             raise ResourceError(f"{name} has not arrived in full within {seconds:g} s; run this again.")
+
+
+def discard_disk(pools: Pools, pool: str, name: str) -> None:
+    """Move a mirrored disk to the trash, even one whose first copy is incomplete.
+
+    Ceph can neither promote, rename nor remove such a copy while it has the snapshot of that transfer, which it only
+    gives up when it is writable. No call of librbd makes it so; this is what a promotion does to the image's header.
+    """
+    with open_image(pools, f"{pool}/{name}") as image:
+        if not last_transfer(image) and transfers(image):
+            pools[pool].execute(f"rbd_header.{image.id()}", "rbd", "set_features", struct.pack("<QQ", 0, NON_PRIMARY))
+    with open_image(pools, f"{pool}/{name}") as image:
+        for entry in [] if last_transfer(image) else transfers(image):
+            image.remove_snap_by_id(entry["id"])
+        image.mirror_image_disable(True)
+    with pools.explained(f"{pool}/{name}"):
+        move_to_trash(pools, pool, name)
 
 
 def remove_newer(image: Any, point: str) -> None:

@@ -88,7 +88,14 @@ def read_headers(pool: Any, vm: str | None) -> dict[str, list[Held]]:
                 continue
         one = held(name.removesuffix(HELD), header.get(keys[0], b""), header.get(keys[1], b""))
         found.setdefault(one.vm, []).append(one)
-    return found
+    return {name: without_strays(disks) for name, disks in found.items()}
+
+
+def without_strays(disks: list[Held]) -> list[Held]:
+    """Leave out the copies of disks that a VM was taken over without. They arrive when the lost cluster is back."""
+    own = [disk for disk in disks if disk.images and not disk.copy]
+    listed, term = {name for disk in own for name in disk.images}, term_of(own)
+    return [disk for disk in disks if not disk.copy or disk.image in listed or disk.term >= term]
 
 
 def term_of(disks: Iterable[Held]) -> int:

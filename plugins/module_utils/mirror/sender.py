@@ -9,13 +9,15 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
+from contextlib import ExitStack, suppress
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
     POINT,
-    copied_points,
     newest_common,
+    newest_copy,
     points,
     taken_at,
 )
@@ -63,10 +65,10 @@ class Mirror:
         if known < set(names):
             self.enable(vm, names, max([disk.term for disk in disks], default=0) or 1)
         self.describe(vm)
-        arrived = newest_common(self.arrived(name) for name in names)
+        arrived = self.arrived(names)
         newest = newest_common(here)
         if newest is None or (newest == arrived and self.is_due(newest)):
-            self.take_point(vm, [name for name in here[0] if name != newest])
+            self.take_point(vm, sorted(set().union(*here) - {newest, arrived}))
         elif newest != arrived:
             self.push(vm, newest)
         return arrived
@@ -101,17 +103,22 @@ class Mirror:
             if own and dict(first.metadata_list()).get(INVENTORY) != text:
                 first.metadata_set(INVENTORY, text)
 
-    def arrived(self, name: str) -> dict[str, int]:
-        """Return the points of a disk that the other cluster has in full."""
-        try:
-            with self.rbd.Image(self.there[self.settings["pool"]], name, read_only=True) as image:
-                return copied_points(image)
-        except self.rbd.ImageNotFound:
-            return {}
+    def arrived(self, names: list[str]) -> str | None:
+        """Return the point from which the other cluster would start a VM with these disks."""
+        pool, images = self.there[self.settings["pool"]], {}
+        with ExitStack() as stack:
+            for name in names:
+                with suppress(self.rbd.ImageNotFound):
+                    images[name] = stack.enter_context(self.rbd.Image(pool, name, read_only=True))
+            return newest_copy(names, images)[0]
 
     def take_point(self, vm: FoundVm, old: list[str]) -> None:
         """Take a point on all disks at one moment, remove those that are no longer needed, and have Ceph copy it."""
-        point = POINT + utc_time()
+        # A round can take hours, in which the VM may have started, moved, or got a disk that is not mirrored yet.
+        now = self.finder.find([vm.name]).get(vm.name)
+        if now is None or not set(now.images) <= set(vm.images):
+            return
+        vm, point = replace(now, images=vm.images), POINT + utc_time()
         take(self.finder, vm, point, kind="mirror", reason=f"copy for {self.settings['peer']}")
         remove_snapshots(self.pools, self.settings["pool"], vm.name, old)
         self.push(vm, point)

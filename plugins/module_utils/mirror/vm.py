@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import ANSWERS, contact, remember_contact
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import has_demotion, taken_at
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.promote import NOTES, Promotion
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.promote import NOTES, Promotion, discard_disk
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     RECORD,
     Held,
@@ -257,6 +257,17 @@ class MirroredVms(RbdResource):
             )
         now().run(forced=there is None, seconds=seconds)
 
+    def is_left_behind(self, disk: Held) -> bool:
+        """Whether the other cluster has taken a VM over without this disk. It may have a new one of that name."""
+        there = (self.there or {}).get(disk.vm, [])
+        if term_of(there) <= disk.term or not disk.site:
+            return False
+        if disk.image not in {one.image for one in there}:
+            return True
+        path = f"{self.pool}/{disk.image}"
+        with open_image(self.pools, path, read_only=True) as own, open_image(self.far, path, read_only=True) as far:
+            return bool(own.mirror_image_get_info()["global_id"] != far.mirror_image_get_info()["global_id"])
+
     def resync(self, vm: str, disks: list[Held]) -> None:
         """Replace the disks of a VM by copies.
 
@@ -266,6 +277,9 @@ class MirroredVms(RbdResource):
         begun = vm in read_omap(pool, RESYNCS)
         put_json(pool, RESYNCS, {vm: {}}, set())
         for disk in disks:
+            if self.is_left_behind(disk):
+                discard_disk(self.pools, self.pool, disk.image)
+                continue
             with open_image(self.pools, f"{self.pool}/{disk.image}") as image:
                 if not disk.copy:
                     image.mirror_image_demote()
