@@ -46,6 +46,7 @@ minutes:
   test-long:200_vms: 180
   test-long:growth: 90
   test-long:predictions: 60
+  test-long:two_debians: 35
   test-long:upgrade: 90
   test-manager: 65
   test-manager:grafana: 25
@@ -140,6 +141,7 @@ first:
   - {what: a long test, run: ["test-long:200_vms"], paths: [tests/lab/second_year/test_200_vms.py]}
   - {what: a long test, run: ["test-long:growth"], paths: [tests/lab/night/test_growth.py, tests/lab/inventories/growth.yml]}
   - {what: a long test, run: ["test-long:predictions"], paths: [tests/lab/manager/test_predictions.py]}
+  - {what: a long test, run: ["test-long:two_debians"], paths: [tests/lab/release/test_two_debians.py, tests/lab/inventories/two_debians.yml]}
   - {what: a long test, run: ["test-long:upgrade"], paths: [tests/lab/release/test_upgrade.py, tests/lab/inventories/upgrade.yml]}
   - {what: its inventory, run: [test, test-wide, test-day, "test-long:predictions"], paths: [molecule/default]}
   - {what: its inventory, run: [test-pci, test-vlans], paths: [molecule/vlans]}

@@ -70,6 +70,11 @@ def test_this_release_takes_the_cluster_over(cluster, lab, play, record_property
         play("site")
 
 
+def test_the_vms_restart_with_the_hardware_that_migrates_to_debian_13(cluster, play):
+    play("site", vm_hardware=3, vm_restart="allowed")
+    assert [vm for vm, node in cluster.homes().items() if "<topology" in cluster.run(node, f"virsh dumpxml {vm}")] == []
+
+
 @pytest.mark.number(203)
 def test_obstacles_on_the_last_nodes_are_found_first_and_check_mode_changes_nothing(cluster, site, play):
     source = "/etc/apt/sources.list.d/vendor.list"
