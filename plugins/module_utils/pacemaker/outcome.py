@@ -44,9 +44,8 @@ def await_powers(
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
     Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
-    wait goes on until `seconds` pass without progress, be it only a probe, or a start that has begun: a slow node may
-    have longer for that. Pacemaker also shows a VM as stopped if it has yet to probe it, so `running`, the names of
-    libvirt's domains, has the last word.
+    wait goes on until `seconds` pass without progress, be it a probe or a start that begins. Pacemaker also shows a VM
+    as stopped if it has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
     """
     if not powers:
         return
@@ -65,13 +64,9 @@ def await_powers(
             return False
         silent = ""
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
-        late, old = unsettled(powers, shown, new), cli.latest_failures(shown)
+        late, old = unsettled(powers, shown, new), cli.latest_failures(shown) | (starting := _starting(shown))
         if not late and "stopped" in powers.values():
             late = {name: "" for name in running() if powers.get(name) == "stopped"}
-        starting = {
-            one: STARTING for one, now in cli.resources(shown).items() if "Starting" in (now["role"], now["pending"])
-        }
-        old |= starting
         work = 2 * len(late) - len(cib.findall(".//lrm_resource"))
         left.extend((work, work - sum(resource_id(name) in starting for name in late)))
         busy = time.monotonic() if late and not cli.is_idle(shown) else busy
@@ -83,6 +78,11 @@ def await_powers(
         raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
     if late:
         raise ResourceError("\n".join(_reason(name, powers[name], late, old) for name in sorted(late)))
+
+
+def _starting(shown: ET.Element) -> dict[str, str]:
+    """Return a sentence for each resource whose start is under way, which may take as long as ha_start_timeout."""
+    return {one: STARTING for one, now in cli.resources(shown).items() if "Starting" in (now["role"], now["pending"])}
 
 
 def _reason(name: str, power: str, new: dict[str, str], old: dict[str, str]) -> str:
