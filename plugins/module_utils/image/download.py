@@ -46,9 +46,9 @@ def opened(url: str) -> Any:
 class Download:
     """The download of one URL."""
 
-    def __init__(self, url: str, remaining: Callable[[], float]) -> None:
-        """Keep the URL; `remaining` raises ResourceError when no time is left."""
-        self.url = url
+    def __init__(self, url: str, name: str, remaining: Callable[[], float]) -> None:
+        """Keep the URL, which messages call `name`; `remaining` raises ResourceError when no time is left."""
+        self.url, self.name = url, name
         self.remaining = remaining
 
     def fetch(self, directory: str) -> int:
@@ -58,9 +58,9 @@ class Download:
         try:
             self.transfer(target, directory)
         except HTTPError as error:
-            raise ResourceError(f"{self.url}: the server returned {error.code} {error.reason}.") from error
+            raise ResourceError(f"{self.name}: the server returned {error.code} {error.reason}.") from error
         except (OSError, HTTPException, ValueError) as error:
-            raise ResourceError(f"{self.url} can't be downloaded: {error}") from error
+            raise ResourceError(f"{self.name} can't be downloaded: {error}") from error
         return target
 
     def transfer(self, target: int, directory: str) -> None:
@@ -70,7 +70,7 @@ class Download:
             free = shutil.disk_usage(directory).free
             if length > free:
                 raise ResourceError(
-                    f"{self.url} is {format_size(length)}, but {directory} on this node has only {format_size(free)} "
+                    f"{self.name} is {format_size(length)}, but {directory} on this node has only {format_size(free)} "
                     "free: choose another tmp_dir."
                 )
             while block := answer.read(BLOCK):
@@ -78,4 +78,6 @@ class Download:
                 self.remaining()
         received = os.fstat(target).st_size
         if length and received != length:
-            raise ResourceError(f"{self.url}: the download stopped after {received} of {length} bytes; run this again.")
+            raise ResourceError(
+                f"{self.name}: the download stopped after {received} of {length} bytes; run this again."
+            )

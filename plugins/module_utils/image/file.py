@@ -124,7 +124,7 @@ class ImageFiles(Resource):
             if size and size < source.size:
                 raise ResourceError(
                     f"{wanted['path']}: size {wanted['size']} is less than the {format_size(source.size)} of "
-                    f"{wanted['source']}; set at least that."
+                    f"{source.name}; set at least that."
                 )
             source.qemu_img("convert", "-f", source.format, "-O", "qcow2", source.path, target)
         finally:

@@ -35,10 +35,17 @@ def is_url(source: str) -> bool:
     return source.startswith(("http://", "https://"))
 
 
+def named(source: str) -> str:
+    """Return a source for messages: a URL loses its login, and its query, which may be a token."""
+    return re.sub(r"(?<=//)[^/]*@|[?#].*", "", source) if re.match(r"\w+://", source) else source
+
+
 def check_source(where: str, source: str, checksum: str | None) -> None:
     """Raise ResourceError for a malformed source or checksum."""
     if not is_url(source) and not source.startswith("/"):
-        raise ResourceError(f"{where}: source {source!r} is neither an absolute path on the node nor an http(s) URL.")
+        raise ResourceError(
+            f"{where}: source {named(source)!r} is neither an absolute path on the node nor an http(s) URL."
+        )
     if is_url(source) and not checksum:
         raise ResourceError(f"{where}: a URL needs a checksum, such as sha256:... from the download page.")
     algorithm, _colon, digits = (checksum or "").lower().partition(":")
@@ -72,10 +79,10 @@ class Source:
 
     def __init__(self, wanted: Object, directory: str, seconds: int) -> None:
         """Open `wanted["source"]`, downloaded to `directory` if it is a URL, and verify it, all within `seconds`."""
-        self.name: str = wanted["source"]
+        self.name = named(wanted["source"])
         self.checksum: str | None = wanted["checksum"]
         self.deadline = time.monotonic() + seconds
-        self.handle = self.download(directory) if is_url(self.name) else self.local()
+        self.handle = self.download(wanted["source"], directory) if is_url(self.name) else self.local()
         try:
             self.length = os.fstat(self.handle).st_size
             head = os.pread(self.handle, HEAD, 0)
@@ -112,10 +119,10 @@ class Source:
         except OSError as error:
             raise ResourceError(f"{self.name} can't be read: {error.strerror}.") from error
 
-    def download(self, directory: str) -> int:
+    def download(self, url: str, directory: str) -> int:
         """Download the URL into a file without a name."""
         module = importlib.import_module(f"{__package__}.download")
-        download: Download = module.Download(self.name, self.remaining)
+        download: Download = module.Download(url, self.name, self.remaining)
         return download.fetch(directory)
 
     def verify(self, head: bytes) -> None:

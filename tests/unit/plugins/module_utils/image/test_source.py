@@ -71,6 +71,13 @@ def test_a_bad_answer_is_one_sentence(server: str, tmp_path: Path, page: str, ch
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.parametrize("page", ["none?token=hush", "cut", "huge", "disk"])
+def test_no_error_has_the_login_or_the_token_of_a_url(server, tmp_path, page):
+    with pytest.raises(ResourceError, match=f"^{server}/{page.partition('?')[0]}") as caught:
+        source(f"{server.replace('//', '//me:hush@')}/{page}", tmp_path, "sha256:" + "0" * 64)
+    assert "hush" not in str(caught.value)
+
+
 def test_a_server_that_is_not_there(tmp_path: Path) -> None:
     with pytest.raises(ResourceError, match="can't be downloaded"):
         source("http://127.0.0.1:1/disk", tmp_path)
