@@ -15,6 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.network import protection
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 INTERFACES = Path("/sys/class/net")
@@ -25,6 +26,7 @@ HOSTS = Path("/etc/hosts")
 CAUSES = Path("/run/cairn/causes.json")
 # Has the addresses from pools, see roles/vm/tasks/addresses.yml.
 POOLED = Path("/etc/cairn/addresses.json")
+RULES_SECONDS = 60
 
 
 def machine(watcher: Watcher, bell: threading.Event) -> None:
@@ -39,6 +41,13 @@ def machine(watcher: Watcher, bell: threading.Event) -> None:
             watcher.say(pooled=now)
             known = now
         pause(bell, watcher.every)
+
+
+def rules(watcher: Watcher, bell: threading.Event) -> None:
+    """Report whether the rules that protect VMs and tunnels are in effect. Listing them can take seconds."""
+    while True:
+        watcher.say(rules=protection.states())
+        pause(bell, RULES_SECONDS)
 
 
 def addresses(text: str) -> dict[str, list[str]]:

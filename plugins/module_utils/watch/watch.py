@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import ceph
 from ansible_collections.cairn.hci.plugins.module_utils.watch.disks import disks
 from ansible_collections.cairn.hci.plugins.module_utils.watch.domains import domains
-from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine
+from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine, rules
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pacemaker import fencings, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.watch.routers import routers
 from ansible_collections.cairn.hci.plugins.module_utils.watch.snapshots import snapshots
@@ -16,6 +16,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Wat
 
 if __name__ == "__main__":
     watcher = Watcher()
-    for part in (machine, domains, pacemaker, fencings, ceph, snapshots, disks, routers):
+    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, routers):
         watcher.start(part)
     watcher.listen()

@@ -327,6 +327,14 @@ def test_an_address_from_a_pool(healthy: Recording) -> None:
     assert (found["web2"].address, found["web2"].declared) == ("192.0.2.104", False)
 
 
+def test_rules_that_are_missing_are_a_problem_until_they_are_back(healthy: Recording) -> None:
+    healthy.watch.hear("node2", {"at": 9, "rules": {"protection": "missing", "ovn": "loaded"}})
+    (found,) = healthy.problems
+    assert found.text == "node2: the nftables rules for security groups and overlays are missing."
+    healthy.watch.hear("node2", {"at": 10, "rules": {"protection": "loaded", "ovn": "loaded"}})
+    assert not healthy.problems
+
+
 def test_networks_with_the_nodes_of_their_routers(healthy: Recording) -> None:
     own = {
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}},

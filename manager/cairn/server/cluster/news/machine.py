@@ -47,6 +47,7 @@ class Machine:
     addresses: Mapping[str, list[str]] = field(default_factory=dict)  # of all VMs in isolated networks
     causes: Sequence[dict[str, Any]] = ()  # the links and disks that it finds at fault
     pooled: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # from pools, by VM and interface
+    rules: Mapping[str, str] = field(default_factory=dict)  # whether those of nftables are loaded, by their names
 
     def __post_init__(self) -> None:
         """Begin to count."""
@@ -58,7 +59,7 @@ class Machine:
         before = self._noticeable()
         self.answers = news is not None
         if news is None:
-            self.current, self.causes, self.running = False, (), {}
+            self.current, self.causes, self.running, self.rules = False, (), {}, {}
         else:
             self.seen = datetime.now(UTC)
             if "machine" in news:
@@ -67,11 +68,13 @@ class Machine:
                 self._take_domains(news)
             self.addresses = news.get("addresses", self.addresses)
             self.pooled = news.get("pooled", self.pooled)
+            self.rules = news.get("rules", self.rules)
         return before != self._noticeable()
 
     def _noticeable(self) -> tuple[object, ...]:
         """Return all whose change means that something has happened."""
-        return self.answers, self.libvirt, self.current, self.addresses, self.pooled, self.causes, events(self.domains)
+        faults = self.causes, self.rules
+        return self.answers, self.libvirt, self.current, self.addresses, self.pooled, faults, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
         """Take the domains, or that libvirt doesn't answer; then, the last ones stay."""

@@ -72,6 +72,8 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
             yield nodes.silent(name, members)
         if name in answering and known.machines[name].libvirt is False:
             yield from nodes.own_problems(name, {"libvirt_error": "libvirt does not answer."})
+        if name in answering:
+            yield from nodes.rule_problems(name, known.machines[name].rules)
 
 
 def _storage(known: Known, state: State) -> Iterator[Found]:
