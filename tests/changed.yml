@@ -15,7 +15,7 @@ minutes:
   site: 2
   types: 2
   units: 10
-  test: 22
+  test: 15
   test-adoption: 10
   test-api: 10
   test-backup: 60
@@ -81,7 +81,7 @@ minutes:
   test-services: 40
   test-services:external: 20
   test-services:services: 25
-  test-vlans: 15
+  test-vlans: 10
   test-wide: 50
 
 # A target that another one includes doesn't run twice.
@@ -116,6 +116,7 @@ first:
   # Documentation, and what is published
   - {what: a page that a test follows, run: [test-evening, site], paths: [docs/handbook/first-evening.md]}
   - {what: a page that a test follows, run: ["test-services:external", site], paths: [docs/handbook/setup/external-ceph.md]}
+  - {what: what generates the documentation, run: [lint, types, units, site], paths: ["docs/*.py"]}
   - what: documentation
     run: [lint, site]
     paths: ["*.md", "{lab,manager,roles/*}/README.md", docs, changelogs, manager/cairn.1]
@@ -168,7 +169,7 @@ first:
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
   - {what: its inventory, run: [test-selftest], paths: [tests/lab/inventories/selftest.yml]}
   - {what: faults at random, run: [test-random], paths: ["tests/lab/harness/{drawing,files/request}.py"]}
-  - {what: nodes of User Mode Linux, run: [test-vlans], paths: ["lab/uml*", lab/monitor.py]}
+  - {what: nodes of User Mode Linux, run: [test-vlans, test-kernel], paths: ["lab/uml*", lab/monitor.py]}
 
   # Installation
   - what: the installer (the suite is skipped without KVM)
