@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text, slow_findings
@@ -26,13 +27,19 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
 )
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 
+SIGNAL = re.compile(r"\b(Aborted|Segmentation fault|Bus error)\b")
 SLOW_REMEDY = "Compare it with its peers; docs/handbook/maintenance/benchmark.md says what to look for."
 
 
 def complaint(answer: Mapping[str, object]) -> str:
-    """Return why a task has no result."""
+    """Return why a task has no result. After a crash in a library, the last line only names the signal."""
     lines = str(answer.get("module_stderr") or "").strip().splitlines()
-    return lines[-1] if lines else str(answer.get("msg") or "no answer")
+    if not lines:
+        return str(answer.get("msg") or "no answer")
+    if not SIGNAL.search(lines[-1]):
+        return lines[-1]
+    cause = next((line for line in lines if "assert" in line.lower()), lines[0])
+    return ": ".join(dict.fromkeys((lines[-1], cause.strip())))
 
 
 def judge_probes(plan: Object, answers: Mapping[str, Object], listeners: Mapping[str, Object]) -> Iterator[Object]:
