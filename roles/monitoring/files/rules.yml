@@ -116,7 +116,9 @@ groups:
         expr: delta(cairn_disk_errors[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.device }} of {{ $labels.node }} has new bad sectors or uncorrected errors ({{ $labels.model }}, serial number {{ $labels.serial }})."
+          summary: >-
+            {{ $labels.device }} of {{ $labels.node }} has new bad sectors or uncorrected errors
+            ({{ $labels.model }}, serial number {{ $labels.serial }}).
           action: Have a spare disk ready. If it happens again, replace this one with replace_disk.yml.
           page: maintenance/replace-disk#replace-a-disk
       - alert: DiskWornOut

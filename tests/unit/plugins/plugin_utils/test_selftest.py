@@ -185,3 +185,19 @@ def test_the_page_keeps_text_as_text():
     assert "<script" not in page
     assert page.count("&lt;script&gt;alert(1)&lt;/script&gt; {{ 6 * 7 }}") == 8
     assert "Self-test: 1 failed." in page
+
+
+@pytest.mark.parametrize(
+    ("errors", "said"),
+    [
+        ("Traceback:\n  File x\nKeyError: 'y'\n", "KeyError: 'y'"),
+        (
+            "In function f\nx.cc: 5: FAILED ceph_assert(a)\n 1: f()\nAborted\n",
+            "Aborted: x.cc: 5: FAILED ceph_assert(a)",
+        ),
+        ("free(): invalid pointer\nAborted (core dumped)", "Aborted (core dumped): free(): invalid pointer"),
+        ("Segmentation fault", "Segmentation fault"),
+    ],
+)
+def test_a_step_that_breaks_off_says_why(errors, said):
+    assert judge.complaint({"module_stderr": errors}) == said
