@@ -33,7 +33,7 @@ def storage(world: Any) -> Any:
         world.groups["vms"].append(vm)
         world.groups["storage_vms"].append(vm)
         nics = [{"network": "lan"}, {"network": "storage"}]
-        world.hosts[vm] = {"ansible_host": f"192.0.2.5{place}", "vm_node": node, "vm_nics": nics}
+        world.hosts[vm] = {"ansible_host": f"192.0.2.6{place}", "vm_node": node, "vm_nics": nics}
         facts["disks"] = [{"path": "/dev/nvme0n1", "links": facts["osd_devices"][0]["aliases"][:1]}]
         facts["pci_devices"] = [controller("0000:03:00.0", disks=["nvme0n1"])]
     return world
@@ -158,7 +158,7 @@ def test_one_network_for_all(storage: Any) -> None:
     storage.nodes["network_bridges"] = {"lan": {"ports": ["eno1"]}}
     for name in ("store1", "store2", "store3"):
         del storage.hosts[name]["vm_nics"]
-    assert storage.plan()["storage_vms"]["store1"]["address"] == "192.0.2.51"
+    assert storage.plan()["storage_vms"]["store1"]["address"] == "192.0.2.61"
 
 
 def test_without_storage_vms_nothing_is_different(world: Any) -> None:
@@ -170,7 +170,7 @@ def test_without_storage_vms_nothing_is_different(world: Any) -> None:
 def second(world: Any) -> None:
     world.groups["vms"].append("store4")
     world.groups["storage_vms"].append("store4")
-    world.hosts["store4"] = copy.deepcopy(world.hosts["store1"]) | {"ansible_host": "192.0.2.54"}
+    world.hosts["store4"] = copy.deepcopy(world.hosts["store1"]) | {"ansible_host": "192.0.2.64"}
 
 
 def undeclared(world: Any) -> None:
