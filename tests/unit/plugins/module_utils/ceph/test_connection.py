@@ -6,6 +6,7 @@ import errno
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import basics
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import connection
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import manager_answers
 
@@ -32,3 +33,10 @@ def test_a_manager_that_is_away_is_no_refusal(number):
     assert not manager_answers(cluster)
     cluster.rados = SimpleNamespace(mgr_command=lambda _command, _data: (0, b"{}", ""))
     assert manager_answers(cluster)
+
+
+def test_a_client_completes_in_one_thread(tmp_path):
+    """With two, librbd can free an image that it is still opening, as the self-test on User Mode Linux shows."""
+    (tmp_path / "ceph.conf").touch()
+    client = basics.client_named("client.admin", str(tmp_path / "ceph.conf"), 5, {})
+    assert client.conf_get("librados_thread_count") == "1"
