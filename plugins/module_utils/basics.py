@@ -100,10 +100,7 @@ def external_settings(conf: str | Path | None = None) -> dict[str, Any] | None:
 
 def client_named(name: str, conf: str, seconds: float, options: dict[str, str]) -> Any:
     """Return a client of Ceph that is not connected yet. Nothing that it does takes longer than `seconds`."""
-    # librbd reports an image as open, and then locks it once more (ImageState::complete_action_unlock). On a busy node,
-    # a second thread can have closed it by then, and the process aborts.
-    settings = dict.fromkeys(TIMEOUTS, str(seconds)) | {"librados_thread_count": "1"}
-    return rados.Rados(name=name, conffile=conf, conf=settings | options)
+    return rados.Rados(name=name, conffile=conf, conf=dict.fromkeys(TIMEOUTS, str(seconds)) | options)
 
 
 def ceph_client(kind: str, seconds: int, **options: str) -> Any:
