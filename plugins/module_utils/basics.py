@@ -84,6 +84,22 @@ def running_domain(connection: Any, name: str) -> Any:
 # -- Ceph
 
 
+def read_only_image(binding: Any, ioctx: Any, name: str, **options: Any) -> Any:
+    """Open an image for reading, so that it can be closed at once. `binding` is the module rbd.
+
+    librbd reports an image as open, and then locks it once more (ImageState::complete_action_unlock). Closing such an
+    image needs no answer from Ceph, so on a busy node it can be gone by then, and the process aborts. The answer to one
+    more question comes after that lock.
+    """
+    image = binding.Image(ioctx, name, read_only=True, **options)
+    try:
+        image.metadata_list()
+    except BaseException:
+        image.close()
+        raise
+    return image
+
+
 def lock_holders(image: Any) -> list[dict[str, Any]]:
     """Return who has the exclusive lock of an open image. The copy of a mirrored one has none, nor have some others."""
     try:

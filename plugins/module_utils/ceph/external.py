@@ -17,6 +17,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     PRIVATE,
     Cluster,
@@ -58,7 +59,7 @@ def _writers(ioctx: Any) -> set[str]:
     rbd = importlib.import_module("rbd")
     found: set[str] = set()
     for name in rbd.RBD().list(ioctx):
-        with suppress(rbd.ImageNotFound), rbd.Image(ioctx, name, read_only=True) as image:
+        with suppress(rbd.ImageNotFound), read_only_image(rbd, ioctx, name) as image:
             found |= hosts_in(" ".join(one["addr"] for one in image.watchers_list()))
     return found
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 from datetime import datetime, timedelta
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
     POINT,
@@ -104,7 +105,7 @@ class Mirror:
     def arrived(self, name: str) -> dict[str, int]:
         """Return the points of a disk that the other cluster has in full."""
         try:
-            with self.rbd.Image(self.there[self.settings["pool"]], name, read_only=True) as image:
+            with read_only_image(self.rbd, self.there[self.settings["pool"]], name) as image:
                 return copied_points(image)
         except self.rbd.ImageNotFound:
             return {}

@@ -12,7 +12,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import lock_holders
+from ansible_collections.cairn.hci.plugins.module_utils.basics import lock_holders, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
@@ -179,7 +179,7 @@ class MirroredVms(RbdResource):
         if self.other is None:
             return False
         rbd = self.far.rbd
-        with suppress(rbd.ImageNotFound), rbd.Image(self.far[self.pool], disk.image, read_only=True) as one:
+        with suppress(rbd.ImageNotFound), read_only_image(rbd, self.far[self.pool], disk.image) as one:
             # With an older record, the demotion is that of a move that was called off.
             record = json.loads(dict(one.metadata_list()).get(RECORD, "{}"))
             return has_demotion(one) and record.get("term", 0) >= disk.term

@@ -18,6 +18,7 @@ from contextlib import ExitStack, contextmanager
 from types import ModuleType
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, CephResource, Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import MIGRATING
@@ -106,7 +107,7 @@ class Pools:
         if pool not in self.names:
             return None
         try:
-            with self.rbd.Image(self[pool], name, snapshot=snapshot, read_only=True) as image:
+            with read_only_image(self.rbd, self[pool], name, snapshot=snapshot) as image:
                 return {"size": image.size(), "protected": image.is_protected_snap(snapshot)}
         except self.rbd.ImageNotFound:
             return None
@@ -115,7 +116,7 @@ class Pools:
         """Describe the image `item`, whose ID is `number`, as the modules return it."""
         pool = self[item["pool"]]
         try:
-            with self.explained(path_of(item)), self.rbd.Image(pool, item["name"], read_only=True) as image:
+            with self.explained(path_of(item)), read_only_image(self.rbd, pool, item["name"]) as image:
                 found = self.to_dict(image, item)
                 if names := endangered(found, item):
                     found["children"] = clones_of(image, names)
@@ -135,7 +136,7 @@ class Pools:
         """Describe the unfinished import of `item`, either interrupted or under way."""
         with self.explained(path_of(item)):
             name = item["name"] + UNFINISHED
-            with self.rbd.Image(self[item["pool"]], name, read_only=True) as image:
+            with read_only_image(self.rbd, self[item["pool"]], name) as image:
                 return {"pool": item["pool"], "name": item["name"], "unfinished": "import", "watchers": watchers(image)}
 
     def to_dict(self, image: Any, item: Object) -> Object:
@@ -163,7 +164,7 @@ class Pools:
         """Return the snapshot of which the image `item` is a clone."""
         with (
             self.explained(path_of(item)),
-            self.rbd.Image(self[item["pool"]], item["name"], read_only=True) as image,
+            read_only_image(self.rbd, self[item["pool"]], item["name"]) as image,
         ):
             return self.parent(image)
 

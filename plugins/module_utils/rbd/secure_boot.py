@@ -15,6 +15,7 @@ import tempfile
 from collections.abc import Iterator
 from types import ModuleType
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, import_library
@@ -114,7 +115,7 @@ class SecureBootCertificates(RbdResource):
         path = path_of(item)
         with (
             self.pools.explained(path),
-            self.pools.rbd.Image(self.pools[item["pool"]], item["name"], read_only=True) as image,
+            read_only_image(self.pools.rbd, self.pools[item["pool"]], item["name"]) as image,
         ):
             data, used = image.read(0, min(image.size(), LARGEST)), any(image.watchers_list())
         after = with_certificates(data, f"Image {path}")

@@ -17,6 +17,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import trash
@@ -118,7 +119,8 @@ def refuse_unfinished(pools: Pools, paths: Iterable[str]) -> None:
 def open_image(pools: Pools, path: str, *, snapshot: str | None = None, read_only: bool = False) -> Iterator[Any]:
     """Open an image, or its snapshot. Errors name it, also those that follow while it is open."""
     pool, name = split(path)
-    with pools.explained(path), pools.rbd.Image(pools[pool], name, snapshot=snapshot, read_only=read_only) as image:
+    opened = partial(read_only_image, pools.rbd) if read_only else pools.rbd.Image
+    with pools.explained(path), opened(pools[pool], name, snapshot=snapshot) as image:
         if not (read_only or snapshot):
             pools.await_owner(pool, image)
         yield image

@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
@@ -95,7 +96,7 @@ class DiskMove:
             parts.append(length if there else 0)
 
         if not self.old.startswith("/"):
-            with self.rbd.Image(self.pool(self.old), split(self.old)[1], read_only=True) as image:
+            with read_only_image(self.rbd, self.pool(self.old), split(self.old)[1]) as image:
                 image.diff_iterate(0, image.size(), None, note, include_parent=True, whole_object=True)
         what = f"Moving the disk {self.disk['name']} of {self.vm.name}"
         refuse_overfill(self.finder.cluster, split(self.new)[0], sum(parts), what)

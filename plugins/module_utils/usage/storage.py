@@ -16,6 +16,7 @@ from contextlib import closing, suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import has_map
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
@@ -56,7 +57,7 @@ def space_by_image(cluster: Cluster) -> dict[str, Object | None]:
         with (
             suppress(ResourceError),
             pools.explained(path),
-            pools.rbd.Image(pools[pool], name, read_only=True) as image,
+            read_only_image(pools.rbd, pools[pool], name) as image,
         ):
             return image_space(image)
         return None

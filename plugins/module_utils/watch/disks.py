@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd
+from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import connect
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
@@ -51,7 +51,7 @@ def sizes(context: Any, name: str) -> list[int | None]:
         nonlocal found
         found += length if exists else 0
 
-    with rbd.Image(context, name, read_only=True) as image:
+    with read_only_image(rbd, context, name) as image:
         size: int = image.size()
         if not image.features() & rbd.RBD_FEATURE_FAST_DIFF or image.flags() & rbd.RBD_FLAG_FAST_DIFF_INVALID:
             return [size, None]

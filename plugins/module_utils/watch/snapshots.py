@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd
+from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import connect
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
@@ -70,7 +70,7 @@ class Images:
             identity, version = self.known[full]
             if self.version(context, identity) == version:
                 return
-        with rbd.Image(context, name, read_only=True) as image:
+        with read_only_image(rbd, context, name) as image:
             identity = image.id()
             version = self.version(context, identity)
             there = {one["name"] for one in image.list_snaps()}
