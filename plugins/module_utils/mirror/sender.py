@@ -13,6 +13,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
     POINT,
@@ -109,7 +110,7 @@ class Mirror:
         with ExitStack() as stack:
             for name in names:
                 with suppress(self.rbd.ImageNotFound):
-                    images[name] = stack.enter_context(self.rbd.Image(pool, name, read_only=True))
+                    images[name] = stack.enter_context(read_only_image(self.rbd, pool, name))
             return newest_copy(names, images)[0]
 
     def take_point(self, vm: FoundVm, old: list[str]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 from types import SimpleNamespace
+from unittest.mock import Mock, call
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
@@ -35,8 +36,13 @@ def test_a_manager_that_is_away_is_no_refusal(number):
     assert manager_answers(cluster)
 
 
-def test_a_client_completes_in_one_thread(tmp_path):
-    """With two, librbd can free an image that it is still opening, as the self-test on User Mode Linux shows."""
-    (tmp_path / "ceph.conf").touch()
-    client = basics.client_named("client.admin", str(tmp_path / "ceph.conf"), 5, {})
-    assert client.conf_get("librados_thread_count") == "1"
+def test_an_image_is_asked_once_more_before_it_can_be_closed():
+    """librbd may still be using it otherwise, as the self-test on User Mode Linux shows."""
+    binding = Mock()
+    image = basics.read_only_image(binding, "pool", "disk", snapshot="base")
+    binding.Image.assert_called_once_with("pool", "disk", read_only=True, snapshot="base")
+    assert image.mock_calls == [call.metadata_list()]
+    image.metadata_list.side_effect = TimeoutError
+    with pytest.raises(TimeoutError):
+        basics.read_only_image(binding, "pool", "disk")
+    image.close.assert_called_once_with()
