@@ -67,7 +67,7 @@ def done(monkeypatch):
 
     for module in (job, promote, sender, mirrored):
         monkeypatch.setattr(module, "open_image", opened)
-    monkeypatch.setattr(rbd, "Image", opened)
+    monkeypatch.setattr(sender, "read_only_image", lambda _binding, pools, name: opened(pools, name))
     monkeypatch.setattr(sender, "Pools", Pools)
     monkeypatch.setattr(sender, "refuse_unfinished", lambda *_disks: None)
     monkeypatch.setattr(sender.Mirror, "push", lambda *_point: None)
