@@ -78,7 +78,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
                 first.metadata_set(RECORD + name, json.dumps(versioned("snapshot", record)))
             try:
                 # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
-                with ThreadPoolExecutor(len(images)) as threads, stillness:
+                with ThreadPoolExecutor(len(images)) as threads, stillness as _still:
                     record["at"] = utc_time()
                     snap_all(pools, images, name, threads, running=vm.node is not None)
                 break
