@@ -292,7 +292,7 @@ def apart_rules(seconds: float) -> str:
 
 
 def network_rules(closed: bool, corosync_at: float | None) -> str:
-    """All firewall rules of the guard, which replace its earlier ones."""
+    """Return all firewall rules of the guard. They replace its earlier ones."""
     rules = OPEN + closed_rules() if closed else OPEN
     if closed and corosync_at is not None:
         rules += apart_rules(corosync_at - time.monotonic())
@@ -323,13 +323,13 @@ class Network:
             self.closed = closed
 
     def mend(self) -> None:
-        """Undo what a firewall has done: it may remove the rules, or bring back a saved copy of them."""
+        """Restore the rules if a firewall has removed them, or has loaded an old copy of them."""
         if self._wanted and not ruleset.in_effect("cairn", network_rules(*self._wanted)):
             with self._lock:
                 execute("nft", "-f", "-", input=network_rules(*self._wanted))
 
     def watch(self) -> None:
-        """Mend for ever. This needs a separate thread, because a look may wait long for the monitors."""
+        """Restore the rules after each change. It needs its own thread, because the guard may wait for the monitors."""
         ruleset.watch("cairn", self.mend)
 
 

@@ -179,16 +179,17 @@ def test_other_tables_cost_no_look(daemon):
 
 
 def test_a_change_is_noticed_among_more_than_the_socket_holds(daemon):
-    go_on, seen = threading.Event(), []
+    looking, go_on, seen = threading.Event(), threading.Event(), []
 
     def look():
         if seen:
+            looking.set()
             go_on.wait()
         seen.append(nft("list", "tables"))
 
     daemon(lambda: ruleset.watch("cairn", look))
     nft("table inet cairn")
-    time.sleep(0.05)
+    assert looking.wait(10)
     rules = "add rule inet filter in counter\n" * int(Path("/proc/sys/net/core/rmem_default").read_text()[:-3])
     nft("-f", "-", rules=f"table inet filter {{ chain in {{}}; }}\n{rules}delete table inet cairn\n")
     go_on.set()
