@@ -19,6 +19,7 @@ from contextlib import closing
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
+    LISTENERS,
     WARNINGS,
     Object,
     Resource,
@@ -26,6 +27,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     converge,
     read_current,
 )
+
+# Begins a line that says what a call is waiting for.
+SAYS = "# "
 
 
 def wanted_objects(params: Object, plural: str, fields: set[str]) -> list[Object]:
@@ -132,12 +136,20 @@ def prepare(calls: list[Object]) -> list[Callable[[], Object]]:
 
 
 def serve(calls: list[Callable[[], Object]]) -> None:
-    """Print the result of each call as a line of JSON, and stop after one that fails."""
+    """Print the result of each call as a line of JSON, and stop after one that fails.
+
+    A call that waits says so again and again. That fails once the caller is gone, and ends the wait.
+    """
     output = os.fdopen(os.dup(1), "w")
     os.dup2(2, 1)  # Whatever Ceph's and libvirt's libraries print is no result.
+
+    def write(line: str) -> None:
+        output.write(f"{line}\n")
+        output.flush()
+
+    LISTENERS.append(lambda text: write(SAYS + " ".join(text.split())))
     for call in calls:
         result = call()
-        output.write(json.dumps(result, default=sorted) + "\n")
-        output.flush()
+        write(json.dumps(result, default=sorted))
         if result.get("failed"):
             break

@@ -12,6 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 import importlib
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from types import ModuleType
 from typing import Any
@@ -28,6 +29,16 @@ WARNINGS: list[str] = []
 def warn(text: str) -> None:
     """Have Ansible show a warning with the module's result."""
     WARNINGS.append(text)
+
+
+# Those who want to know at once what the work waits for.
+LISTENERS: list[Callable[[str], None]] = []
+
+
+def tell(text: str) -> None:
+    """Say what the work is waiting for, if somebody listens."""
+    for listener in LISTENERS:
+        listener(text)
 
 
 class ResourceError(Exception):
@@ -153,6 +164,9 @@ class Resource:
         self.hidden: set[str] = set()
         # What Ansible shows as warnings, also in check mode.
         self.warnings: list[str] = []
+        self.check_mode = False
+        # The objects that stay as they are, whatever their options say; see :meth:`reserve`.
+        self.spared: set[str] = set()
 
     def expand(self, items: list[Object]) -> list[Object]:
         """Replace items that stand for several objects with those objects; called before :meth:`open`."""
@@ -184,6 +198,13 @@ class Resource:
         if wanted.get("state", "present") == "absent":
             return remove() if current is not None else []
         return create(wanted) if current is None else differences(current, wanted)
+
+    def reserve(self, unsettled: dict[str, list[Change]]) -> bool:
+        """Get the objects that would change for this process alone; those that were refused have no changes.
+
+        Return True if others may have been at work on them, so that all is read and planned again.
+        """
+        return False
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Carry out the plan of one object; safe to repeat after an interruption."""
@@ -235,20 +256,21 @@ def diff(plans: dict[str, list[Change]]) -> Object:
 
 def make_plans(
     resource: Resource, wanted: dict[str, Object], current: dict[str, Object]
-) -> tuple[dict[str, Object], dict[str, list[Change]]]:
-    """Return the normalized options and the plan of every object. Raise all errors at once, before the first change."""
+) -> tuple[dict[str, Object], dict[str, list[Change]], list[Problem]]:
+    """Return the normalized options and the plan of every object, and all errors. A refused object has no plan."""
     normal: dict[str, Object] = {}
     plans: dict[str, list[Change]] = {}
     errors: list[Problem] = []
     for name, item in wanted.items():
+        if name in resource.spared:
+            plans[name] = []
+            continue
         try:
             normal[name] = resource.normalise(item, current.get(name))
             plans[name] = resource.plan(current.get(name), normal[name])
         except ResourceError as error:
             errors += error.problems(name)
-    if errors:
-        raise Refusal(errors)
-    return normal, plans
+    return normal, plans, errors
 
 
 def read_current(resource: Resource, items: list[Object] | None, check_mode: bool) -> dict[str, Object]:
@@ -268,8 +290,14 @@ def converge(resource: Resource, items: list[Object], check_mode: bool) -> Objec
     wanted = {resource.identity(item): item for item in items}
     if len(wanted) < len(items):
         raise ResourceError(f"{resource.plural}: an object is listed more than once; list each {resource.key} once.")
+    resource.check_mode = check_mode
     current = read_current(resource, items, check_mode)
-    normal, plans = make_plans(resource, wanted, current)
+    normal, plans, errors = make_plans(resource, wanted, current)
+    while not check_mode and resource.reserve({name: plans.get(name, []) for name in wanted if plans.get(name) != []}):
+        current = resource.read(items)
+        normal, plans, errors = make_plans(resource, wanted, current)
+    if errors:
+        raise Refusal(errors)
     todo = [name for name in wanted if plans[name]]
     after: dict[str, Object | None] = dict(current)
     if check_mode:

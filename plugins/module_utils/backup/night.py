@@ -39,10 +39,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import client_here, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 

@@ -31,10 +31,9 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, say
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import client_here
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Always the same, because restic compares paths.

@@ -15,6 +15,7 @@ import json
 import os
 import uuid
 from collections.abc import Collection, Mapping
+from pathlib import Path
 from types import ModuleType
 from typing import Any
 
@@ -46,11 +47,24 @@ SERVED = "served."
 QUESTIONS = frozenset({"df", "health", "mon dump", "osd dump", "osd pool ls", "status"})
 # The namespace in its pools that the guests' client can't read.
 PRIVATE = "cairn"
+ADMIN_KEYRING = Path("/etc/ceph/ceph.client.admin.keyring")
+# The role ceph writes the name of the VMs' pool there.
+NOTED_POOL = Path("/etc/ceph/ceph.vm-pool")
 
 
 def librados() -> ModuleType:
     """Return the binding. Raise MissingLibrary if it is not installed."""
     return import_library("rados", "python3-rados")
+
+
+def is_admin() -> bool:
+    """Whether this node has a key for more than the disks. With an external cluster, all nodes have one."""
+    return ADMIN_KEYRING.exists() or external_settings() is not None
+
+
+def client_here() -> str:
+    """Return the client for programs that work on VMs' disks: nodes without a monitor only have the guests' key."""
+    return "client.admin" if is_admin() else "client.libvirt"
 
 
 def our_pools(cluster: Any) -> list[str]:

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import ADMIN_KEYRING, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import as_facts, read_side
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import OtherSite, link_key
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import ADMIN, CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 
@@ -30,7 +30,7 @@ def report(mirror: Object | None, own_monitors: list[str]) -> Object | None:
     for name, monitors in mirror["sites"].items():
         if not set(monitors or []) & set(own_monitors):
             there[name] = disks_in_pool(OtherSite(name, monitors, key), mirror["pool"])
-    here = disks_in_pool(Cluster(CONNECTION), mirror["pool"]) if ADMIN.exists() else None
+    here = disks_in_pool(Cluster(CONNECTION), mirror["pool"]) if ADMIN_KEYRING.exists() else None
     return {"here": here, "there": there}
 
 

@@ -10,14 +10,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.config import CephConfig
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     SERVED,
     Cluster,
+    is_admin,
     librados,
     read_omap,
 )
@@ -33,22 +32,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingL
 NOTHING: Object = dict.fromkeys(
     ("images", "image_hardware", "seed_addresses", "objects", "pool_room", "isolated_vms", "vm_macs", "vm_hardware")
 )
-ADMIN = Path("/etc/ceph/ceph.client.admin.keyring")
 # Seconds to wait for the cluster, which this run may be about to repair.
 PATIENCE = 5
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": "client.admin", "keyring": None, "timeout": PATIENCE}
 # Options that may be secret, including those of the manager's modules, such as mgr/dashboard/key.
 PRIVATE = re.compile(r"^(?!mgr/prometheus/).*/|password|passwd|secret|token|key", re.IGNORECASE)
-
-
-def is_admin() -> bool:
-    """Whether this node has a key for more than the disks. With an external cluster, all nodes have one."""
-    return ADMIN.exists() or external_settings() is not None
-
-
-def client_here() -> str:
-    """Return the client for programs that work on VMs' disks: nodes without a monitor only have the guests' key."""
-    return "client.admin" if is_admin() else "client.libvirt"
 
 
 def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> Object:

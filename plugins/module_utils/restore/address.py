@@ -13,8 +13,7 @@ import secrets
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.records import FETCHED
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import client_here
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import client_here, librados
 
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": 30}
 PORT = 7480

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import NOTED_POOL, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -33,7 +33,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInsta
 OWN = "qemu:///system"
 # The image with the state of a VM's TPM; its definition doesn't mention it.
 TPM = "tpm"
-NOTED_POOL = Path("/etc/ceph/ceph.vm-pool")
 # In Debian 13 and 12.
 CEPH_POOLS = {".mgr", "device_health_metrics"}
 

@@ -1,0 +1,73 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stamps: as of when the settings and the power of each VM were last wanted. An older wish leaves the VM alone.
+
+The time of a run is when it read the inventory, and that of a command is when it was given; both by the nodes' clock.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import time
+import uuid
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field
+
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store, StoreSilent, open_store
+
+TABLE = "cairn.stamps"
+SETTINGS, POWER = "settings", "power"
+# A stamp that lies further in the future comes from a wrong clock, and would keep all runs away.
+SKEW_SECONDS = 60.0
+# For a power-off, which must work without Ceph.
+HURRY_SECONDS = 2
+
+
+@dataclass(frozen=True)
+class Wish:
+    """Who wants something, and as of when. The steps of one run have the same `run`."""
+
+    by: str = ""
+    as_of: float = field(default_factory=time.time)
+    run: str = field(default_factory=lambda: uuid.uuid4().hex)
+    commit: str = ""  # of the inventory, if it is known
+
+    def describe(self) -> str:
+        """Say who and when."""
+        when = time.strftime("at %H:%M:%S UTC", time.gmtime(self.as_of))
+        return " ".join(filter(None, (self.by and f"by {self.by}", when, self.commit and f"({self.commit[:12]})")))
+
+
+def newer(store: Store, wish: Wish, part: str, vms: Collection[str]) -> dict[str, Wish]:
+    """Return the VMs whose SETTINGS or POWER somebody has wanted later, each with that wish."""
+    found = store.read(TABLE, {f"{vm}/{part}" for vm in vms}) if vms else {}
+    return {
+        key.rpartition("/")[0]: Wish(one["by"], one["as_of"], one["run"], one["commit"])
+        for key, one in found.items()
+        if one["run"] != wish.run and wish.as_of < one["as_of"] < time.time() + SKEW_SECONDS
+    }
+
+
+def stamp(store: Store, wish: Wish, part: str, vms: Collection[str]) -> dict[str, Wish]:
+    """Record a wish for VMs, except for those that have a newer one; return these."""
+    found = newer(store, wish, part, vms)
+    if own := {f"{vm}/{part}": asdict(wish) for vm in vms if vm not in found}:
+        store.write(TABLE, own)
+    return found
+
+
+def stamp_power(wish: Wish, vms: Iterable[str]) -> None:
+    """Record that somebody wants VMs on or off, unless Ceph is silent."""
+    with suppress(StoreSilent), open_store(HURRY_SECONDS) as store:
+        if store:
+            stamp(store, wish, POWER, set(vms))
+
+
+def newer_power(wish: Wish, vms: Iterable[str]) -> dict[str, Wish]:
+    """Return the VMs that somebody has wanted on or off since; none if Ceph is silent."""
+    with suppress(StoreSilent), open_store(HURRY_SECONDS) as store:
+        return newer(store, wish, POWER, set(vms)) if store else {}
+    return {}
