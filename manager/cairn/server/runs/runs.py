@@ -53,6 +53,8 @@ class Edited(NamedTuple):
 
     base: str
     variables: list[str]
+    # The images that come back from the trash first, each with `pool`, `name` and `id`.
+    restored: Sequence[dict[str, str]] = ()
 
 
 class About(TypedDict, total=False):
