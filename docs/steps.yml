@@ -35,6 +35,7 @@ module:
   - tiny_guest
   - verification
   - verb
+  - vm_steps
   - work_info
   - xapi_vm
 filter:
@@ -67,5 +68,6 @@ filter:
   - unanswered
   - upgrade_order
   - usage_table
+  - vm_steps
   - waiting_updates
   - with_user_data

@@ -9,8 +9,10 @@ This also opens the connection that later tasks use, with keepalives that detect
 
 from __future__ import annotations
 
+import os
 import time
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -27,6 +29,18 @@ ALONE = "-o ControlMaster=no "
 ENTRY = library.entry_of("node_info")
 
 
+def began() -> float:
+    """Return when this run's inventory was the newest: the manager knows; otherwise, when ansible-playbook started."""
+    if given := os.environ.get("CAIRN_AS_OF"):
+        return float(given)
+    # Only Linux has this file.
+    with suppress(OSError, AttributeError):
+        stat = Path(f"/proc/{run_lock.describe_run({})['process']}/stat").read_text(encoding="utf-8", errors="replace")
+        ticks = int(stat.rpartition(")")[2].split()[19])
+        return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
+    return run_lock.STARTED
+
+
 class ActionModule(PatientAction):
     """Return the module's result and the clock offset, also as the fact cairn_node."""
 
@@ -39,6 +53,9 @@ class ActionModule(PatientAction):
             return result | failure(ResourceError(run_lock.refuse(result["holder"]), code="locked"))
         if "node" in result:
             result["node"] |= self.clock()
+            # In doubt, earlier: the run then leaves a VM alone that it might have changed.
+            behind = (result["node"]["clock_offset"] or 0) - (result["node"]["clock_error"] or 0)
+            result["node"]["run_began"] = began() + behind
             result["ansible_facts"] = {"cairn_node": result["node"]}
         if result.pop("locked", False):
             run_lock.keep_lock(self.execute, args["run"])

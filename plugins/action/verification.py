@@ -34,6 +34,9 @@ class ActionModule(ActionBase):
         # Only in verify.yml. Other playbooks may have left out the roles that install rules.
         whole = boolean(args.get("backups", False))
         problems = list(judge(plan, found, domains, now(), backups=whole))
+        # The plan doesn't say what these should be like now.
+        others = set(found.get("others", ()))
+        problems = [one for one in problems if one.about not in others or one.code == "twice"]
         problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
         if failing := {as_called(one.text): one for one in problems if one.fails}:
             records = [one.record() | {"text": text} for text, one in failing.items()]

@@ -9,6 +9,7 @@ import json
 import re
 import shlex
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any
 
 import yaml
@@ -16,8 +17,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import NODES, through
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
+from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps
 
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
 OLD = {"vm_from", "vm_images"}
@@ -33,6 +36,13 @@ INSTEAD = "not shown, because it may contain passwords: copy it from the old inv
 def with_user_data(parts: Any, hostvars: Mapping[str, Object]) -> Any:
     """Return the seeds of the plan, or the variables of VMs by name, with what the plan lacks as it may be secret."""
     return with_secrets(parts, hostvars) if isinstance(parts, Mapping) else complete_seeds(parts, hostvars)
+
+
+def vm_steps(plan: Plan, stage: str, node: str, hostvars: Mapping[str, Object], **options: Any) -> list[Object]:
+    """Return the steps of one stage of the role vm on a node."""
+    restored = {vm["name"]: vm["hardware"] for vm in options.get("restored", ()) if "hardware" in vm}
+    complete = partial(complete_seeds, hostvars=hostvars)
+    return Steps(plan, options.get("timeout", 30), options.get("check_mode", False), complete, restored).of(stage, node)
 
 
 def private(vm: str, hostvars: Mapping[str, Object]) -> Object:
@@ -154,5 +164,6 @@ class FilterModule:
             "proxy_command": proxy_command,
             "restored_variables": restored_variables,
             "shutdown_timeout": shutdown_timeout,
+            "vm_steps": vm_steps,
             "with_user_data": with_user_data,
         }

@@ -124,6 +124,7 @@ def prepare(calls: list[Object]) -> list[Callable[[], Object]]:
 
     def bind(work: Any, target: Any, call: Object) -> Callable[[], Object]:
         def perform() -> Object:
+            os.environ.update(call.get("environment", {}))
             result = with_warnings(work(target, call["params"], call["check_mode"], call["detail"]))
             # Here and not on the controller, because -vvv shows all that a node prints.
             secrets = [*call["secrets"], *result.pop("hidden", ())]

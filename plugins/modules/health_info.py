@@ -45,6 +45,7 @@ options:
       addresses: {description: As in M(cairn.hci.ha_info)., type: dict, default: {}}
       ovn: {description: Whether to return RV(ovn)., type: bool, default: false}
       ovn_ignore: {description: As O(cairn.hci.ovn_info#module:ignore)., type: list, elements: str, default: []}
+      since: {description: When the run began by the node's clock., type: float, version_added: 1.2.0}
       certificates: {description: The hosts whose certificates to return., type: list, elements: str, default: []}
 """
 
@@ -89,6 +90,12 @@ certificates:
   returned: with O(cluster)
   type: list
   elements: dict
+others:
+  description: The VMs that others are working on, or have changed since O(cluster.since).
+  returned: with O(cluster), unless it is tolerant
+  type: list
+  elements: str
+  version_added: 1.2.0
 waited:
   description: Whether Ceph or Pacemaker was not healthy at once.
   returned: with O(cluster), unless it is tolerant
@@ -118,6 +125,7 @@ CLUSTER = {
     "addresses": {"type": "dict", "default": {}},
     "ovn": {"type": "bool", "default": False},
     "ovn_ignore": {"type": "list", "elements": "str", "default": []},
+    "since": {"type": "float"},
     "certificates": {"type": "list", "elements": "str", "default": []},
 }
 OPTIONS = {

@@ -13,13 +13,14 @@ from __future__ import annotations
 import importlib
 import json
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.module_utils import calls, library
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
 
 MODULES = "ansible_collections.cairn.hci.plugins.modules"
 # Once, before Ansible forks for each task.
@@ -28,6 +29,8 @@ DIGEST = library.digest()
 MISSING = 97
 # With these keys, a node would give orders to Ansible.
 RESERVED = ("_ansible_", "ansible_facts", "add_host", "add_group")
+# The steps whose objects somebody needs. Those of the others would take long to return for a thousand VMs.
+RETURNED = ("vm", "domain", "restored_vm")
 # It reads all input first: if ssh can't get rid of that, Ansible calls the node unreachable.
 PROGRAM = f"""
 import json, sys
@@ -74,6 +77,17 @@ def call(module: str, arguments: Object, *, check_mode: bool) -> Call | None:
     return Call(entry, checked.validated_parameters, check_mode, frozenset(checked._no_log_values))
 
 
+def step(module: str, arguments: Object) -> Object:
+    """The call of a module as a step for vm_steps. Raise ResourceError if an argument is wrong."""
+    if (entry := entry_of(module)) is None:
+        raise ResourceError(f"The module {module} can't be a step.")
+    checked = ArgumentSpecValidator(entry.options, **entry.rules).validate(plain(arguments))
+    if checked.error_messages:
+        raise ResourceError(f"{module}: {calls.masked(' '.join(checked.error_messages), checked._no_log_values)}")
+    found = _written(Call(entry, checked.validated_parameters, False, frozenset(checked._no_log_values)))
+    return found | {"module": module, "returns": entry.target.plural if module in RETURNED else ""}
+
+
 def _needs_the_shell(options: Object, arguments: object) -> bool:
     """Whether a path has a ~ or a variable, which only the node can expand."""
     if isinstance(arguments, list):
@@ -93,21 +107,16 @@ def command() -> str:
     return shlex.join(["/usr/bin/python3", "-BI", "-c", PROGRAM, str(library.VERSIONS / DIGEST)])
 
 
-def request(wanted: Sequence[Call]) -> bytes:
+def _written(one: Call) -> Object:
+    """A call as a node gets it."""
+    names = {"work": calls.name_of(one.entry.work), "target": calls.name_of(one.entry.target)}
+    given = {"detail": one.entry.detail, "params": one.params, "check_mode": one.check_mode}
+    return names | given | {"secrets": sorted(one.secrets)}
+
+
+def request(wanted: Sequence[Call], environment: Mapping[str, str] | None = None) -> bytes:
     """The input of `command`."""
-    return json.dumps(
-        [
-            {
-                "work": calls.name_of(one.entry.work),
-                "target": calls.name_of(one.entry.target),
-                "detail": one.entry.detail,
-                "params": one.params,
-                "check_mode": one.check_mode,
-                "secrets": sorted(one.secrets),
-            }
-            for one in wanted
-        ]
-    ).encode()
+    return json.dumps([_written(one) | {"environment": dict(environment or {})} for one in wanted]).encode()
 
 
 def results(wanted: Sequence[Call], output: str) -> list[Object]:

@@ -44,6 +44,12 @@ class Ioctx(Opened):
             raise rados.ObjectNotFound(f"no object {key}")
         return 0, None
 
+    def lock_exclusive(self, key: str, name: str, cookie: str, *_more: Any) -> None:
+        """Nobody else has it."""
+
+    def unlock(self, key: str, name: str, cookie: str) -> None:
+        """See `lock_exclusive`."""
+
     def get_omap_vals(self, read_op: Any, start_after: str, filter_prefix: str, max_return: int) -> tuple[Pairs, int]:
         def page(omap: Omap) -> Pairs:
             return [(n, omap[n]) for n in sorted(omap) if n > start_after and n.startswith(filter_prefix)][:max_return]
@@ -138,5 +144,5 @@ def compare(fake: type, real: type) -> None:
     """Check that a binding has each method with the same first parameters; some wrappers only show `args`."""
     for name, method in vars(fake).items():
         if not name.startswith("_"):
-            own, theirs = parameters(method), parameters(getattr(real, name))
+            own, theirs = [one for one in parameters(method) if one[0] != "_"], parameters(getattr(real, name))
             assert theirs[: len(own)] == own or "args" in theirs, f"{real.__name__}.{name} takes {theirs}"

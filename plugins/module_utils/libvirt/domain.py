@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given, warn
 
 # What grows by itself when a domain outgrows it.
@@ -58,10 +59,11 @@ def capabilities_of(capabilities: str, version: int, domain_type: str, cpuinfo: 
     return Capabilities(domain_type, arch.get("name", ""), frozenset(names - {""}), version)
 
 
-class Domains(LibvirtResource):
+class Domains(PartOfVms, LibvirtResource):
     """Domains, read with one listing and one XML each; running ones with a second XML."""
 
     plural = "domains"
+    needs_store = False
     changed_defaults: Mapping[str, str] = MappingProxyType(
         {"vnc": "a new guest gets a VNC screen on its node's loopback address; set vnc to true or false."}
     )
@@ -83,6 +85,10 @@ class Domains(LibvirtResource):
             capabilities, version = self.connection.getCapabilities(), self.connection.getLibVersion()
         cpuinfo = Path("/proc/cpuinfo").read_text(encoding="utf-8")
         return capabilities_of(capabilities, version, self.params.get("domain_type", "auto"), cpuinfo)
+
+    def vm_of(self, item: Object) -> str | None:
+        """Each domain is a VM."""
+        return str(item["name"])
 
     # -- reading
 

@@ -22,6 +22,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ov
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
 from ansible_collections.cairn.hci.plugins.module_utils.network import protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
@@ -80,6 +82,16 @@ def awaited(asked: Object) -> Object:
     return found | {"certificates": certificates(asked)}
 
 
+def worked_on(since: float | None) -> list[str]:
+    """Return the VMs that others have now, or have changed since a time."""
+    with open_store() as store:
+        if store is None or since is None:
+            return []
+        wish = stamps.Wish(as_of=since)
+        changed = (vm for part in (stamps.SETTINGS, stamps.POWER) for vm in stamps.newer(store, wish, part, None))
+        return sorted({*changed, *(vm for one in claims.under_way(store) for vm in one.vms)})
+
+
 def known(asked: Object) -> Object:
     """Return what this node can tell of a cluster in any state, and whether other nodes could tell more."""
     found: Object = {"errors": {}}
@@ -117,4 +129,6 @@ def look_at_health(params: Object, _check_mode: bool) -> Object:
         found["rules"] = protection.states()
     if params["domains"]:
         found["domains"] = domains(params)
+    if asked and not asked["tolerant"]:
+        found["others"] = worked_on(asked["since"])
     return found

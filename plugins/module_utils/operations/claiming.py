@@ -8,7 +8,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 
@@ -20,22 +20,27 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, 
 
 # The run whose inventory the resources of this process carry out, if there is one.
 WISH: ContextVar[stamps.Wish | None] = ContextVar("wish", default=None)
+# The only VMs that a task changes. Resources get others for their constraints alone.
+ONLY: ContextVar[Collection[str] | None] = ContextVar("only", default=None)
 
 
 @contextmanager
-def on_behalf_of(wish: stamps.Wish) -> Iterator[None]:
-    """Have resources leave those VMs alone about which there is a newer wish."""
-    token = WISH.set(wish)
+def on_behalf_of(wish: stamps.Wish, only: Collection[str] | None = None) -> Iterator[None]:
+    """Have resources leave those VMs alone about which there is a newer wish, and all but `only` some."""
+    tokens = WISH.set(wish), ONLY.set(only)
     try:
         yield
     finally:
-        WISH.reset(token)
+        WISH.reset(tokens[0])
+        ONLY.reset(tokens[1])
 
 
-def say_spared(newer: Mapping[str, stamps.Wish]) -> None:
+def say_spared(newer: Mapping[str, stamps.Wish], what: str = "{}") -> None:
     """Warn of VMs that a run leaves alone."""
     for vm, wish in sorted(newer.items()):
-        warn(f"{vm} is left alone: it was changed {wish.describe()}, after this run had read the inventory.")
+        warn(
+            f"{what.format(vm)} is left alone: it was changed {wish.describe()}, after this run had read the inventory."
+        )
 
 
 class Claiming(Resource):
@@ -51,8 +56,7 @@ class Claiming(Resource):
 
     def take_claims(self, vms: Mapping[str, Operation]) -> None:
         """Wait for VMs."""
-        wish = WISH.get()
-        by = self.params.get("by") or (wish.by if wish else "")
+        by = self.params.get("by") or (WISH.get() or stamps.Wish()).by
         self.claims.enter_context(claim(vms, by=by, needs_store=self.needs_store))
 
     def close(self) -> None:
@@ -82,6 +86,8 @@ class ClaimsChanged(Claiming):
         """Keep the options."""
         super().__init__(params)
         self.reserved: dict[str, Operation] = {}
+        # The VMs that somebody has changed since the run read its inventory.
+        self.newer: set[str] = set()
 
     def vm_of(self, item: Object) -> str | None:
         """Return the VM that an object belongs to, if any."""
@@ -115,11 +121,43 @@ class ClaimsChanged(Claiming):
         return revised or self.spared != before or not had
 
     def revise(self, vms: set[str]) -> bool:
-        """Stamp VMs with the run's wish, or else spare them. Return whether `wanted` has changed."""
-        if (wish := WISH.get()) is None:
+        """Stamp VMs with the run's wish, or else spare them. Return whether anything is wanted differently now."""
+        wish, only, known = WISH.get(), ONLY.get(), len(self.newer)
+        powered = {item["name"]: item for item in self.wanted if item.get("power") and item["name"] in vms}
+        # A task has stamped its VMs already.
+        if wish is None or (only is not None and not powered):
             return False
         with open_store() as store:
-            newer = stamps.stamp(store, wish, stamps.SETTINGS, vms) if store else {}
+            if store is None:
+                return False
+            newer = stamps.stamp(store, wish, stamps.SETTINGS, vms)
+            switched = stamps.stamp(store, wish, stamps.POWER, powered.keys() - newer.keys())
+            # A task runs beside others, whose changes its inventory may have.
+            others = stamps.newer(store, wish, stamps.SETTINGS, self.neighbours(vms) if only is None else ())
         say_spared(newer)
-        self.spared |= {self.identity(item) for item in self.wanted if self.vm_of(item) in newer}
-        return False
+        say_spared(switched, "The power of {}")
+        self.newer |= newer.keys() | others.keys()
+        self.spared |= {self.identity(item) for item in self.wanted if self.vm_of(item) in self.newer}
+        for name in switched:
+            powered[name] |= {"power": None, "autostart": None}
+        return bool(switched) or len(self.newer) > known
+
+    def neighbours(self, vms: set[str]) -> set[str]:
+        """Return the other VMs that a change of these concerns."""
+        return set()
+
+
+class PartOfVms(ClaimsChanged):
+    """For objects that belong to the cluster's VMs only if a run says so, such as images."""
+
+    def reserve(self, unsettled: dict[str, list[Change]]) -> bool:
+        """Take no claims for anybody else's objects."""
+        return WISH.get() is not None and super().reserve(unsettled)
+
+    def vm_of(self, item: Object) -> str | None:
+        """Return web1 for web1.disk0."""
+        return str(item["name"]).rpartition(".")[0] or None
+
+    def operation(self, item: Object, changes: list[Change]) -> Operation:
+        """Tell a removal from a change."""
+        return Operation.REMOVE if item.get("state") == "absent" else Operation.CHANGE

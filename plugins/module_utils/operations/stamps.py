@@ -10,6 +10,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+import os
 import time
 import uuid
 from collections.abc import Collection, Iterable
@@ -24,15 +25,17 @@ SETTINGS, POWER = "settings", "power"
 SKEW_SECONDS = 60.0
 # For a power-off, which must work without Ceph.
 HURRY_SECONDS = 2
+# Variables of the environment, with which all modules of a run know that they belong together.
+RUN, BY = "CAIRN_RUN", "CAIRN_BY"
 
 
 @dataclass(frozen=True)
 class Wish:
     """Who wants something, and as of when. The steps of one run have the same `run`."""
 
-    by: str = ""
+    by: str = field(default_factory=lambda: os.environ.get(BY, ""))
     as_of: float = field(default_factory=time.time)
-    run: str = field(default_factory=lambda: uuid.uuid4().hex)
+    run: str = field(default_factory=lambda: os.environ.get(RUN) or uuid.uuid4().hex)
     commit: str = ""  # of the inventory, if it is known
 
     def describe(self) -> str:
@@ -41,13 +44,16 @@ class Wish:
         return " ".join(filter(None, (self.by and f"by {self.by}", when, self.commit and f"({self.commit[:12]})")))
 
 
-def newer(store: Store, wish: Wish, part: str, vms: Collection[str]) -> dict[str, Wish]:
-    """Return the VMs whose SETTINGS or POWER somebody has wanted later, each with that wish."""
-    found = store.read(TABLE, {f"{vm}/{part}" for vm in vms}) if vms else {}
+def newer(store: Store, wish: Wish, part: str, vms: Collection[str] | None) -> dict[str, Wish]:
+    """Return those of `vms` (None: all) whose SETTINGS or POWER somebody has wanted later, each with that wish."""
+    keys = None if vms is None else {f"{vm}/{part}" for vm in vms}
+    found = {} if keys == set() else store.read(TABLE, keys)
     return {
         key.rpartition("/")[0]: Wish(one["by"], one["as_of"], one["run"], one["commit"])
         for key, one in found.items()
-        if one["run"] != wish.run and wish.as_of < one["as_of"] < time.time() + SKEW_SECONDS
+        if key.endswith(f"/{part}")
+        and one["run"] != wish.run
+        and wish.as_of < one["as_of"] < time.time() + SKEW_SECONDS
     }
 
 

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import combinations
 from xml.etree.ElementTree import Element, SubElement
 
@@ -174,10 +174,11 @@ def constraints_with(cib: Element, names: set[str]) -> set[str]:
     }
 
 
-def vm_elements(specs: list[Object]) -> Wanted:
+def vm_elements(specs: list[Object], others: Mapping[str, set[str]] | None = None) -> Wanted:
     """Return all elements, as pairs of section and element, for the plan's `ha_vms`.
 
-    The largest VMs come first, because Pacemaker places the VMs of a lost node in this order.
+    The largest VMs come first, because Pacemaker places the VMs of a lost node in this order. `others` has
+    the nodes to which further VMs can't move.
     """
     there = [spec for spec in specs if spec["state"] == "present"]
     names = {spec["name"] for spec in there}
@@ -185,7 +186,12 @@ def vm_elements(specs: list[Object]) -> Wanted:
     found: Wanted = [("resources", primitive(spec)) for spec in largest]
     for spec in there:
         found += [("constraints", one) for one in (*locations(spec), *order(spec, names))]
-    found += [("constraints", one) for one in closed(there)]
+    kept = others or {}
+    own = [spec for spec in there if spec["name"] not in kept]
+    found += [
+        ("constraints", one)
+        for one in closed([*({"name": name, "closed": nodes} for name, nodes in kept.items()), *own])
+    ]
     for label, sharing in shared_labels(there, "apart").items():
         found += [("constraints", one) for one in apart(label, sharing)]
     for label, sharing in shared_labels(there, "together").items():

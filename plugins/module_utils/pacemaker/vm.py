@@ -15,9 +15,10 @@ from __future__ import annotations
 import copy
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from types import MappingProxyType
 from typing import Any, TypeAlias
@@ -25,8 +26,9 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     OTHER_RELEASE,
     PASSED_THROUGH,
@@ -44,20 +46,27 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import D
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, outcome, placement, registry
+from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ONLY, WISH, ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    cib_owners,
+    cli,
+    moves,
+    outcome,
+    placement,
+    registry,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
-    VM,
-    VM_CONSTRAINTS,
     Wanted,
     merge,
+    resource_id,
     vm_of,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 
 Work: TypeAlias = "tuple[Object | None, Object, list[Change]]"
-# The prefixes of all IDs in the CIB that belong to VMs.
-OURS = (VM, *VM_CONSTRAINTS)
 COMMON: Object = {
     "pool": {"type": "str", "default": "vms"},
     "members": {"type": "list", "elements": "str", "required": True},
@@ -95,35 +104,10 @@ class Places:
     defined: dict[str, dict[str, Any]] = field(default_factory=dict)
 
 
-def owner(element: ET.Element) -> str | None:
-    """Return the VM that an element of the CIB belongs to, for a constraint its first VM; None if it is not ours."""
-    identity = element.get("id", "")
-    if not identity.startswith(OURS):
-        return None
-    first = next((one.get("id", "") for one in element.iter("resource_ref")), element.get("rsc", identity))
-    return vm_of(first)
-
-
-def elements_of(cib: ET.Element, names: set[str]) -> Wanted:
-    """Return the elements of a CIB that belong to these VMs, with their sections."""
-    return [
-        (section, element)
-        for section in ("resources", "constraints")
-        for element in cib.find(f"configuration/{section}") or ()
-        if owner(element) in names
-    ]
-
-
-def texts(elements: Wanted, name: str) -> list[str]:
-    """Return the elements of one VM in a form that can be compared."""
-    own = [one for _section, one in elements if owner(one) == name]
-    return sorted(ET.canonicalize(ET.tostring(one, "unicode"), strip_text=True) for one in own)
-
-
 def powers(cib: ET.Element) -> dict[str, str]:
     """Return the power state that Pacemaker should keep for each VM; one that failed still counts as running."""
     roles = {
-        owner(one) or "": one.find("meta_attributes/nvpair[@name='target-role']")
+        vm_of(one.get("id", "")) or "": one.find("meta_attributes/nvpair[@name='target-role']")
         for one in cib.iterfind("configuration/resources/primitive")
     }
     return {
@@ -156,6 +140,7 @@ class Vms(Domains):
     """VMs, read with one operation on the registry, one query of the CIB and one listing per node."""
 
     plural = "vms"
+    needs_store = True
     changed_defaults = MappingProxyType(
         {**Domains.changed_defaults, "power": "a new VM stays stopped; set power to running or stopped."}
     )
@@ -184,6 +169,12 @@ class Vms(Domains):
         self.placed: dict[str, ChosenNode | None] = {}
         # Earlier failures don't count: they have been fixed since, or will expire.
         self.since = time.time()
+        # The VMs that are only listed for their constraints, and the nodes that are out of service.
+        self.context: set[str] = set()
+        self.resting: set[str] = set()
+        # The VMs that change, and the power that some of them get. All others keep what the CIB says.
+        self.touched: set[str] = set()
+        self.turned: dict[str, str] = {}
 
     def open(self) -> None:
         """Connect to Ceph, to Pacemaker, and to the libvirt of every node that is online in the cluster."""
@@ -196,10 +187,32 @@ class Vms(Domains):
             for name in self.params["members"]
             if name != os.uname().nodename and online.get(name, {}).get("online")
         ]
-        self.remote = {os.uname().nodename: self.connection}
-        with ThreadPoolExecutor() as pool:
-            self.remote |= zip(others, pool.map(connect_to, others), strict=True)
+        self.resting = {name for name in others if online[name].get("standby") or online[name].get("shutdown")}
+        self.remote = {os.uname().nodename: self.connection} | self.of_nodes(others, connect_to)
         self.away = online.keys() - self.remote.keys()
+        only = ONLY.get()
+        self.context = set() if only is None else {item["name"] for item in self.wanted} - set(only)
+        self.spared |= self.context
+
+    def of_nodes(self, nodes: Iterable[str], ask: Callable[[str], Any]) -> dict[str, Any]:
+        """Return the answers of nodes. One that is out of service may be rebooting, and needs to give none."""
+
+        def attempt(node: str) -> dict[str, Any]:
+            with suppress(*[ResourceError] if node in self.resting else []):
+                return {node: ask(node)}
+            return {}
+
+        with ThreadPoolExecutor() as pool:
+            return {node: answer for found in pool.map(attempt, nodes) for node, answer in found.items()}
+
+    def reserve(self, unsettled: dict[str, list[Change]]) -> bool:
+        """These are the cluster's VMs, whoever asks."""
+        return ClaimsChanged.reserve(self, unsettled)
+
+    def neighbours(self, vms: set[str]) -> set[str]:
+        """Return the VMs that share a constraint with these, or will."""
+        about = cib_owners.concerned(our_elements(self.cib), self.elements(self.cib))
+        return {one for names in about.values() if not vms.isdisjoint(names) for one in names} - vms
 
     def close(self) -> None:
         """Disconnect, and warn of VMs that can't move to all nodes yet."""
@@ -219,13 +232,15 @@ class Vms(Domains):
         with self.cluster.ioctx(self.params["pool"]) as ioctx:
             self.texts, self.node_cpus = registry.read(ioctx)
         self.cib = cli.query()
+        vars(self).pop("compared", None)
         self.places = self.find()
         self.uuids = {text.partition("<uuid>")[2].partition("<")[0] for text in self.texts.values()}
         self.uuids |= {domain.UUIDString() for there in self.places.defined.values() for domain in there.values()}
         # What is known about nodes that are offline stays.
         self.closed = {name: nodes & self.away for name, nodes in moves.closed_nodes(self.cib).items()}
         # If a VM should be absent, leave a domain of the same name on one node alone: the cluster does not manage it.
-        names = {item["name"]: item.get("state") != "absent" for item in wanted or []}
+        own = [item for item in wanted or [] if item["name"] not in self.context]
+        names = {item["name"]: item.get("state") != "absent" for item in own}
         found = {}
         for name, adopted in names.items():
             self.closed_now.pop(name, None)
@@ -233,12 +248,12 @@ class Vms(Domains):
             self.other_release.pop(name, None)
             text = self.texts.get(name) or (self.definition(name) if adopted else None)
             if text is not None:
-                found[name] = self.whole_entry(name, text)
+                found[name] = self.steady_entry(name, text)
         for node, connection in self.remote.items():
             self.add_sizes(
                 connection, [on[node] for on in map(self.places.running.get, found) if on and node in on], wanted or []
             )
-        self.found = found
+        self.found = {name: one for name, one in self.found.items() if name not in names} | found
         return found
 
     def find(self) -> Places:
@@ -251,12 +266,11 @@ class Vms(Domains):
                 active = connection.listAllDomains(lib.VIR_CONNECT_LIST_DOMAINS_ACTIVE)
                 return active, connection.listAllDomains(lib.VIR_CONNECT_LIST_DOMAINS_PERSISTENT)
 
-        with ThreadPoolExecutor() as pool:
-            for node, (active, persistent) in zip(self.remote, pool.map(listing, self.remote), strict=True):
-                for domain in active:
-                    places.running.setdefault(domain.name(), {})[node] = domain
-                for domain in persistent:
-                    places.defined.setdefault(domain.name(), {})[node] = domain
+        for node, (active, persistent) in self.of_nodes(self.remote, listing).items():
+            for domain in active:
+                places.running.setdefault(domain.name(), {})[node] = domain
+            for domain in persistent:
+                places.defined.setdefault(domain.name(), {})[node] = domain
         for there in places.running.values():
             # During a migration, both nodes have the domain.
             for node in [node for node, domain in there.items() if len(there) > 1 and self.arrives(domain)]:
@@ -264,9 +278,10 @@ class Vms(Domains):
         return places
 
     def arrives(self, domain: Any) -> bool:
-        """Whether a domain is the incoming half of a migration, which does not run yet."""
-        with explained(f"domain {domain.name()}"):
+        """Whether a domain is the incoming half of a migration, or a half that has just ended."""
+        with explained(f"domain {domain.name()}"), unless_gone():
             return is_arriving(domain)
+        return True
 
     def definition(self, name: str) -> str | None:
         """Return the XML of a VM that has been a domain of one node until now."""
@@ -274,6 +289,13 @@ class Vms(Domains):
             text: str = domain.XMLDesc(self.libvirt.VIR_DOMAIN_XML_INACTIVE | self.libvirt.VIR_DOMAIN_XML_SECURE)
             return text
         return None
+
+    def steady_entry(self, name: str, text: str) -> Object:
+        """Describe a VM that somebody else may have stopped or moved since it was found."""
+        with suppress(ResourceError, self.libvirt.libvirtError):
+            return self.whole_entry(name, text)
+        self.places = self.find()
+        return self.whole_entry(name, text)
 
     def whole_entry(self, name: str, text: str) -> Object:
         """Describe one VM: its configuration, and where and how it runs."""
@@ -323,8 +345,9 @@ class Vms(Domains):
             with explained("capabilities"):
                 return Processor(connection, None if kind == "auto" else kind)
 
-        with ThreadPoolExecutor() as pool:
-            return dict(zip(self.remote, pool.map(ask, self.remote.values()), strict=True))
+        found = self.of_nodes(self.remote, lambda node: ask(self.remote[node]))
+        self.away |= self.remote.keys() - found.keys()
+        return found
 
     @cached_property
     def wanted_cpus(self) -> dict[str, str]:
@@ -342,33 +365,47 @@ class Vms(Domains):
         changes = super().plan(current, wanted)
         if wanted["state"] == "absent":
             return changes
-        after = texts(self.planned_elements, wanted["name"])
-        before = texts(elements_of(self.cib, {wanted["name"]}), wanted["name"])
+        before, after = (found.get(wanted["name"], []) for found in self.compared)
         if before != after:
             changes.append(Change("resource", before, after))
         if current and current["definitions"]:
             changes.append(Change("definitions", current["definitions"], []))
         # They concern all VMs, but are reported only for one.
-        if self.wanted_cpus != self.node_cpus and wanted["name"] == self.first:
+        if self.wanted_cpus != self.node_cpus and wanted["name"] == self.first():
             changes.append(Change("node_cpus", model_names(self.node_cpus), model_names(self.wanted_cpus)))
         return changes
 
-    @cached_property
     def first(self) -> str:
-        """Return the first VM of the task that should exist."""
-        return next(str(item["name"]) for item in self.wanted if item["state"] != "absent")
+        """Return the first VM that should exist, and may change."""
+        return next(
+            str(one["name"]) for one in self.wanted if one["state"] != "absent" and one["name"] not in self.spared
+        )
 
     @cached_property
-    def planned_elements(self) -> Wanted:
-        """Return the elements of all VMs, created once for all their plans."""
-        return self.elements()
+    def compared(self) -> tuple[dict[str, list[str]], dict[str, list[str]]]:
+        """Return the elements that each VM answers for, as they are and as they should be; once for all plans."""
+        able = {item["name"] for item in self.wanted if item["state"] != "absent"} - self.spared
+        there, wanted = (
+            our_elements(self.cib),
+            self.elements(self.cib, {one["name"]: one["power"] for one in self.wanted}),
+        )
+        owned = cib_owners.owners(cib_owners.concerned(there, wanted), able, self.newer)
+        return cib_owners.texts(there, owned), cib_owners.texts(wanted, owned)
 
-    def elements(self, stopped: set[str] | frozenset[str] = frozenset()) -> Wanted:
-        """Return the elements that the CIB should have for all VMs of the task; those in `stopped` are off."""
-        powers_now = powers(self.cib)
-        specs = [self.whole(item, powers_now.get(item["name"])) for item in self.wanted if item["state"] != "absent"]
-        specs = [item | {"power": "stopped"} if item["name"] in stopped else item for item in specs]
-        return vm_elements(specs)
+    def elements(self, cib: ET.Element, turned: Mapping[str, str | None] = MappingProxyType({})) -> Wanted:
+        """Return the elements that a CIB should have for the listed VMs. Only those that are `turned` change power."""
+        now, listed = powers(cib), {item["name"] for item in self.wanted} - self.spared
+        specs = [
+            self.whole(item | {"power": None if name in self.spared else turned.get(name)}, now.get(name))
+            for item in self.wanted
+            if item["state"] != "absent" and self.exists(name := item["name"], now)
+        ]
+        closed = {name: nodes for name, nodes in moves.closed_nodes(cib).items() if name not in listed}
+        return vm_elements(specs, closed)
+
+    def exists(self, name: str, there: Container[str]) -> bool:
+        """Whether constraints may refer to a VM: it is `there`, or is about to be. Others may have removed it."""
+        return name in there or (name in self.touched if self.touched else name not in self.spared)
 
     def whole(self, item: Object, power: str | None) -> Object:
         """Complete the options that Pacemaker always needs; those that are not set keep their present value."""
@@ -385,8 +422,13 @@ class Vms(Domains):
 
     def apply_all(self, work: list[Work]) -> None:
         """Change definitions first, then running domains, then Pacemaker, which starts and stops VMs."""
-        gone = [wanted for _current, wanted, changes in work if any(c.action == "remove" for c in changes)]
-        kept = [one for one in work if one[1] not in gone]
+        gone = [wanted["name"] for _current, wanted, changes in work if any(c.action == "remove" for c in changes)]
+        kept, before = [one for one in work if one[1]["name"] not in gone], powers(self.cib)
+        asked = {wanted["name"]: wanted["power"] for _current, wanted, _changes in kept if wanted.get("power")}
+        self.touched = {wanted["name"] for _current, wanted, _changes in work}
+        self.turned = {
+            name: power for name, power in asked.items() if before.get(name) != power.replace("paused", "running")
+        }
         hints = self.place({w["name"] for current, w, _changes in kept if not current})
         cpus = {registry.CPU + node: cpu for node, cpu in self.wanted_cpus.items()}
         old = [registry.CPU + node for node in self.node_cpus.keys() - self.wanted_cpus.keys()]
@@ -394,27 +436,38 @@ class Vms(Domains):
         for _current, wanted, changes in kept:
             self.change_live(wanted, changes)
         restarts = {w["name"] for _c, w, changes in kept if any(c.action == "restart" for c in changes)}
-        off = restarts | {wanted["name"] for wanted in gone}
-        if off:
+        awaited = {w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)}
+        if off := restarts | set(gone):
             self.tell(off)
             self.wait_for(dict.fromkeys(off, "stopped"))
+            self.turned |= {name: asked.get(name) or before.get(name, "running") for name in restarts}
+            for name in stamps.newer_power(replace(WISH.get() or stamps.Wish(), as_of=self.since), restarts):
+                self.turned[name] = "stopped"
+            awaited |= {name: self.turned[name] for name in restarts}
         self.tell(frozenset(), hints)
-        registry.write_definitions(self.cluster, self.params["pool"], {}, [wanted["name"] for wanted in gone])
-        self.wait_for({w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)})
+        self.turned = {}
+        if gone:
+            registry.write_definitions(self.cluster, self.params["pool"], {}, gone)
+        self.wait_for(awaited)
+        self.finish([wanted for _current, wanted, _changes in kept], placed=bool(hints))
+
+    def finish(self, kept: list[Object], *, placed: bool) -> None:
+        """Do what needs the VMs to run."""
         self.places = self.find()
-        for _current, wanted, _changes in kept:
+        for wanted in kept:
             self.pause(wanted)
         if not alike(self.processors):
             # Where a VM can't move depends on where it has started.
             self.read(self.wanted)
-        if hints or not alike(self.processors):
+        if placed or not alike(self.processors):
             self.tell(frozenset())
 
     def place(self, new: set[str]) -> Wanted:
         """Return the constraints that suggest a node for each new VM that should run."""
         if not new:
             return []
-        cib, shown = merge(cli.query(), self.elements(), ()), cli.monitor()
+        cib, shown = cli.query(), cli.monitor()
+        cib = merge(cib, self.elements(cib, self.turned), ())
         names = {name for name, power in powers(cib).items() if name in new and power == "running"}
         nodes = [name for name, node in cli.nodes(shown).items() if name in self.remote and moves.takes_vms(node)]
         if not (names and nodes):
@@ -479,14 +532,18 @@ class Vms(Domains):
                     RunningDomain(domain, self.texts[name]).change(own, self.live[name])
 
     def tell(self, stopped: set[str] | frozenset[str], hints: Wanted | None = None) -> None:
-        """Write the VMs' elements to the CIB in one step; a VM to be removed stays in it while it is in `stopped`."""
-        cib = cli.query()
-        present = {item["name"] for item in self.wanted if item["state"] != "absent"}
-        going = {item["name"] for item in self.wanted} - present
-        wanted = self.elements(stopped) + (hints or [])
-        wanted += [(section, switched_off(one)) for section, one in elements_of(cib, going & stopped)]
-        ours = {one.get("id", "") for _place, one in elements_of(cib, {item["name"] for item in self.wanted})}
-        cli.patch(cib, merge(cib, wanted, ours | constraints_with(cib, going - stopped)))
+        """Write the elements of the VMs that change in one step; one to be removed stays while it is in `stopped`."""
+        going = self.touched & {item["name"] for item in self.wanted if item["state"] == "absent"}
+        # Several VMs share a constraint.
+        with self.cluster.ioctx(self.params["pool"]) as ioctx, exclusive(ioctx, "constraints", PATIENCE):
+            cib = cli.query()
+            there, wanted = our_elements(cib), self.elements(cib, self.turned | dict.fromkeys(stopped, "stopped"))
+            own = cib_owners.owners(cib_owners.concerned(there, wanted), self.touched, self.newer).keys()
+            own |= constraints_with(cib, going - stopped)
+            staying = {resource_id(name) for name in going & stopped}
+            wanted = [pair for pair in wanted if pair[1].get("id") in own] + (hints or [])
+            wanted += [(section, switched_off(one)) for section, one in there if one.get("id") in staying]
+            cli.patch(cib, merge(cib, wanted, own))
 
     def wait_for(self, powers: dict[str, str]) -> None:
         """Wait until VMs are running or off."""
@@ -499,5 +556,5 @@ class Vms(Domains):
             return
         for domain in self.places.running.get(wanted["name"], {}).values():
             with explained(f"domain {wanted['name']}"):
-                if (self.power_of(domain) == "paused") != (wanted["power"] == "paused"):
+                if (self.power_of(domain) == "paused") != (wanted["power"] == "paused") and not self.arrives(domain):
                     (domain.suspend if wanted["power"] == "paused" else domain.resume)()

@@ -16,6 +16,7 @@ from contextlib import ExitStack, suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import plan as rbd_plan
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import Header, decode_header, is_plain, read_header
@@ -30,7 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 THREADS = 32
 
 
-class Images(RbdResource):
+class Images(PartOfVms, RbdResource):
     """The images of RBD pools."""
 
     plural = "images"
@@ -42,6 +43,7 @@ class Images(RbdResource):
         self.stack = ExitStack()
         self.parents: dict[str, Object | None] = {}
         self.sources: dict[str, Source] = {}
+        self.held: set[str] = set()
 
     def open(self) -> None:
         """Connect."""
@@ -59,17 +61,28 @@ class Images(RbdResource):
         """`pool/name`."""
         return path_of(item)
 
+    def vm_of(self, item: Object) -> str | None:
+        """A base image belongs to no VM."""
+        return None if item.get("protected") else super().vm_of(item)
+
+    def refuse_held(self, path: str) -> None:
+        """Raise ResourceError for an image that has another name for the time being."""
+        if path in self.held:
+            raise ResourceError(
+                f"Image {path} is being rolled back or renamed, or replaced by a backup, or that was interrupted; "
+                "run that playbook again."
+            )
+
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """List each pool once, then read the images that exist."""
         if wanted is None:
             pool = self.params["pool"]
             wanted = [{"pool": pool, "name": name} for name in self.pools.images(pool)]
         names = {pool: self.pools.images(pool) for pool in {item["pool"] for item in wanted} & self.pools.names}
-        if held := [path_of(item) for item in wanted if item["name"] + HELD in names.get(item["pool"], {})]:
-            raise ResourceError(
-                f"Image {held[0]} is being rolled back or renamed, or replaced by a backup, or that was interrupted; "
-                "run that playbook again."
-            )
+        self.held = {path_of(item) for item in wanted if item["name"] + HELD in names.get(item["pool"], {})}
+        # A change is refused in the plan, after the wait for whoever is at work.
+        for path in () if self.wanted else sorted(self.held):
+            self.refuse_held(path)
         found = self.read_plain([item for item in wanted if not shows_users(item)], names)
 
         def look(item: Object) -> Object | None:
@@ -125,6 +138,7 @@ class Images(RbdResource):
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Convert all options to one spelling."""
+        self.refuse_held(path_of(wanted))
         return rbd_options.normalise(wanted)
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:

@@ -18,9 +18,10 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image import iso
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError, given
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 DIGEST = "cairn.sha256"
@@ -38,7 +39,7 @@ def recorded_addresses(header: Header) -> dict[str, str]:
     return dict(json.loads(header.get(METADATA + ADDRESSES, b"{}")))
 
 
-class Seeds(Resource):
+class Seeds(PartOfVms):
     """Seeds; the cluster is needed only if one of them is an RBD image."""
 
     plural = "seeds"
@@ -68,6 +69,7 @@ class Seeds(Resource):
         self.cluster.close()
         for item in self.items():
             item |= {name: "hidden" for name in DOCUMENTS if item.get(name)}
+        super().close()
 
     def identity(self, item: Object) -> str:
         """Return the file, or `pool/name`."""

@@ -14,8 +14,9 @@ from collections.abc import Sequence
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
+from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils import library, run_lock
 
 # Values of ansible_python_interpreter that mean Debian's Python, which runs the library.
 USUAL_PYTHON = ("auto", "python3", "/usr/bin/")
@@ -44,11 +45,17 @@ class LibraryAction(ActionBase):
             for text in found[0].pop("warnings", ()):
                 Display().warning(text)
             return found[0]
+        self._task.environment = [*(self._task.environment or ()), self.of_run()]
         waits = self._task.async_val and not self._connection.has_native_async
         result: Object = self._execute_module(f"cairn.hci.{module}", arguments, task_vars=task_vars, wrap_async=waits)
         if not waits:
             self._remove_tmp_path(self._connection._shell.tmpdir)
         return result
+
+    def of_run(self) -> dict[str, str]:
+        """Return the variables of the environment that tell a module to which run it belongs."""
+        run = run_lock.describe_run(self._templar.available_variables)
+        return {stamps.RUN: run["id"], stamps.BY: run["user"]}
 
     def reaches_library(self) -> bool:
         """Whether the task would run the same way from the library. A password for sudo may need the input."""
@@ -62,7 +69,7 @@ class LibraryAction(ActionBase):
 
     def run_calls(self, calls: Sequence[library.Call]) -> list[Object]:
         """Return the results, up to the first failure; none if the node doesn't have this version of the library."""
-        done = self._low_level_execute_command(library.command(), in_data=library.request(calls))
+        done = self._low_level_execute_command(library.command(), in_data=library.request(calls, self.of_run()))
         found = library.results(calls, done["stdout"])
         # 126 and 127 are the shell's answer if there is no Python.
         if done["rc"] in (library.MISSING, 126, 127):

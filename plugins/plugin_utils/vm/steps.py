@@ -1,107 +1,120 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The module calls of the role vm, for the manager, which makes them without a playbook. Pure.
-
-A unit test compares them with the role's tasks.
+"""What makes the VMs of a plan: the calls of the role vm, and of the manager's tasks. Pure.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
 
-# The variables, and the fields in the modules' diffs, on which no rule or port of a network depends.
-SIZES = frozenset(("vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks"))
-FIELDS = frozenset(("memory", "memory_max", "vcpus", "vcpus_max", "disks", "resource"))
+# In their order. The stage `node` runs on each node, and the others on the speaker.
+STAGES = DISKS, CLUSTER, NODE, REMOVE = ("disks", "cluster", "node", "remove")
+# The parts of the plan that list VMs, and those that list their images.
+OF_VMS = ("restores", "moves", "clones")
+OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
+SHARING = ("apart", "together")
 
 
 @dataclass(frozen=True)
-class Task:
-    """A task of the role, with its arguments by node."""
+class Steps:
+    """The steps of a plan, for the module vm_steps."""
 
-    name: str
-    module: str
-    arguments: dict[str, Object]
+    plan: Plan
+    timeout: int  # for Ceph
+    check_mode: bool
+    # It adds to the seeds what the plan lacks, because it may be secret.
+    complete: Callable[[list[Object]], list[Object]]
+    # The hardware of VMs that come from backups, which only those know.
+    restored: Mapping[str, Any] = field(default_factory=dict)
+
+    def of(self, stage: str, node: str) -> list[Object]:
+        """Return the steps of a stage on a node, without those that have no objects."""
+        calls = {DISKS: self._disks, CLUSTER: self._cluster, NODE: self._node, REMOVE: self._remove}[stage](node)
+        return [library.step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
+
+    def _disks(self, _node: str) -> Iterator[tuple[str, Object]]:
+        plan, timeout = self.plan, {"timeout": self.timeout}
+        where = {"pool": plan["vm_pool"], "nodes": list(plan["nodes"]), **timeout}
+        yield "restored_vm", {"vms": plan["restores"], **timeout}
+        yield "vm_disk", {"vms": plan["moves"], **where, **self._access()}
+        yield "vm_clone", {"clones": plan["clones"], **where}
+        yield "rbd_image", {"images": [*plan["images"], *plan["disks"]], **timeout}
+        yield "cloud_init_seed", {"seeds": self.complete(plan["seeds"])}
+
+    def _cluster(self, node: str) -> Iterator[tuple[str, Object]]:
+        if (ha := self.plan["ha"]) is not None:
+            vms = [*self.plan["ha_vms"], *({"name": name, "state": "absent"} for name in self.plan["ha_released"])]
+            # The processor of a witness must not limit the VMs'.
+            members = [one["name"] for one in ha["members"] if one["name"] not in ha["witnesses"]]
+            yield "vm", {"vms": vms, "members": members, "pool": self.plan["vm_pool"], **self._common(node)}
+
+    def _node(self, node: str) -> Iterator[tuple[str, Object]]:
+        yield "domain", {"domains": self.plan["domains"][node], **self._common(node)}
+
+    def _remove(self, _node: str) -> Iterator[tuple[str, Object]]:
+        # In check mode, removed VMs still run, and rbd_image refuses images that are in use.
+        in_use = self.plan["disks_in_use"] if self.check_mode else []
+        images = [disk for disk in self.plan["disks_absent"] if disk not in in_use]
+        yield "rbd_image", {"images": images, "timeout": self.timeout}
+        yield "cloud_init_seed", {"seeds": self.plan["seeds_absent"]}
+
+    def _access(self) -> Object:
+        ceph = self.plan["ceph"]
+        client = ceph["external"]["guests"] if "external" in ceph else "client.libvirt"
+        return {"ceph_user": client.removeprefix("client."), "ceph_secret_uuid": self.plan["secret_uuid"]}
+
+    def _common(self, node: str) -> Object:
+        kind, hardware = self.plan["nodes"][node]["vm_domain_type"], {**self.plan["hardware"], **self.restored}
+        return {"domain_type": kind, "new_hardware": hardware, "warn_of_defaults": False, **self._access()}
 
 
-def needs_role(plan: Plan, images: Container[str]) -> bool:
-    """Whether a plan has work that `stages` leaves out, and on which VMs depend. `images` are those in Ceph."""
-    return any(
-        (
-            *(plan[part] for part in ("in_memory", "uploads", "restores", "clones", "secure_boot", "mirror")),
-            plan["adoption"]["nodes"] or plan["adoption"]["checkout"],
-            plan["leases"] and plan["leases"]["waiting"],
-            *("source" in image for image in plan["images"]),
-            # Preflight first looks for clones that need them.
-            *(f"{disk['pool']}/{disk['name']}" in images for disk in plan["disks_absent"]),
-            *(node["pci_devices"] and node["kernel"]["reboot"] for node in plan["nodes"].values()),
-        )
-    )
+def owner(image: str, vms: Collection[str]) -> str | None:
+    """Return the VM whose image this is. Both parts of its name may have dots."""
+    while image := image.rpartition(".")[0]:
+        if image in vms:
+            return image
+    return None
 
 
-def has_rules(plan: Plan) -> bool:
-    """Whether networks have rules or ports, which the role sets up before a VM starts or gets an interface."""
-    return plan["ovn"] is not None or plan["protection"] is not None
-
-
-def only_resizes(result: Object) -> bool:
-    """Whether the module vm or domain changes nothing but sizes and disks."""
-    return all(field.partition(".")[0] in FIELDS for fields in result["diff"]["after"].values() for field in fields)
-
-
-def moves(plan: Plan, timeout: int) -> Task:
-    """The task before the `stages`, which need it to have no work. Only it can tell a new disk from one in a file."""
-    common = _common(plan, plan["speaker"])
-    arguments = {"vms": plan["moves"], "pool": plan["vm_pool"], "nodes": list(plan["nodes"]), "timeout": timeout}
-    arguments |= {name: common[name] for name in ("ceph_user", "ceph_secret_uuid")}
-    return Task("Move disks to their pools", "vm_disk", {plan["speaker"]: arguments} if plan["moves"] else {})
-
-
-def stages(plan: Plan, seeds: list[Object], timeout: int) -> list[list[Task]]:
-    """The tasks in their order; those of one stage don't depend on each other. `seeds` have their user data."""
-    speaker, nodes = plan["speaker"], plan["nodes"]
-    images = {"images": plan["images"] + plan["disks"], "timeout": timeout}
-    devices = {name: {"devices": node["pci_devices"]} for name, node in nodes.items() if node["pci_devices"]}
-    domains = {name: {"domains": own, **_common(plan, name)} for name, own in plan["domains"].items() if own}
-    lost = {speaker: {"seeds": plan["seeds_absent"]}} if plan["seeds_absent"] else {}
-    found = [
-        [
-            Task("Import images, clone and grow disks", "rbd_image", {speaker: images}),
-            Task("Write the cloud-init seeds", "cloud_init_seed", {speaker: {"seeds": seeds}}),
-        ],
-        [Task("Define, change, start and stop the VMs of the cluster", "vm", _of_cluster(plan))],
-        [Task("Reserve PCI devices for VMs", "pci_device", devices)],
-        [Task("Define, change, start and stop the VMs of each node", "domain", domains)],
-        [Task("Remove the seeds of removed VMs", "cloud_init_seed", lost)],
+def sharing(specs: Iterable[Object], vms: Collection[str]) -> list[Object]:
+    """Return these VMs of the cluster, and all that may share a constraint with one, now or until now."""
+    specs = list(specs)
+    first = {name for spec in specs for name in spec.get("start_after", ())}
+    return [
+        spec
+        for spec in specs
+        if spec["name"] in vms or spec["name"] in first or any(map(spec.get, (*SHARING, "start_after")))
     ]
-    return [stage for stage in found if stage[0].arguments]
 
 
-def _of_cluster(plan: Plan) -> dict[str, Object]:
-    """The arguments of the module vm. It needs all VMs, because they share constraints."""
-    if plan["ha"] is None:
-        return {}
-    arguments = {
-        "vms": plan["ha_vms"] + [{"name": name, "state": "absent"} for name in plan["ha_released"]],
-        "members": [one["name"] for one in plan["ha"]["members"] if one["name"] not in plan["ha"]["witnesses"]],
-        "pool": plan["vm_pool"],
-    }
-    return {plan["speaker"]: arguments | _common(plan, plan["speaker"])}
+def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str]) -> Plan:
+    """Return the part of a plan that is about some VMs. Only those that are `powered` are started or stopped."""
 
+    def own(spec: Object) -> Object:
+        keeps = spec["name"] in vms and spec["name"] not in powered
+        return {key: value for key, value in spec.items() if not (keeps and key in ("power", "autostart"))}
 
-def _common(plan: Plan, node: str) -> Object:
-    """The arguments that the modules vm and domain share."""
-    client = plan["ceph"]["external"]["guests"] if "external" in plan["ceph"] else "client.libvirt"
-    return {
-        "domain_type": plan["nodes"][node]["vm_domain_type"],
-        "new_hardware": plan["hardware"],
-        "ceph_user": client.removeprefix("client."),
-        "ceph_secret_uuid": plan["secret_uuid"],
-        "warn_of_defaults": False,
-    }
+    parts = cast("Object", plan)
+    found = {part: [one for one in parts[part] if one["name"] in vms] for part in OF_VMS}
+    found |= {part: [one for one in parts[part] if owner(one["name"], plan["vms"]) in vms] for part in OF_IMAGES}
+    domains = {node: [own(one) for one in there if one["name"] in vms] for node, there in plan["domains"].items()}
+    released = [name for name in plan["ha_released"] if name in vms]
+    of_cluster = any(spec["name"] in vms for spec in plan["ha_vms"])
+    specs = [own(spec) for spec in sharing(plan["ha_vms"], vms)] if of_cluster or released else []
+    used = [one for one in (*specs, *(one for there in domains.values() for one in there)) if one["name"] in vms]
+    bases = {drive.get("image") for one in used for drive in one.get("cdroms", ())}
+    bases |= {disk["clone_of"].partition("/")[2].partition("@")[0] for disk in found["disks"] if "clone_of" in disk}
+    found["images"] = [image for image in plan["images"] if image["name"] in bases]
+    found["uploads"] = [one for one in plan["uploads"] if one["path"].rpartition("/")[2] in bases]
+    hardware = {name: plan["hardware"][name] for name in vms if name in plan["hardware"]}
+    more = {"domains": domains, "ha_vms": specs, "ha_released": released, "hardware": hardware}
+    return cast("Plan", parts | found | more)

@@ -10,6 +10,7 @@ _verify_questions:
   addresses: "{{ dict(_verify_members | map(attribute='name') | zip(_verify_members | map(attribute='addresses') | map('first'))) }}"
   ovn: "{{ cairn_plan.ovn is not none }}"
   ovn_ignore: "{{ _verify_later if cairn_plan.ovn is not none else [] }}"
+  since: "{{ ansible_facts.cairn_node.run_began | default(none) }}"
   certificates: "{{ cairn_plan.nodes | list }}"
 _verify_members: "{{ cairn_plan.ha.members if cairn_plan.ha is not none else [] }}"
 # Nodes that don't have the databases yet, because --limit or --tags has left them out.
@@ -36,6 +37,6 @@ _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}
 _verify_changed_vms: >-
-  {{ (groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_domains', default={}) | map(attribute='domains', default=[])
-      + groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_cluster', default={}) | map(attribute='vms', default=[]))
+  {{ (groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_domains', default={}) | map(attribute='objects.domain', default=[])
+      + groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_cluster', default={}) | map(attribute='objects.vm', default=[]))
      | flatten | selectattr('changed') | selectattr('power', 'defined') | selectattr('power', 'equalto', 'running') | map(attribute='name') | unique }}

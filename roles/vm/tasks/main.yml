@@ -1,4 +1,5 @@
 ---
+# plugin_utils/vm/steps.py says what each stage calls. The manager's tasks make the same calls.
 - name: Prepare the disks and seeds
   ansible.builtin.import_tasks: disks.yml
 
@@ -18,16 +19,9 @@
   when: cairn_plan.protection is not none
 
 - name: Define, change, start and stop the VMs of the cluster
-  cairn.hci.vm:
-    vms: "{{ cairn_plan.ha_vms + (cairn_plan.ha_released | cairn.hci.named({'state': 'absent'})) }}"
-    # The processor of a witness must not limit the VMs'.
-    members: "{{ cairn_plan.ha.members | map(attribute='name') | reject('in', cairn_plan.ha.witnesses) }}"
-    pool: "{{ cairn_plan.vm_pool }}"
-    domain_type: "{{ cairn_plan.nodes[cairn_plan.speaker].vm_domain_type }}"
-    new_hardware: "{{ _vm_hardware }}"
-    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
-    ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
-    warn_of_defaults: false
+  cairn.hci.vm_steps:
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored) }}"
+    as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
@@ -48,13 +42,9 @@
     - not (ansible_check_mode and cairn_plan.nodes[inventory_hostname].kernel.reboot)
 
 - name: Define, change, start and stop the VMs of each node
-  cairn.hci.domain:
-    domains: "{{ cairn_plan.domains[inventory_hostname] }}"
-    domain_type: "{{ cairn_plan.nodes[inventory_hostname].vm_domain_type }}"
-    new_hardware: "{{ _vm_hardware }}"
-    ceph_user: "{{ cairn_guest_client.removeprefix('client.') }}"
-    ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
-    warn_of_defaults: false
+  cairn.hci.vm_steps:
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored) }}"
+    as_of: "{{ _vm_as_of }}"
   register: _vm_domains
   when: cairn_plan.domains[inventory_hostname] | length > 0
 

@@ -1,11 +1,11 @@
 ---
-- name: Move the disks of removed VMs to the trash
-  cairn.hci.rbd_image:
-    images: "{{ cairn_plan.disks_absent | reject('in', _vm_open_disks) }}"
-    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
+- name: Move the disks of removed VMs to the trash, and remove their seeds
+  cairn.hci.vm_steps:
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('remove', cairn_plan.speaker, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode) }}"
+    as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
-  when: cairn_plan.disks_absent | length > _vm_open_disks | length
+  when: (cairn_plan.disks_absent + cairn_plan.seeds_absent) | length > 0
 
 - name: Show the disks that go to the trash once their VMs are off
   ansible.builtin.debug:
@@ -15,10 +15,3 @@
     label: "{{ item.name }}"
   changed_when: true
   run_once: true
-
-- name: Remove the seeds of removed VMs
-  cairn.hci.cloud_init_seed:
-    seeds: "{{ cairn_plan.seeds_absent }}"
-  delegate_to: "{{ cairn_plan.speaker }}"
-  run_once: true
-  when: cairn_plan.seeds_absent | length > 0

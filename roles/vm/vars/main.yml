@@ -5,10 +5,10 @@ _vm_moving: "{{ ansible_check_mode | ternary(cairn_plan.moves | map(attribute='n
 _vm_open_disks: "{{ ansible_check_mode | ternary(cairn_plan.disks_in_use, []) }}"
 # The first node reports the VMs of the cluster, so that each appears once.
 _vm_restarts: >-
-  {{ _vm_domains.domains | default([])
-     + ((_vm_cluster.vms | default([])) if inventory_hostname == ansible_play_hosts[0] else []) }}
-_vm_placed: "{{ _vm_cluster.vms | default([]) | selectattr('placement', 'defined') | map(attribute='placement') }}"
-# Only the backup knows the hardware of a VM that comes from it.
-_vm_hardware: >-
-  {{ cairn_plan.hardware
-     | combine(_vm_restored.vms | default([]) | selectattr('hardware', 'defined') | items2dict(key_name='name', value_name='hardware')) }}
+  {{ _vm_domains.objects.domain | default([])
+     + ((_vm_cluster.objects.vm | default([])) if inventory_hostname == ansible_play_hosts[0] else []) }}
+_vm_placed: "{{ _vm_cluster.objects.vm | default([]) | selectattr('placement', 'defined') | map(attribute='placement') }}"
+_vm_restored: "{{ _vm_disks.objects.restored_vm | default([]) }}"
+_vm_timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
+# A VM that somebody has changed since is left alone.
+_vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"

@@ -47,11 +47,9 @@ NETWORK = frozenset({"cairn.hci.network : Change the network of this node"})
 RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : Load the rules"})
 # Updates a node's capacity in Pacemaker when a VM's share of the node changes.
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
-IMAGES = frozenset({"cairn.hci.vm : Import images, clone and grow disks"})
-SEEDS = frozenset({"cairn.hci.vm : Write the cloud-init seeds"})
+IMAGES = frozenset({"cairn.hci.vm : Restore, move, clone, create and grow disks, and write the seeds"})
 DOMAINS = frozenset({"cairn.hci.vm : Define, change, start and stop the VMs of each node"})
-TRASH = frozenset({"cairn.hci.vm : Move the disks of removed VMs to the trash"})
-NO_SEEDS = frozenset({"cairn.hci.vm : Remove the seeds of removed VMs"})
+TRASH = frozenset({"cairn.hci.vm : Move the disks of removed VMs to the trash, and remove their seeds"})
 VM = f"vms.hosts.{GUEST}"
 TINY = "vms.hosts.tiny"
 ROOT, DATA = {"size": "4GiB"}, {"size": "1GiB"}
@@ -105,7 +103,7 @@ EDITS = (
     Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
-        NETWORK | RULES | SEEDS | DOMAINS,
+        NETWORK | RULES | IMAGES | DOMAINS,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
         {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
@@ -113,7 +111,7 @@ EDITS = (
     Edit(
         "an interface on a second bridge",
         {"nodes.vars.network_bridges.aux": {"ports": [], "addresses": []}, f"{VM}.vm_nics": [LAN, BLUE, AUX]},
-        NETWORK | SEEDS | DOMAINS,
+        NETWORK | IMAGES | DOMAINS,
         ("aux",),
         {"ls /sys/class/net | grep -cv lo": "^3$"},
         {XML: "bridge='aux'"},
@@ -121,7 +119,7 @@ EDITS = (
     Edit(
         "an interface and a disk removed",
         {f"{VM}.vm_nics": [LAN, BLUE], f"{VM}.vm_disks": [ROOT]},
-        ROOM | SEEDS | DOMAINS,
+        ROOM | IMAGES | DOMAINS,
         (r"\+ nics\.aux: null", r"\+ disks\.disk1: null"),
         {"ls /sys/class/net | grep -cv lo": "^2$", "lsblk -dno NAME | wc -l": "^2$"},
         {"rbd ls vms": rf"{GUEST}\.disk1"},
@@ -175,7 +173,7 @@ EDITS = (
     Edit(
         "a new VM",
         {TINY: {"ansible_host": "10.121.0.105", "vm_vcpus": 1, "vm_node": "node2", "vm_disks": [ROOT, DATA]}},
-        ROOM | IMAGES | SEEDS | DOMAINS,
+        ROOM | IMAGES | DOMAINS,
         (r"tiny\.disk0", r"tiny\.disk1"),
         node={"rbd ls vms": r"tiny\.disk0"},
         new="tiny",
@@ -183,7 +181,7 @@ EDITS = (
     Edit(
         "a VM removed, its disks kept",
         {f"{TINY}.vm_state": "absent"},
-        ROOM | DOMAINS | NO_SEEDS,
+        ROOM | DOMAINS | TRASH,
         node={"rbd ls vms": r"tiny\.disk0"},
     ),
     Edit(

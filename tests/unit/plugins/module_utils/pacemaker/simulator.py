@@ -18,8 +18,8 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import owner
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve
 
@@ -143,7 +143,7 @@ def moves(answer: Element) -> Moves:
 
 def vm_ids(found: Element) -> set[str]:
     """Return the IDs of the resources and constraints that the module vm takes for its own."""
-    return {one.attrib["id"] for one in found.iterfind("configuration/*/*") if owner(one)}
+    return {one.attrib["id"] for _section, one in our_elements(found)}
 
 
 class Cluster:

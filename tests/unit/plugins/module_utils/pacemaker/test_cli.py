@@ -6,13 +6,9 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import members, our_elements, texts
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.outcome import unsettled
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import (
-    elements_of,
-    owner,
-    switched_off,
-    texts,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import switched_off
 
 SHOWN = ET.fromstring("""
 <pacemaker-result api-version="2.38" request="crm_mon --output-as=xml">
@@ -114,19 +110,17 @@ def test_who_is_waited_for(powers: dict[str, str], late: dict[str, str]) -> None
 
 
 def test_only_what_the_collection_wrote_for_a_vm_is_its() -> None:
-    found = elements_of(CIB, {"web1", "web2"})
-    assert [element.get("id") for _section, element in found] == ["vm-web1", "cairn-prefer-1-web1", "cairn-apart-web"]
-    assert elements_of(CIB, {"web2"}) == []
-    assert owner(ET.Element("template", id="cairn-vm")) is None
+    found = {one.get("id"): members(one) for _section, one in our_elements(CIB) if "web1" in members(one)}
+    assert found == {"vm-web1": ["web1"], "cairn-prefer-1-web1": ["web1"], "cairn-apart-web": ["web1", "web2"]}
 
 
 def test_elements_are_compared_without_regard_to_the_order_of_attributes() -> None:
     one = ET.fromstring('<primitive id="vm-a" template="cairn-vm"/>')
     other = ET.fromstring('<primitive template="cairn-vm" id="vm-a"/>')
-    assert texts([("resources", one)], "a") == texts([("resources", other)], "a")
+    assert texts([("resources", one)], {"vm-a": "a"}) == texts([("resources", other)], {"vm-a": "a"}) != {}
 
 
 def test_a_vm_that_is_to_go_is_switched_off_first() -> None:
-    element = switched_off(elements_of(CIB, {"web1"})[0][1])
+    element = switched_off(CIB.find(".//primitive[@id='vm-web1']"))
     assert [pair.get("value") for pair in element.iterfind("meta_attributes/nvpair")] == ["Stopped"]
     assert 'value="Started"' in ET.tostring(CIB, "unicode")

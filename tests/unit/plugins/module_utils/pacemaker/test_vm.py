@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import Node
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power as powers
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import OURS
 
 from tests.unit.programs import AGENTS, load_program
 
@@ -67,7 +68,7 @@ class Site:
     def resources(self) -> set[str]:
         """The IDs of the VMs' elements in the CIB: resources and constraints."""
         elements = ET.parse(self.cluster.file).getroot().iterfind("configuration/*/*")
-        return {one.get("id", "") for one in elements if one.get("id", "").startswith(vms.OURS)}
+        return {one.get("id", "") for one in elements if one.get("id", "").startswith(OURS)}
 
     def state(self) -> tuple[Any, ...]:
         """Everything that the module could change."""

@@ -1,0 +1,63 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Makes the calls of several modules in one process, on behalf of a run or a task.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from contextlib import nullcontext
+from dataclasses import replace
+
+from ansible_collections.cairn.hci.plugins.module_utils import calls
+from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of, say_spared
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+
+def wish_of(params: Object) -> stamps.Wish:
+    """Return as of when the steps are wanted. A caller that doesn't know this node's clock tells their `age`."""
+    as_of = time.time() - params["age"] if params["as_of"] is None else params["as_of"]
+    return replace(stamps.Wish(), as_of=as_of, commit=params["commit"] or "")
+
+
+def refuse_outdated(wish: stamps.Wish, vms: Mapping[str, Operation]) -> bool:
+    """Stamp the VMs of a task, even if it finds nothing to do. Return whether newer wishes have all of them."""
+    with open_store() as store:
+        newer = stamps.stamp(store, wish, stamps.SETTINGS, vms) if store else {}
+    say_spared(newer)
+    if newer and newer.keys() != vms.keys():
+        raise ResourceError(f"Nothing was changed, because {min(newer)} has changed meanwhile; apply this again.")
+    return bool(newer)
+
+
+def make_calls(steps: list[Object], check_mode: bool) -> Object:
+    """Return what the steps have done, up to the first that fails."""
+    found: Object = {"changed": False, "diff": [], "objects": {}, "said": [], "warnings": []}
+    for step, call in zip(steps, calls.prepare([step | {"check_mode": check_mode} for step in steps]), strict=True):
+        result = call()
+        found["warnings"] += result["warnings"]
+        found["said"] += result.get("moved", [])
+        if result.get("failed"):
+            return found | {key: result[key] for key in ("failed", "msg", "problems") if key in result}
+        found["changed"] |= result["changed"]
+        if result["changed"] and "diff" in result:
+            found["diff"].append(result["diff"] | {"module": step["module"]})
+        if step["returns"]:
+            found["objects"][step["module"]] = result[step["returns"]]
+    return found
+
+
+def perform(params: Object, check_mode: bool) -> Object:
+    """Return the result of the module vm_steps. A task has its VMs from its first step to its last."""
+    wish, only = wish_of(params), {vm: Operation(name) for vm, name in (params["only"] or {}).items()}
+    with on_behalf_of(wish, only or None), nullcontext() if check_mode else claim(only, by=wish.by):
+        outdated = bool(only) and not check_mode and refuse_outdated(wish, only)
+        return make_calls([] if outdated else params["steps"], check_mode)
