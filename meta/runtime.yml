@@ -78,6 +78,8 @@ action_groups:
     - rbd_image
     - rbd_image_info
     - rbd_import
+    - rbd_trash
+    - rbd_trash_info
     - recovery
     - restored_vm
     - s3_user

@@ -84,7 +84,7 @@ def running_domain(connection: Any, name: str) -> Any:
 # -- Ceph
 
 
-def read_only_image(binding: Any, ioctx: Any, name: str, **options: Any) -> Any:
+def read_only_image(binding: Any, ioctx: Any, name: str | None, **options: Any) -> Any:
     """Open an image for reading, so that it can be closed at once. `binding` is the module rbd.
 
     librbd reports an image as open, and then locks it once more (ImageState::complete_action_unlock). Closing such an

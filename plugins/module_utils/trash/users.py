@@ -1,0 +1,70 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which VMs have which RBD images, according to their definitions and to what runs.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from xml.etree import ElementTree as ET
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained, unless_gone
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import TPM, VmFinder, cluster_settings
+
+
+@dataclass
+class Users:
+    """What all definitions say."""
+
+    of: dict[str, set[str]] = field(default_factory=dict)  # pool/name -> VMs
+    vms: set[str] = field(default_factory=set)
+    silent: list[str] = field(default_factory=list)  # the nodes whose definitions are unknown
+
+    def add(self, vm: str, text: str, pool: str) -> None:
+        """Note the disks, CDs and states of one definition. That of a TPM is only known by its name."""
+        try:
+            root = ET.fromstring(text)
+        except ET.ParseError as error:
+            raise ResourceError(f"The disks of {vm} are unknown: its definition is damaged. Run site.yml.") from error
+        paths = [source.get("name", "").partition("@")[0] for source in root.iterfind(".//source[@protocol='rbd']")]
+        paths += [f"{pool}/{vm}.{TPM}"] if root.find("devices/tpm") is not None else []
+        self.vms.add(vm)
+        for path in paths:
+            self.of.setdefault(path, set()).add(vm)
+
+
+def find_users(cluster: Cluster, nodes: Sequence[str]) -> Users:
+    """Read Pacemaker's VMs, and the domains of these nodes; by default, of all in the cluster."""
+    pool, members = cluster_settings(cluster.pool_names())
+    users = Users()
+    with VmFinder(cluster, pool, nodes or members) as finder:
+        texts = list(registry.read(finder.pools[pool])[0].items()) if pool in finder.pools.names else []
+        names = sorted(finder.nodes)
+        with ThreadPoolExecutor() as threads:
+            for node, found in zip(names, threads.map(lambda node: _definitions(finder, node), names), strict=True):
+                texts += found or []
+                users.silent += [node] if found is None else []
+    for vm, text in texts:
+        users.add(vm, text, pool)
+    return users
+
+
+def _definitions(finder: VmFinder, node: str) -> list[tuple[str, str]] | None:
+    """Return each domain of a node as it is now, and as it starts next time. None if the node doesn't answer."""
+    found = []
+    try:
+        with explained(f"domains of {node}"):
+            for domain in finder.connection(node).listAllDomains():
+                with unless_gone():
+                    found += [(domain.name(), domain.XMLDesc(flag)) for flag in (0, binding().VIR_DOMAIN_XML_INACTIVE)]
+    except ResourceError:
+        return None
+    return found
