@@ -149,6 +149,7 @@ def serve(calls: list[Callable[[], Object]]) -> None:
         output.flush()
 
     LISTENERS.append(lambda text: write(SAYS + " ".join(text.split())))
+    write(SAYS)  # From here on, something may change.
     for call in calls:
         result = call()
         write(json.dumps(result, default=sorted))

@@ -91,6 +91,11 @@ options:
     description: Whether to return the sizes of all RBD images, if the server can access its Ceph cluster.
     type: bool
     default: false
+  only_vms:
+    description: Whether to return only the domains and what O(images) adds. That is quick, and takes no lock.
+    type: bool
+    default: false
+    version_added: 1.2.0
   updates:
     description: Whether to look for updates that wait for an administrator. C(updates) is null without it.
     type: bool
@@ -354,6 +359,7 @@ OPTIONS: Object = {
     "bmc": {"type": "dict", "options": BMC},
     "mirror": {"type": "dict", "options": MIRROR},
     "images": {"type": "bool", "default": False},
+    "only_vms": {"type": "bool", "default": False},
     "updates": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": False},
     "run": {"type": "dict"},

@@ -61,13 +61,15 @@ images:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
+from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+
+ENTRY = listing(Images, {**CONNECTION, "pool": {"type": "str", "default": "vms"}})
 
 
 def main() -> None:
     """Entry point."""
-    run_info(Images, {**CONNECTION, "pool": {"type": "str", "default": "vms"}})
+    run(ENTRY)
 
 
 if __name__ == "__main__":

@@ -30,7 +30,7 @@ MISSING = 97
 # With these keys, a node would give orders to Ansible.
 RESERVED = ("_ansible_", "ansible_facts", "add_host", "add_group")
 # The steps whose objects somebody needs. Those of the others would take long to return for a thousand VMs.
-RETURNED = ("vm", "domain", "restored_vm")
+RETURNED = {"vm": "vms", "domain": "domains", "restored_vm": "vms", "vm_backup": "backups"}
 # It reads all input first: if ssh can't get rid of that, Ansible calls the node unreachable.
 PROGRAM = f"""
 import json, sys
@@ -85,7 +85,7 @@ def step(module: str, arguments: Object) -> Object:
     if checked.error_messages:
         raise ResourceError(f"{module}: {calls.masked(' '.join(checked.error_messages), checked._no_log_values)}")
     found = _written(Call(entry, checked.validated_parameters, False, frozenset(checked._no_log_values)))
-    return found | {"module": module, "returns": entry.target.plural if module in RETURNED else ""}
+    return found | {"module": module, "returns": RETURNED.get(module, "")}
 
 
 def _needs_the_shell(options: Object, arguments: object) -> bool:

@@ -41,6 +41,7 @@ def assemble(settings: Settings) -> Manager:
     changes = Changes(inventory, runs)
     cluster = Cluster(settings, inventory)
     runs.silent, runs.login = partial(silent_nodes, cluster), cluster.login
+    runs.resting = partial(resting_nodes, cluster)
     users, newcomers = Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
     uploads, shells = Uploads(settings), Shells(settings)
     return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)
@@ -51,6 +52,11 @@ def silent_nodes(cluster: Cluster) -> list[str]:
     nodes = cluster.state(watching=False).nodes
     away = [node.name for node in nodes if node.state in AWAY]
     return away if len(away) < len(nodes) else []
+
+
+def resting_nodes(cluster: Cluster) -> list[str]:
+    """Return the nodes that are drained, and may reboot at any moment."""
+    return [node.name for node in cluster.state(watching=False).nodes if node.state == NodeState.DRAINED]
 
 
 def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:

@@ -123,6 +123,13 @@ def facts(params: Object) -> Object:
     }
 
 
+def vm_facts(params: Object) -> Object:
+    """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
+    found = libvirt_report.libvirt(None)
+    of_cluster = rbd_report.report(interfaces, objects=False) if params["images"] else {}
+    return {**of_cluster, "domains": found["domains"], "locked_by": node_lock.current_holder()}
+
+
 def ha(bmc: Object | None) -> Object:
     """Return the state of the HA cluster, and the result of testing another node's BMC."""
     report = pacemaker_report.report()
@@ -140,10 +147,12 @@ def refusal(run: Object | None) -> Object | None:
 
 def look(params: Object, _check_mode: bool) -> Object:
     """Return the result of node_info."""
+    if params["only_vms"]:
+        return {"changed": False, "node": vm_facts(params)}
     run = params["run"] if node_lock.is_lockable() else None
     if refused := refusal(run):
         return refused
     clock = time.time()
-    node = {**facts(params), "clock": clock}
+    node = {**facts(params), "clock": clock, "locked_by": node_lock.current_holder()}
     # That may have taken longer than the lock lasts.
     return refusal(run) or {"changed": False, "locked": bool(run), "node": node}

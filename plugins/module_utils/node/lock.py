@@ -14,6 +14,7 @@ import fcntl
 import json
 import os
 import time
+from contextlib import suppress
 from pathlib import Path
 from shlex import quote
 
@@ -72,6 +73,15 @@ def try_lock(run: Object) -> tuple[Object | None, float]:
         file.truncate()
         json.dump(run, file)
     return None, renewed
+
+
+def current_holder() -> Object | None:
+    """Return the run that has the lock now, if any."""
+    with suppress(OSError, ValueError), FILE.open(encoding="utf-8") as file:
+        fcntl.flock(file, fcntl.LOCK_SH)
+        if abs(time.time() - os.fstat(file.fileno()).st_mtime) <= LEASE_SECONDS:
+            return dict(json.load(file))
+    return None
 
 
 def hold(run: Object) -> str:

@@ -36,6 +36,8 @@ LEASE_SECONDS = 20.0
 # Nobody can renew while Ceph stands still. So whoever finds an old claim first watches it for so long.
 GRACE_SECONDS = 3 * RENEW_SECONDS
 LOOK_SECONDS = 0.25
+# Begins what a caller is told.
+WAITS_FOR = "Waits for "
 # How long people's operations wait, and how long Ceph may be silent meanwhile.
 WAIT_SECONDS, SILENCE_SECONDS = 6 * 3600.0, 60.0
 
@@ -234,7 +236,7 @@ def confirm(vm: str) -> None:
 
 def say_what(reason: str) -> None:
     """Tell whoever has asked for the operation what it waits for."""
-    tell(f"Waits for {reason}.")
+    tell(WAITS_FOR + reason)
 
 
 @contextmanager

@@ -96,8 +96,8 @@ def sharing(specs: Iterable[Object], vms: Collection[str]) -> list[Object]:
     ]
 
 
-def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str]) -> Plan:
-    """Return the part of a plan that is about some VMs. Only those that are `powered` are started or stopped."""
+def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str], images: Collection[str] = ()) -> Plan:
+    """Return the part of a plan that is about some VMs and `images`. Only `powered` VMs are started or stopped."""
 
     def own(spec: Object) -> Object:
         keeps = spec["name"] in vms and spec["name"] not in powered
@@ -113,7 +113,8 @@ def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str]) -> Plan
     used = [one for one in (*specs, *(one for there in domains.values() for one in there)) if one["name"] in vms]
     bases = {drive.get("image") for one in used for drive in one.get("cdroms", ())}
     bases |= {disk["clone_of"].partition("/")[2].partition("@")[0] for disk in found["disks"] if "clone_of" in disk}
-    found["images"] = [image for image in plan["images"] if image["name"] in bases]
+    bases |= {one["name"] for one in plan["images"] if one["name"].rpartition(".")[0].removeprefix("base.") in images}
+    found["images"] = [dict(image) for image in plan["images"] if image["name"] in bases]
     found["uploads"] = [one for one in plan["uploads"] if one["path"].rpartition("/")[2] in bases]
     hardware = {name: plan["hardware"][name] for name in vms if name in plan["hardware"]}
     more = {"domains": domains, "ha_vms": specs, "ha_released": released, "hardware": hardware}

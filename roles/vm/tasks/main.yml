@@ -2,6 +2,7 @@
 # plugin_utils/vm/steps.py says what each stage calls. The manager's tasks make the same calls.
 - name: Prepare the disks and seeds
   ansible.builtin.import_tasks: disks.yml
+  when: _vm_changes
 
 - name: Tell the nodes which addresses the VMs have from pools
   ansible.builtin.include_tasks: addresses.yml
@@ -25,7 +26,7 @@
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
-  when: cairn_plan.ha is not none
+  when: cairn_plan.ha is not none and _vm_changes
 
 - name: Show where new VMs run, and why
   ansible.builtin.debug:
@@ -46,7 +47,7 @@
     steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored) }}"
     as_of: "{{ _vm_as_of }}"
   register: _vm_domains
-  when: cairn_plan.domains[inventory_hostname] | length > 0
+  when: cairn_plan.domains[inventory_hostname] | length > 0 and _vm_changes
 
 # Not before all VMs have moved to bridges. Servers may have an Open vSwitch of their own, but never this file.
 - name: Remove OVN
@@ -64,3 +65,4 @@
 
 - name: Remove the disks and seeds of removed VMs
   ansible.builtin.import_tasks: remove.yml
+  when: _vm_changes

@@ -12,3 +12,5 @@ _vm_restored: "{{ _vm_disks.objects.restored_vm | default([]) }}"
 _vm_timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
 # A VM that somebody has changed since is left alone.
 _vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"
+# After its tasks, the manager only needs what follows from the VMs.
+_vm_changes: "{{ not _only_followers | default(false) }}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from cairn.server.runs.catalogue import Catalogue
-from cairn.server.runs.runs import DIRECT, Edited, Runs
+from cairn.server.runs.runs import DIRECT, Runs
+from cairn.server.runs.shortcut import Edited
 
 __all__ = ["DIRECT", "Catalogue", "Edited", "Runs"]

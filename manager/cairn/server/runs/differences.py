@@ -11,6 +11,8 @@ from cairn.models import Effect, EffectCode, Restart
 MASKS = ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "$REDACTED$", "********")
 # The modules of VMs, and the lists in their results.
 VMS = {"vm": "vms", "domain": "domains"}
+# It makes the calls of other modules.
+STEPS = "vm_steps"
 VM, IMAGE = "VM", "rbd image"
 # The field of a VM that stands for all that cloud-init reads.
 SEED = "seed"
@@ -43,10 +45,16 @@ def looped(result: Mapping[str, Any]) -> str:
     return "/".join(str(item[key]) for key in ("pool", "name") if item.get(key)) if isinstance(item, Mapping) else ""
 
 
+def vms_in(result: Mapping[str, Any], module: str) -> list[dict[str, Any]]:
+    """Return the VMs that a module has defined."""
+    if module == STEPS:
+        return [vm for name in VMS for vm in (result.get("objects") or {}).get(name, ())]
+    return list(result.get(VMS[module]) or []) if module in VMS else []
+
+
 def placements(result: Mapping[str, Any], module: str) -> dict[str, str]:
     """Return the sentences that say where new VMs run, each with its VM. A later task shows them."""
-    found = result.get(VMS[module]) or [] if module in VMS else []
-    return {vm["placement"]: vm["name"] for vm in found if "placement" in vm}
+    return {vm["placement"]: vm["name"] for vm in vms_in(result, module) if "placement" in vm}
 
 
 def later(item: str, field: str, what: str = "") -> Effect:
@@ -57,16 +65,17 @@ def later(item: str, field: str, what: str = "") -> Effect:
 
 def waiting(result: Mapping[str, Any], module: str) -> Iterator[Effect]:
     """Yield the fields in which running VMs differ from their definitions, also since an earlier run."""
-    for vm in result.get(VMS[module]) or [] if module in VMS else []:
+    for vm in vms_in(result, module):
         yield from (later(vm["name"], field) for field in vm.get("restart_fields") or [])
 
 
 def differences(diff: Any, module: str) -> Iterator[Effect]:
     """Yield each thing that a module changes."""
-    kind = VM if module in VMS else module.replace("_", " ")
     for part in diff if isinstance(diff, list) else [diff]:
         if not isinstance(part, Mapping):
             continue
+        own = part.get("module", module)
+        kind = VM if own in VMS else own.replace("_", " ")
         before, after = part.get("before"), part.get("after")
         if isinstance(before, Mapping) and isinstance(after, Mapping):
             for name, fields in after.items():

@@ -10,7 +10,7 @@ import subprocess
 import sys
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any
 
 from pydantic import BaseModel
 
@@ -33,6 +33,7 @@ class Progress(BaseModel):
     state: RunState = RunState.RUNNING
     process: int = 0  # ansible-playbook, or the one that makes the steps of the VMs before it
     direct: bool = False
+    waits: str = ""
     since: datetime | None = None  # when the last step began
     steps: list[Step] = []
     problems: list[Problem] = []
@@ -48,6 +49,7 @@ class Folder:
         self.path = path
         self.alive = path / "alive"
         self.stop = path / "stop"
+        self.deferred = path / "deferred"  # why the task needs a playbook after all
         self.page = path / "page.html"
         self.variables = path / "env/extravars"  # ansible-runner passes it to ansible-playbook
 
@@ -55,14 +57,19 @@ class Folder:
 
     def create(self, run: Run) -> None:
         """Write down what was asked for."""
-        write_private(self.path / "run.json", run.model_dump_json(exclude={"steps", "problems", "table", "state"}))
+        write_private(
+            self.path / "run.json", run.model_dump_json(exclude={"steps", "problems", "table", "state", "waits"})
+        )
+
+    def begin(self) -> None:
+        """Write down that the run begins."""
+        self.write_progress(Progress(started=datetime.now(UTC)))
+        write_private(self.path / "log", "")
 
     def prepare(self, order: dict[str, Any], variables: str) -> None:
         """Write down how to run the playbook."""
-        self.write_progress(Progress(started=datetime.now(UTC)))
         write_private(self.path / "order.json", json.dumps(order))
         write_private(self.variables, variables)
-        write_private(self.path / "log", "")
 
     def hold(self) -> int:
         """Return a file descriptor. The run is alive as long as a process has it."""
@@ -81,14 +88,6 @@ class Folder:
                 start_new_session=True,
                 pass_fds=[alive.fileno()],
             )
-
-    def become_play(self, alive: int, environment: dict[str, str]) -> NoReturn:
-        """Run the playbook in place of this process, which has `alive` from `hold`."""
-        with (self.path / "log").open("wb") as log:
-            os.dup2(log.fileno(), 1)
-            os.dup2(log.fileno(), 2)
-        os.set_inheritable(alive, True)
-        os.execve(PLAY[0], [*PLAY, str(self.path)], environment)
 
     # -- during the run
 

@@ -6,11 +6,10 @@ import json
 import os
 import shlex
 import sys
+import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
-
-from pydantic import BaseModel
 
 from cairn.server.runs.folder import Folder
 from cairn.server.settings import Settings
@@ -18,33 +17,9 @@ from cairn.server.settings import Settings
 HERE = Path(__file__).parent
 
 
-class Shortcut(BaseModel):
-    """What a run needs to make the steps of the VMs without a playbook; see `direct.py`."""
-
-    folder: Path
-    author: str
-    check: bool
-    sources: list[str]  # of the inventory
-    before: list[str]  # the same without the change; only for a check
-    variables: list[str]  # that the change sets
-    logins: dict[str, list[str]]  # the ssh command for each node
-    environment: dict[str, str]  # of the process that runs the playbook
-
-
 def sources(settings: Settings, checkout: Path) -> list[str]:
     """Return the inventory of a run."""
     return [str(source) for source in (checkout / settings.inventory, settings.connection) if source]
-
-
-def lasting(settings: Settings, login: Sequence[str]) -> list[str]:
-    """Return an ssh command whose connection doesn't end with the server. The first value of an option counts."""
-    options = (
-        "ControlMaster=auto",
-        "ControlPersist=10m",
-        f"ControlPath={settings.home}/ssh-%C",
-        "ServerAliveInterval=5",
-    )
-    return [login[0], *(f"-o{option}" for option in options), *login[1:]]
 
 
 def environment(settings: Settings) -> dict[str, str]:
@@ -63,7 +38,8 @@ def environment(settings: Settings) -> dict[str, str]:
 
 
 def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, options: Sequence[str]) -> dict[str, Any]:
-    """Return the arguments of `ansible_runner.run`."""
+    """Return the arguments of `ansible_runner.run`. The run leaves the VMs alone that tasks change from now on."""
+    own = {"CAIRN_STOP": str(folder.stop), "CAIRN_PAGE": str(folder.page), "CAIRN_AS_OF": str(time.time())}
     return {
         "private_data_dir": str(folder.path),
         "artifact_dir": str(folder.path),
@@ -73,7 +49,7 @@ def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, opt
         "playbook": f"playbooks/{playbook}",
         "inventory": sources(settings, checkout),
         "cmdline": shlex.join(["--diff", *options]),
-        "envvars": environment(settings) | {"CAIRN_STOP": str(folder.stop), "CAIRN_PAGE": str(folder.page)},
+        "envvars": environment(settings) | own,
     }
 
 

@@ -1,60 +1,59 @@
-"""The runs: one that changes the cluster at a time, the others wait for it."""
+"""The runs: tasks of different VMs side by side, and those that change nodes one at a time; see `turns.py`."""
 
 from __future__ import annotations
 
 import asyncio
 import builtins
 import logging
-import math
-import os
 import secrets
 import signal
 import threading
 import time
 from collections.abc import AsyncIterator, Callable, Sequence
-from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from itertools import islice
-from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple, Self, TypedDict, Unpack
+from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
 
 from cairn.errors import Conflict, Missing, Refused, Unavailable
 from cairn.models import UNDER_WAY, Level, Problem, Role, Run, RunState, User
 from cairn.server.background import Background
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
+from cairn.server.runs import upkeep
+from cairn.server.runs.active import Active
 from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
-from cairn.server.runs.folder import Folder, Progress
-from cairn.server.runs.order import Shortcut, as_yaml, lasting, order, sources
-from cairn.server.runs.past import Past, undone
+from cairn.server.runs.folder import Progress
+from cairn.server.runs.order import as_yaml, order
+from cairn.server.runs.past import Past
+from cairn.server.runs.shortcut import Edited
+from cairn.server.runs.turns import obstacle
+from cairn.server.runs.upkeep import Upkeep
 from cairn.server.settings import Settings
 from cairn.server.texts import hide_logins, without_logins
 from cairn.words import matches
 
 if TYPE_CHECKING:
-    import subprocess
-
     from cairn.server.inventory import Inventory
 
 log = logging.getLogger(__name__)
-# Seconds between two looks at the runs that are under way.
-LOOK = 0.2
+# Seconds between two looks at the runs: while a task calls the nodes, and otherwise.
+LOOK, IDLE = 0.05, 0.2
 # Checks and the like at once. Each needs 100 MB and a core, so that many would stop the manager. Power never waits.
 MOST = 4
+# Tasks that call the nodes themselves, and mostly wait for them.
+MOST_CALLS = 24
 # Seconds that an interrupted run has to end. Python loses the interruption if Ansible is just starting a worker.
 PATIENCE = 5
 # Only the process that reads inventories can import it.
 DIRECT = "cairn.server.runs.direct"
-WAITS = "Begins when the run has ended that is changing the cluster now."
+OVERTAKEN = "Nothing was done, because the power has been cut since."
+# The author of what the manager starts by itself.
+ITSELF = User(name="manager", role=Role.LOOK)
 
 
-class Edited(NamedTuple):
-    """What a change of VMs was made from, and which variables it sets."""
-
-    base: str
-    variables: list[str]
-    # The images that come back from the trash first, each with `pool`, `name` and `id`.
-    restored: Sequence[dict[str, str]] = ()
+def new_id(now: datetime) -> str:
+    """Return the ID of a new run."""
+    return f"{now:%Y%m%d-%H%M%S}-{secrets.token_hex(3)}"
 
 
 class About(TypedDict, total=False):
@@ -67,21 +66,6 @@ class About(TypedDict, total=False):
     about: list[str]  # the VMs and nodes that it concerns; by default, those that the answers name
     tags: list[str]  # only these parts of the playbook
     edited: Edited  # it only concerns VMs, whose steps may need no playbook
-
-
-@dataclass
-class Active:
-    """A run that waits or is under way."""
-
-    run: Run
-    folder: Folder
-    changes: bool  # no other run may change the cluster meanwhile
-    variables: dict[str, Any] = field(default_factory=dict)
-    tags: Sequence[str] = ()
-    edited: Edited | None = None
-    process: subprocess.Popen[bytes] | None = None
-    seen: int = 0  # the version that the listeners have
-    deadline: float = math.inf  # when an interrupted run must have ended
 
 
 class Runs(Background):
@@ -97,6 +81,11 @@ class Runs(Background):
         self.silent: Callable[[], Sequence[str]] = tuple
         # The ssh command that reaches an address over the server's connection. Without it, all runs are playbooks.
         self.login: Callable[[str], Sequence[str]] | None = None
+        # The nodes that are drained.
+        self.resting: Callable[[], Sequence[str]] = tuple
+        self._upkeep = Upkeep(settings.home / "upkeep")
+        # When a playbook has last changed nodes; nobody knows what happened before this server.
+        self._changed_at = time.time()
         self._past = Past(settings.home / "runs")
         self._active: dict[str, Active] = {}
         self._lock = threading.RLock()
@@ -115,7 +104,7 @@ class Runs(Background):
         hidden = {question.name for question in chosen.questions if question.type == "secret"}
         now, check = datetime.now(UTC), about.get("check", False)
         run = Run(
-            id=f"{now:%Y%m%d-%H%M%S}-{secrets.token_hex(3)}",
+            id=new_id(now),
             verb=verb,
             title=about.get("title") or title_of(chosen, variables),
             author=user.name,
@@ -126,20 +115,30 @@ class Runs(Background):
             change=about.get("change", ""),
             check=check,
         )
-        changes = chosen.changes and not check
-        with self._lock:  # Nobody may see a run on disk that isn't queued yet: it would look interrupted.
-            folder = self._past.create(run)
-            self._active[run.id] = Active(run, folder, changes, variables, about.get("tags", ()), about.get("edited"))
-            self._launch_next()
+        active = Active(run, self._past.place(run), chosen, variables, about.get("tags", ()))
+        if self.login:
+            active.consider(self.inventory, about.get("edited"))
+        active.edits_vms = "edited" in about
+        self._add(active)
         return self.get(run.id)
+
+    def _add(self, active: Active) -> None:
+        with self._lock:  # Nobody may see a run on disk that isn't queued yet: it would look interrupted.
+            active.folder.create(active.run)
+            if active.run.verb == "backup" and not self._upkeep.vms().isdisjoint(active.run.about):
+                self._keep_up()
+            self._active[active.run.id] = active
+            self._launch_next()
 
     def get(self, identity: str) -> Run:
         """Return a run. Raise Missing if there is none."""
         with self._lock:
             active = self._active.get(identity)
-            if active and active.run.state == RunState.QUEUED:
+            if active and active.is_queued():
                 return without_logins(active.run)
-        return self._past.get(identity)
+            found = self._past.get(identity) if not active else active.folder.run()
+            # It may have left its work to a playbook just now.
+            return without_logins(active.run) if active and active.is_queued() else found
 
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first: those of a user, and with a text in their title."""
@@ -157,12 +156,12 @@ class Runs(Background):
         return self._past.folder(identity).page.read_text(encoding="utf-8")
 
     def cancel(self, identity: str, *, now: bool = False) -> Run:
-        """Stop a run after its current step, or `now`. Running it again finishes the work."""
-        if self.get(identity).state not in UNDER_WAY:
-            raise Conflict("This run has ended already.")
+        """Stop a run after its current step, or `now`; one that waits at once. Running it again finishes the work."""
         with self._lock:
+            if self.get(identity).state not in UNDER_WAY:
+                raise Conflict("This run has ended already.")
             active = self._active[identity]
-            if active.run.state == RunState.QUEUED:
+            if active.is_queued():
                 self._give_up(active, RunState.CANCELED)
             else:
                 active.folder.stop_next()
@@ -184,63 +183,85 @@ class Runs(Background):
     # -- what happens meanwhile
 
     def _launch_next(self) -> None:
-        """Launch the runs that need not wait any longer."""
-        for active in [one for one in self._active.values() if one.run.state == RunState.QUEUED]:
-            running = [one.changes for one in self._active.values() if one.run.state == RunState.RUNNING]
-            if active.run.verb == "power" or (not any(running) if active.changes else running.count(False) < MOST):
-                self._launch(active)
-            elif active.changes:
-                active.run.problems = [Problem(text=WAITS, level=Level.WARNING, about=", ".join(active.run.about))]
+        """Launch the runs that need not wait any longer, and tell the others what they wait for."""
+        for active in list(self._active.values()):
+            if not active.is_queued():
+                continue
+            others = [one for one in self._active.values() if one.run.state in UNDER_WAY]
+            place, turns = others.index(active), [one.turn() for one in others]
+            other = obstacle(turns[place], turns[:place], turns[place + 1 :])
+            like = [one for one in others if not one.is_queued() and not one.changes and one.calls == active.calls]
+            crowded = len(like) >= (MOST_CALLS if active.calls else MOST)
+            full = crowded and not active.changes and active.run.verb != "power"
+            active.wait_for(other.title if other else f"one of {len(like)} other tasks" if full else "")
+            if not active.run.waits:
+                self._launch(active, others[:place], others[place + 1 :])
 
-    def _launch(self, active: Active) -> None:
+    def _launch(self, active: Active, earlier: Sequence[Active], later: Sequence[Active]) -> None:
         """Start the process of a run."""
         run = active.run
         try:
-            self.authorize(run)
-            run.commit = self.inventory.latest(run.commit)
+            if not run.upkeep:
+                self.authorize(run)
+            for other in earlier:
+                other.give_way(active)
+            if not active.has_work():
+                self._give_up(active, RunState.CANCELED, [Problem(text=OVERTAKEN, level=Level.WARNING)])
+                return
+            # A later change of the same VMs is not this one's to make.
+            followed = active.calls and any(one.scope and not one.run.check and one.shares(active) for one in later)
+            run.commit = run.commit if followed else self.inventory.latest(run.commit)
             active.folder.create(run)
-            checkout, playbook = self.inventory.tree(run.commit), self.catalogue.verb(run.verb).playbook
-            how = order(self.settings, active.folder, playbook, checkout, self._options(active))
-            shortcut = self._shortcut(active, checkout)
+            if not (active.calls and self._call(active, as_of=run.queued.timestamp() if followed else time.time())):
+                self._play(active)
         except Refused as error:
             about = "" if isinstance(error, Quoted) else ", ".join(run.about)
             problems = [one.model_copy(update={"about": one.about or about}) for one in error.problems]
             self._give_up(active, RunState.REFUSED, problems)
-            return
         except (GitError, OSError) as error:  # Such as a full disk. The others must not wait for this one.
             self._give_up(active, RunState.REFUSED, [Problem(text=f"The manager can't begin this: {error}.")])
+
+    def _play(self, active: Active) -> None:
+        """Start the playbook of a run, unless it has just turned out to need one."""
+        if active.calls:
+            active.defer()
             return
+        run, checkout = active.run, self.inventory.tree(active.run.commit)
+        how = order(self.settings, active.folder, active.verb.playbook, checkout, self._options(active))
+        active.folder.begin()
         # The cluster's lock tells others who has it.
         active.folder.prepare(how, as_yaml({**active.variables, "awx_user_name": run.author}))
-        if not (shortcut and self._fork(active, shortcut)):
-            active.process = active.folder.launch()
+        active.process = active.folder.launch()
         run.state = RunState.RUNNING
 
-    def _shortcut(self, active: Active, checkout: Path) -> Shortcut | None:
-        """Return how a run makes the steps of the VMs without a playbook, if it may try."""
-        if not active.edited or not self.login or self.silent():
-            return None
-        run, nodes = active.run, self.inventory.declared(active.run.commit).nodes
-        logins = {name: list(self.login(str(node.get("ansible_host") or name))) for name, node in nodes.items()}
-        return Shortcut(
-            folder=active.folder.path,
-            author=run.author,
-            check=run.check,
-            sources=sources(self.settings, checkout),
-            before=sources(self.settings, self.inventory.tree(active.edited.base)) if run.check else [],
-            variables=active.edited.variables,
-            logins=logins if run.check else {name: lasting(self.settings, one) for name, one in logins.items()},
-            environment=dict(os.environ),
-        )
-
-    def _fork(self, active: Active, shortcut: Shortcut) -> bool:
-        """Start a run in a process that has Ansible loaded. Return whether it has begun."""
+    def _call(self, active: Active, as_of: float) -> bool:
+        """Start a task in a process that has Ansible loaded. Return whether it has begun."""
+        assert self.login is not None
+        shortcut = active.shortcut(self.inventory, self.login, silent=self.silent(), resting=self.resting())
+        shortcut.as_of, shortcut.changed_at = as_of, self._changed_at
+        shortcut.upkeep = any(one.run.upkeep and not one.is_queued() for one in self._active.values())
+        if active.scope and active.scope.vms and not active.run.check:
+            self._upkeep.add(active.scope.vms)
+        active.folder.begin()
         try:
             self.inventory.reader.fork(DIRECT, shortcut.model_dump(mode="json"))
         except Unavailable:
-            log.exception("Run %s needs site.yml", active.run.id)
-            return active.folder.is_alive()
+            log.exception("Run %s needs its playbook", active.run.id)
+            if not active.folder.is_alive():
+                return False
+        active.run.state = RunState.RUNNING
         return True
+
+    def _keep_up(self) -> None:
+        """Queue the run that updates what follows from the VMs that tasks have changed."""
+        now, vms = datetime.now(UTC), self._upkeep.vms()
+        about: dict[str, Any] = {"verb": "site", "title": upkeep.TITLE, "author": ITSELF.name, "upkeep": True}
+        run = Run(id=new_id(now), queued=now, commit=self.inventory.head(), **about)
+        active = Active(run, self._past.place(run), self.catalogue.verb("site"), upkeep.VARIABLES, upkeep.TAGS)
+        active.listed = vms
+        active.folder.create(run)
+        self._active[run.id] = active
+        self._upkeep.clear()
 
     def _options(self, active: Active) -> builtins.list[str]:
         """Return the options of ansible-playbook."""
@@ -255,45 +276,50 @@ class Runs(Background):
     def _give_up(self, active: Active, state: RunState, problems: Sequence[Problem] = ()) -> None:
         """End a run that was never launched."""
         active.run.state, now = state, datetime.now(UTC)
+        active.folder.deferred.unlink(missing_ok=True)
         active.folder.write_progress(Progress(started=now, ended=now, state=state, problems=list(problems)))
 
     def adopt(self) -> None:
         """Find the runs that have outlived the previous server."""
-        for name in self._past.names():
+        for name in reversed(self._past.names()):
             folder = self._past.folder(name)
             if folder.is_alive():
                 run = folder.run()
-                self._active[name] = Active(run, folder, self.catalogue.verb(run.verb).changes and not run.check)
+                active = self._active[name] = Active(run, folder, self.catalogue.verb(run.verb), dict(run.answers))
+                active.adopted, active.calls = True, not (folder.path / "order.json").exists()
+                active.edits_vms = bool(run.change)
 
     def _end(self, active: Active, run: Run) -> None:
         """Clean up after a run."""
         del self._active[run.id]
         if active.process:
             active.process.wait()
-        if active.changes:
-            for name, one in undone(run, map(self.get, self._past.since(run))).items():
-                author = User(name=one.author, role=Role.OPERATE)
-                self.start("power", {"vms": name, "power": one.answers["power"]}, author)
+        if active.changes and not run.upkeep:
+            self._changed_at = time.time()
+        if run.upkeep and run.state != RunState.DONE:
+            self._upkeep.add(active.listed, upkeep.RETRY_SECONDS)
+        elif active.calls and active.scope and active.scope.vms and not run.check:
+            self._upkeep.add(active.scope.vms)
         self._past.forget()
 
     async def _work(self) -> None:
         """Tell the listeners what is new."""
         while True:
             try:
-                for run in await asyncio.to_thread(self.look) if self._active else []:
+                for run in await asyncio.to_thread(self.look) if self._active or self._upkeep.is_due() else []:
                     for queue in self._listeners:
                         queue.put_nowait(run)
             except Exception:
                 log.exception("The runs can't be followed; trying again")
                 await asyncio.sleep(1)
-            await asyncio.sleep(LOOK)
+            await asyncio.sleep(LOOK if any(one.calls for one in list(self._active.values())) else IDLE)
 
     def look(self) -> builtins.list[Run]:
         """Return the runs that have changed, and start the next one when one has ended."""
         with self._lock:
             news = []
             for identity, active in list(self._active.items()):
-                version, run = active.folder.version(), self.get(identity)
+                version, run = (active.folder.version(), active.run.waits), self.get(identity)
                 if version != active.seen or run.state not in UNDER_WAY:
                     active.seen = version
                     news.append(run)
@@ -301,5 +327,7 @@ class Runs(Background):
                     self._end(active, run)
                 elif time.monotonic() > active.deadline:
                     active.folder.signal(signal.SIGTERM)
+            if self._upkeep.is_due() and not any(one.changes or one.scope for one in self._active.values()):
+                self._keep_up()
             self._launch_next()
             return news

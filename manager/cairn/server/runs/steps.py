@@ -33,7 +33,7 @@ class Recorder:
         self.folder = Folder(path)
         self.progress = self.folder.progress()
         self.worth = False  # the last step has done something
-        self.changed = bool(self.progress.steps)  # by the direct steps before the playbook
+        self.changed = False
         self.refused = True  # only checks have failed
         self.errors: list[str] = []
         self.latest: dict[str, str] | None = None  # while the action settle runs: its last line about each VM
@@ -139,14 +139,6 @@ class Recorder:
             self.progress.problems = []
             for step in self.progress.steps:
                 step.state = "done"
-
-    def hand_over(self, *, keep: bool) -> None:
-        """Leave the progress to the recorder of ansible-playbook, with the steps so far if it should `keep` them."""
-        self.end_step(datetime.now(UTC))
-        self.progress.process = 0
-        if not keep:
-            self.progress.steps, self.progress.problems, self.progress.table = [], [], ""
-        self.folder.write_progress(self.progress)
 
     def close(self, code: int) -> None:
         """Record the result of ansible-playbook."""

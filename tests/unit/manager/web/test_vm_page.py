@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from cairn.models import ChangeState, RunState, Step
+from cairn.models import ChangeState, Step
 from cairn.server.manager import Manager
 from cairn.server.runs.differences import differences
 
@@ -104,13 +104,8 @@ def test_a_typo_is_no_line_of_the_history(desk: Desk) -> None:
     assert typo.id not in desk.text("/history?result=Not+done")
 
 
-def test_a_prediction_says_what_it_cannot_know_and_a_run_only_what_matters(desk: Desk) -> None:
+def test_a_prediction_says_what_it_cannot_know(desk: Desk) -> None:
     change = desk.change("/vms/own/settings/vm_memory", {"vm_memory": "2G"})
     diff = {"before": {"own": {"memory": "3GiB"}}, "after": {"own": {"memory": "2GiB"}}}
     desk.runs.get(change.run).steps = [Step(title="Change the VMs", effects=list(differences(diff, "vm")))]
     assert "give the memory back" in desk.text(f"/changes/{change.id}")
-    desk.post(f"/changes/{change.id}/apply", {})
-    run = desk.runs.list()[0]
-    run.state, run.direct, run.steps = RunState.RUNNING, True, [Step(title="Remove OVN", state="now")]
-    text = desk.text(f"/changes/{change.id}")
-    assert ("Remove OVN" in text, "The VM has the change." in text) == (False, True)

@@ -1,0 +1,124 @@
+"""A run that waits or is under way."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+
+from cairn.models import Level, Problem, Run, RunState, Verb
+from cairn.server.runs.folder import Folder
+from cairn.server.runs.order import sources
+from cairn.server.runs.shortcut import CALLS, Edited, Scope, Shortcut, lasting, scope_of, shared_things
+from cairn.server.runs.turns import Turn, operation_of
+
+if TYPE_CHECKING:
+    import subprocess
+
+    from cairn.server.inventory import Inventory
+
+
+@dataclass(eq=False)
+class Active:
+    """What the server knows beside the run's folder."""
+
+    run: Run
+    folder: Folder
+    verb: Verb
+    variables: dict[str, Any] = field(default_factory=dict)
+    tags: Sequence[str] = ()
+    calls: bool = False  # it calls the nodes itself, instead of running its playbook
+    edits_vms: bool = False
+    scope: Scope | None = None
+    base: str = ""  # the commit without its change
+    things: tuple[frozenset[str], frozenset[str]] = (frozenset(), frozenset())  # that it makes, and needs
+    listed: set[str] = field(default_factory=set)  # the VMs that it puts on the nodes' lists
+    adopted: bool = False  # from the previous server
+    process: subprocess.Popen[bytes] | None = None
+    seen: object = None  # the version that the listeners have
+    deadline: float = math.inf  # when an interrupted run must have ended
+
+    @property
+    def changes(self) -> bool:
+        """Whether no other run may change nodes meanwhile."""
+        return self.verb.changes and not self.run.check and not self.calls
+
+    def consider(self, inventory: Inventory, edited: Edited | None) -> None:
+        """Find out whether the run can do without its playbook."""
+        if edited and self.run.verb != "power":
+            after, self.base = inventory.declared(self.run.commit), edited.base
+            self.scope = scope_of(self.run.about, edited, inventory.declared(edited.base), after)
+            self.things = shared_things(self.scope, after) if self.scope else self.things
+        self.calls = bool(self.scope) or (self.run.verb in CALLS and self.run.answers.get("power") != "from_cd")
+
+    def defer(self) -> None:
+        """Queue the run again, for its playbook."""
+        self.run.state, self.calls = RunState.QUEUED, False
+        for file in (self.folder.path / "progress.json", self.folder.deferred):
+            file.unlink(missing_ok=True)
+
+    def is_queued(self) -> bool:
+        """Whether it has yet to begin, or to begin again. The server before may have known more about it."""
+        if self.calls and not self.adopted and self.folder.deferred.exists():
+            self.defer()
+        return self.run.state == RunState.QUEUED
+
+    def turn(self) -> Turn:
+        """Return what it needs."""
+        run = self.run
+        if run.check:
+            return Turn(run.title)
+        operation = operation_of(run.verb, run.answers.get("power", ""), edits_vms=self.edits_vms)
+        makes, needs = self.things
+        # A backup needs its VM on the nodes' list.
+        makes |= {f"/listed/{vm}" for vm in self.listed}
+        needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
+        return Turn(run.title, self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
+
+    def shares(self, other: Active) -> bool:
+        """Whether two runs name the same VM or node."""
+        return not set(self.run.about).isdisjoint(other.run.about)
+
+    def wait_for(self, what: str) -> None:
+        """Say what it waits for; nothing if it doesn't."""
+        about = ", ".join(self.run.about)
+        self.run.waits = what
+        self.run.problems = [Problem(text=f"Waits for {what}.", level=Level.WARNING, about=about)] if what else []
+
+    def give_way(self, later: Active) -> None:
+        """Leave out the VMs whose power is cut before this run could start or stop them."""
+        if self.run.verb == "power" and self.is_queued() and later.turn().operation == Operation.POWER_OFF:
+            self.variables["vms"] = [vm for vm in self.variables["vms"] if vm not in later.run.about]
+
+    def has_work(self) -> bool:
+        """Whether `give_way` has left it any."""
+        return self.run.verb != "power" or bool(self.variables["vms"])
+
+    def shortcut(
+        self, inventory: Inventory, login: Callable[[str], Sequence[str]], silent: Sequence[str], resting: Sequence[str]
+    ) -> Shortcut:
+        """Return what the process of a task needs."""
+        run, settings, declared = self.run, inventory.settings, inventory.declared(self.run.commit)
+        nodes = sorted((name for name in declared.nodes if name not in silent), key=lambda name: name in resting)
+        addresses = {name: str(declared.nodes[name].get("ansible_host") or name) for name in nodes}
+        given = [str(declared.vms.get(vm, {}).get("vm_shutdown_timeout")) for vm in run.about]
+        found = Shortcut(
+            folder=self.folder.path,
+            answers=self.variables,
+            **{name: getattr(run, name) for name in ("verb", "author", "check", "commit")},
+            as_of=run.queued.timestamp(),
+            nodes=list(declared.nodes),
+            logins={name: lasting(settings, login(address)) for name, address in addresses.items()},
+            resting=list(resting),
+            storage_vms=declared.groups.get("storage_vms", []),
+            shutdown_timeout=max((int(one) for one in given if one.isdecimal()), default=SHUTDOWN_TIMEOUT),
+            scope=self.scope,
+        )
+        if self.scope:
+            found.sources, found.facts = sources(settings, inventory.tree(run.commit)), settings.home / "facts.json"
+            found.before = sources(settings, inventory.tree(self.base)) if run.check else []
+        return found

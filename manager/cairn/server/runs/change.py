@@ -1,0 +1,225 @@
+"""A change of VMs or images as a task: the plan of just those, and the steps of the role vm."""
+
+from __future__ import annotations
+
+import copy
+from functools import cached_property, partial
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.filter.vms import clone_problem, complete_seeds
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
+
+from cairn.server.inventory.worker import Loader, with_vault
+from cairn.server.runs.facts import QUICK_SECONDS, Facts
+from cairn.server.runs.planning import Planner, Unreadable
+from cairn.server.runs.shortcut import Scope
+from cairn.server.runs.task import Task, Uncertain, checked
+
+MODULES = (
+    *("cloud_init_seed", "domain", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
+    *("vm", "vm_clone", "vm_disk", "vm_rename", "vm_steps"),
+)
+TITLES = {
+    steps.DISKS: "Prepare the disks and seeds",
+    steps.CLUSTER: "Change the VMs",
+    steps.NODE: "Change the VMs of a node",
+    steps.REMOVE: "Remove the disks and seeds",
+}
+# The fields in the modules' diffs on which no rule or port of a network depends.
+SIZE_FIELDS = {"memory", "memory_max", "vcpus", "vcpus_max", "disks", "resource"}
+# The playbooks that may give out addresses from pools.
+CREATING = ("site", "clone", "restore", "import", "promote")
+
+
+class Change:
+    """Plans and makes one change."""
+
+    def __init__(self, task: Task, scope: Scope) -> None:
+        self.task, self.order, self.scope, self.facts = task, task.order, scope, Facts(task)
+
+    @cached_property
+    def loader(self) -> Loader:
+        """What reads the inventory's files."""
+        return with_vault()
+
+    def planner(self, sources: list[str]) -> Planner:
+        """Return an inventory as it is written."""
+        try:
+            found = Planner(sources, [*self.scope.vms, *self.scope.related], self.loader, check=self.order.check)
+        except Unreadable:
+            raise Uncertain("the inventory can't be read") from None
+        if found.problems or found.inventory.nodes.keys() != set(self.order.nodes):
+            raise Uncertain("the inventory has mistakes")
+        if found.inventory.cluster("mirror_sites"):
+            raise Uncertain("there is a second cluster")
+        return found
+
+    def planned(self) -> tuple[Planner, Plan]:
+        """Return the plan of the whole inventory. A check fails with the problems that are the change's own."""
+        self.task.begin("Validate the inventory and plan the changes")
+        refused = None
+        for whole in self.facts.ways():
+            planner = self.planner(self.order.sources)
+            if (answers := self.facts.answers(planner.inventory, whole=whole)) is None:
+                continue
+            if (plan := planner.plan(copy.deepcopy(answers))) and not self.lacks_network(planner, plan):
+                self.facts.keep(answers)
+                return planner, plan
+            refused = (planner.problems, answers) if planner.problems else refused
+        if refused and self.order.check and self.planner(self.order.before).plan(refused[1]):
+            raise self.task.refuse("\n".join(refused[0].sentences()), refused[0].records())
+        raise Uncertain("there is no plan")
+
+    def lacks_network(self, planner: Planner, plan: Plan) -> bool:
+        """Whether a VM needs a bridge or a pool that another run has yet to create."""
+        own = [*plan["ha_vms"], *(one for there in plan["domains"].values() for one in there)]
+        own = [one for one in own if one["name"] in self.scope.vms]
+        facts = [node.facts or {} for node in planner.inventory.nodes.values()]
+        links = {link["name"] for one in facts for link in one["interfaces"]}
+        pools = {pool for one in facts for pool in one.get("pool_room") or ()}
+        bridges = {nic["bridge"] for one in own for nic in one.get("nics", ())}
+        wanted = {disk["pool"] for one in own for disk in one.get("disks", ())}
+        return not self.order.check and (not bridges <= links or bool(pools and wanted - pools))
+
+    def why_playbook(self, planner: Planner, whole: Plan, plan: Plan) -> str:
+        """Return which work only the role can do, if any."""
+        inventory, vms, only_sizes = planner.inventory, self.scope.vms, self.scope.resizes
+        facts = [node.facts or {} for node in inventory.nodes.values()]
+        uefi = {f"{one['pool']}/{one['name']}" for one in (whole["secure_boot"] or {}).get("images", ())}
+        own_uefi = {path for path in uefi if steps.owner(path.partition("/")[2], vms)}
+        pooled = not only_sizes and any(seed.get("addresses") for seed in plan["seeds"])
+        holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not self.order.upkeep]
+        reasons = {
+            "a node is being installed or adopted": whole["in_memory"]
+            or any(map(whole["adoption"].get, ("nodes", "checkout"))),
+            "a storage VM changes": not set(vms).isdisjoint(inventory.storage_vms),
+            "disks come from a backup": plan["restores"],
+            "Secure Boot needs certificates": own_uefi
+            and not (only_sizes and own_uefi <= known_images(inventory).keys()),
+            "the rules of a network change": self.scope.ruled and not only_sizes,
+            "PCI devices are reserved": not only_sizes and any(map(inventory.vm_devices.get, vms)),
+            "addresses are unknown": whole["leases"] and whole["leases"]["waiting"],
+            "another run gives out addresses": pooled
+            and not self.order.check
+            and any(word in one for one in holders for word in CREATING),
+            "a node with one of the VMs is away": any(
+                own and node not in self.order.logins for node, own in plan["domains"].items()
+            ),
+        }
+        return next((reason for reason, holds in reasons.items() if holds), "")
+
+    def narrowed(self, planner: Planner, whole: Plan) -> Plan:
+        """Return the plan of the change alone. A VM that doesn't exist yet gets its power in any case."""
+        known = {vm for node in planner.inventory.nodes.values() for vm in (node.facts or {}).get("vm_macs") or ()}
+        new = [vm for vm in self.scope.vms if vm not in known and not whole["vms"].get(vm, {}).get("defined_on")]
+        plan = steps.narrowed(whole, self.scope.vms, {*self.scope.powered, *new}, self.scope.images)
+        if reason := self.why_playbook(planner, whole, plan):
+            raise Uncertain(reason)
+        return plan
+
+    def speakers(self, plan: Plan) -> list[str]:
+        """Return the nodes that can act for the cluster now, the best one first."""
+        able = [one["name"] for one in plan["monitors"] if one["name"] in self.order.logins]
+
+        def rank(name: str) -> tuple[bool, ...]:
+            return name not in self.facts.answering, plan["nodes"][name]["witness"], name != plan["speaker"]
+
+        if not able:
+            raise Uncertain("no monitor answers")
+        return sorted(able, key=rank)
+
+    def refuse_origins(self, plan: Plan, node: str) -> None:
+        """Refuse to remove a VM whose disks have clones, before it is shut down."""
+        if names := [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]:
+            call = checked("rbd_image_info", {"pool": plan["vm_pool"], "name": names}, check=True)
+            if (images := self.task.nodes.ask({node: call}, QUICK_SECONDS).get(node, {}).get("images")) is None:
+                raise Uncertain("Ceph doesn't tell of clones")
+            if text := clone_problem(images):
+                raise self.task.refuse(text)
+
+    def require_sizes(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
+        """No VM may start or get an interface before the rules of its network are there."""
+        for _title, node, own in calls:
+            result = self.task.call([node], [one for one in own if one["returns"]], only, check=True)[1]
+            fields = {field for diff in result.get("diff", ()) for after in diff["after"].values() for field in after}
+            if result.get("failed") or not {field.partition(".")[0] for field in fields} <= SIZE_FIELDS:
+                raise Uncertain("a VM with rules changes in more than its sizes")
+
+    def upload(self, plan: Plan, node: str) -> list[str]:
+        """Copy the files of images to a node, under names that no other task uses. Return these."""
+        paths = {one["path"]: f"{one['path']}.{self.order.folder.name}" for one in plan["uploads"]}
+        for one in [] if self.order.check else plan["uploads"]:
+            self.task.begin("Copy the image to a node")
+            if not self.task.nodes.copy(node, Path(one["source"]), paths[one["path"]]):
+                self.task.nodes.remove(node, list(paths.values()))
+                self.task.record(
+                    node, {"failed": True, "msg": f"The image can't be copied to {one['path']} on {node}."}
+                )
+        for image in plan["images"]:
+            if image.get("source") in paths:
+                image["source"] = paths[image["source"]]
+        return [] if self.order.check else list(paths.values())
+
+    def calls(self, planner: Planner, plan: Plan, speaker: str) -> list[tuple[str, str, list[Object]]]:
+        """Return title, node and steps of each call. Stages that follow each other on one node are one call."""
+        timeout = planner.inventory.nodes[speaker].get("ceph_timeout")
+        made = steps.Steps(plan, timeout, self.order.check, partial(complete_seeds, hostvars=planner.hostvars))
+        found: list[tuple[str, str, list[Object]]] = []
+        for stage in steps.STAGES:
+            for node in plan["domains"] if stage == steps.NODE else [speaker]:
+                if own := made.of(stage, node):
+                    joins = bool(found) and found[-1][1] == node
+                    found.append(
+                        (TITLES[steps.CLUSTER if joins else stage], node, (found.pop()[2] if joins else []) + own)
+                    )
+        return found
+
+    def prepare(self) -> None:
+        """Do what the plan depends on: disks come back from the trash, or get their VM's new name."""
+        order, nodes = self.order, [*self.order.logins]
+        if self.scope.restored:
+            images = [{**one, "id": one["id"] or None, "state": "restored"} for one in self.scope.restored]
+            call, only = library.step("rbd_trash", {"images": images}), dict.fromkeys(self.scope.vms, Operation.RESTORE)
+            self.task.perform("Restore the disks from the trash", nodes, [call], only)
+        if order.verb == "rename":
+            old, new = order.answers["vm"], order.answers["new_name"]
+            common = {
+                "nodes": order.nodes,
+                "storage_vms": order.storage_vms,
+                "shutdown_timeout": order.shutdown_timeout,
+            }
+            call = library.step("vm_rename", {"vms": [{"name": old, "to": new}], **common})
+            self.task.perform(
+                "Shut the VM down and rename it", nodes, [call], dict.fromkeys((old, new), Operation.RENAME)
+            )
+
+    def run(self) -> None:
+        """Make the change, or predict it."""
+        self.prepare()
+        if self.order.check and self.order.verb == "rename":
+            return
+        planner, whole = self.planned()
+        plan = self.narrowed(planner, whole)
+        pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
+        absent = {vm for vm in self.scope.vms if whole["vms"].get(vm, {}).get("state") == "absent"}
+        only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
+        speaker = self.speakers(plan)[0]
+        self.refuse_origins(plan, speaker)
+        if self.scope.ruled and not self.order.check:
+            self.require_sizes(self.calls(planner, plan, speaker), only)
+        copies = self.upload(plan, speaker)
+        try:
+            for title, node, own in self.calls(planner, plan, speaker):
+                self.task.perform(title, [node], own, only)
+        finally:
+            if copies:
+                self.task.nodes.remove(speaker, copies)
+        for text in planner.problems.warnings() if self.order.check else ():
+            if not text.startswith(tuple(f"{vm}:" for vm in whole["vms"] if vm not in only)):
+                self.task.tell("verbose", f"[WARNING]: {text}")

@@ -1,0 +1,140 @@
+"""What the server tells a task that calls the nodes itself; see `direct.py`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pydantic import BaseModel
+
+from cairn.server.settings import Settings
+
+if TYPE_CHECKING:
+    from cairn.server.inventory import Declared
+
+# The verbs that are calls; see `verbs.py`.
+CALLS = {"backup", "cancel_migration", "migrate", "power", "remove_snapshot", "rollback", "snapshot"}
+# The variables on which no rule, port or address of a network depends.
+SIZES = {"vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks"}
+# With these, a change also establishes the power that the inventory says.
+POWERING = {"vm_power", "vm_autostart", "vm_state", "vm_node", "vm_nodes", "vm_ha", "vm_pci_devices", "vm_usb_devices"}
+IMAGES = "vm_images"
+# Tasks that give out addresses from pools take turns.
+ADDRESSES = "/addresses"
+
+
+class Edited(NamedTuple):
+    """What a change of VMs was made from, and which variables it sets."""
+
+    base: str
+    variables: list[str]
+    # The images that come back from the trash first, each with `pool`, `name` and `id`.
+    restored: Sequence[dict[str, str]] = ()
+
+
+class Scope(BaseModel):
+    """What a change of the inventory is about."""
+
+    vms: list[str]
+    related: list[str]  # the VMs that have shared a constraint with them until now
+    powered: list[str]  # those of `vms` that get the inventory's power
+    images: list[str]  # that it adds or changes
+    resizes: bool  # it changes nothing but sizes and disks
+    ruled: bool  # one of the VMs is in an isolated network or has security groups, now or until now
+    restored: list[dict[str, str]]
+
+
+class Shortcut(BaseModel):
+    """What a task needs."""
+
+    folder: Path
+    verb: str
+    answers: dict[str, Any]
+    author: str
+    check: bool
+    commit: str
+    as_of: float  # when it was wanted
+    nodes: list[str]
+    logins: dict[str, list[str]]  # the ssh command for each node that answers; the best one to ask comes first
+    resting: list[str]  # the nodes that are out of service
+    storage_vms: list[str]
+    shutdown_timeout: int
+    # Only for a change of the inventory.
+    scope: Scope | None = None
+    sources: list[str] = []
+    before: list[str] = []  # the inventory without the change; only for a check
+    facts: Path = Path()  # where the nodes' last answers are kept
+    changed_at: float = 0  # when a playbook has last changed nodes
+    upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM
+
+
+def lasting(settings: Settings, login: Sequence[str]) -> list[str]:
+    """Return an ssh command whose connection doesn't end with the server. The first value of an option counts."""
+    options = (
+        "ControlMaster=auto",
+        "ControlPersist=10m",
+        f"ControlPath={settings.home}/ssh-%C",
+        "ServerAliveInterval=5",
+    )
+    return [login[0], *(f"-o{option}" for option in options), *login[1:]]
+
+
+def nics_of(declared: Declared, vm: str) -> list[dict[str, Any]]:
+    """Return the interfaces of a VM, each with its network. One that names none may be in any."""
+    nics = declared.vms[vm].get("vm_nics") or [] if vm in declared.vms else []
+    return [
+        nic | {"network": name}
+        for nic in nics
+        for name in ([nic["network"]] if nic.get("network") else declared.networks)
+    ]
+
+
+def is_ruled(declared: Declared, vm: str) -> bool:
+    """Whether the nodes have rules or ports for a VM."""
+    groups = [node.get("network_security_groups") for node in declared.nodes.values()][:1]
+    isolated = {name for name, network in declared.networks.items() if network["isolated"]}
+    nics = nics_of(declared, vm)
+    return any(nic.get("groups") or nic["network"] in isolated for nic in nics) or f'"{vm}"' in json.dumps(groups)
+
+
+def related(declared: Declared, vms: Collection[str]) -> list[str]:
+    """Return the VMs that share a label with these, or start after them."""
+
+    def labels(name: str) -> set[tuple[str, str]]:
+        values = declared.vms[name]
+        return {(kind, one) for kind in ("vm_apart", "vm_together", "vm_start_after") for one in values.get(kind) or ()}
+
+    own = {label for name in vms if name in declared.vms for label in labels(name) if label[0] != "vm_start_after"}
+    own |= {("vm_start_after", name) for name in vms}
+    return [name for name in declared.vms if name not in vms and labels(name) & own]
+
+
+def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Declared) -> Scope | None:
+    """Return what a change is about; None if it is more than some VMs, or than images."""
+    vms = [name for name in about if name in before.vms or name in after.vms]
+    only_images = set(edited.variables) == {IMAGES} and not vms
+    if (len(vms) < len(about) or not about) and not only_images:
+        return None
+    new = [name for name in vms if name not in before.vms]
+    return Scope(
+        vms=vms,
+        related=related(before, vms),
+        powered=vms if POWERING.intersection(edited.variables) else new,
+        images=[name for name, image in after.images.items() if before.images.get(name) != image],
+        resizes=not new and bool(edited.variables) and SIZES.issuperset(edited.variables),
+        ruled=any(is_ruled(declared, name) for declared in (before, after) for name in vms),
+        restored=list(edited.restored),
+    )
+
+
+def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozenset[str]]:
+    """Return what a change makes beside its VMs, and what it needs to be finished."""
+    nics = [] if scope.resizes else [nic for vm in scope.vms for nic in nics_of(after, vm)]
+    pools = {ADDRESSES} if any(map(after.pool_of, nics)) else set()
+    values = [after.vms[name] for name in scope.vms if name in after.vms]
+    used = {name for vm in values for name in (vm.get("vm_image"), *(vm.get("vm_cdroms") or ()))}
+    used |= {disk.get("image") for vm in values for disk in vm.get("vm_disks") or ()}
+    makes = frozenset(f"/images/{name}" for name in scope.images) | pools
+    return makes, makes | {f"/images/{name}" for name in used if name}
