@@ -6,10 +6,17 @@
     over: true
   check_mode: true
 
+- name: Get the time of the node
+  ansible.builtin.command: date +%s.%N
+  changed_when: false
+  check_mode: false
+  register: restore_began
+
 - name: Shut the VM down
   cairn.hci.vm_power:
     name: "{{ over }}"
     power: stopped
+    step_since: "{{ restore_began.stdout }}"
     shutdown_timeout: "{{ [over] | cairn.hci.shutdown_timeout(hostvars) }}"
     nodes: "{{ groups['nodes'] }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
@@ -18,8 +25,9 @@
   cairn.hci.restored_vm:
     <<: *restore
 
-- name: Start the VM
+- name: Start the VM, unless somebody has switched it off meanwhile
   cairn.hci.vm_power:
     name: "{{ over }}"
+    step_since: "{{ restore_began.stdout }}"
     nodes: "{{ groups['nodes'] }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"

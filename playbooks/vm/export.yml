@@ -4,6 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: export
+    need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Export a VM
@@ -14,9 +15,22 @@
     export_to: "{{ export_place | cairn.hci.import_source(groups['nodes']) }}"
     export_away: "{{ export_to.kind == 'controller' }}"
     export_node: "{{ export_to.host | default(inventory_hostname, true) }}"
-    # Not below /var/tmp, where any user of the node could exchange the files, or read them.
-    export_folder: "{{ export_away | ternary('/var/lib/cairn-export/' ~ vm, export_to.path) }}"
+    # Not below /var/tmp, where any user of the node could exchange the files, or read them. Each run has its own.
+    export_base: /var/lib/cairn-export
+    export_folder: "{{ export_away | ternary(export_base ~ '/' ~ vm ~ '.' ~ export_began | default(''), export_to.path) }}"
   tasks:
+    - name: Name the folder of this run
+      ansible.builtin.set_fact:
+        export_began: "{{ now(utc=true, fmt='%Y%m%d%H%M%S%f') }}"
+
+    - name: Remove what interrupted exports have left a week ago
+      ansible.builtin.command:
+        argv: [find, "{{ export_base }}", -mindepth, "1", -maxdepth, "1", -mtime, "+6", -print, -exec, rm, -r, "{}", +]
+        removes: "{{ export_base }}"
+      register: export_left
+      changed_when: export_base ~ '/' in export_left.stdout
+      when: export_away
+
     - name: Write the VM to files
       cairn.hci.vm_export:
         name: "{{ vm }}"

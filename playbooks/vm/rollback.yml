@@ -6,6 +6,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: one_snapshot
+    need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Roll a VM back

@@ -4,6 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: snapshot
+    need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Take snapshots of VMs

@@ -45,7 +45,7 @@ class ActionModule(PollingAction):
     def show(backups: Object, shown: dict[str, tuple[str, int]]) -> None:
         """Display what has changed since the previous call."""
         for name, one in backups.items():
-            now = (one["state"], one["percent"] // STEP)
+            now = (one.get("waits") or one["state"], one["percent"] // STEP)
             if shown.get(name) != now:
                 shown[name] = now
                 Display().display(f"  {line_of(name, one)}")

@@ -92,7 +92,7 @@ vms:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
 
 DISK = {
@@ -107,11 +107,12 @@ OPTIONS = {
     "over": {"type": "bool", "default": False},
     "disks": {"type": "list", "elements": "dict", "options": DISK},
 }
+ENTRY = managing(RestoredVms, OPTIONS, CONNECTION)
 
 
 def main() -> None:
     """Run the module."""
-    run_module(RestoredVms, OPTIONS, CONNECTION)
+    run(ENTRY)
 
 
 if __name__ == "__main__":

@@ -47,44 +47,28 @@ backups:
   description:
     - The state of each VM's backup, by name. C(state) is V(waiting), V(running), V(done) or V(failed), and C(problem)
       the reason of a failure. C(new) is the number of bytes that were added to the repository.
+    - C(waits) names the operation for which a backup is postponed, if there is one.
     - C(damaged) is true while the repository's check finds damage, which a new backup may share.
   returned: success
   type: dict
   sample: {web1: {state: done, node: null, percent: 100, problem: "", new: 1048576, damaged: false}}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records, request
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.backup.request import back_up_now
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
 
 OPTIONS = {
     "name": {"type": "list", "elements": "str", "required": True},
     "wait": {"type": "int", "default": 86400},
     "requested": {"type": "bool", "default": False},
 }
-
-
-def back_up_now(params: Object, check_mode: bool) -> Object:
-    """Ask for the backups, and return their state."""
-    settings, names = read_settings(), params["name"]
-    request.check_known(names, settings)
-    asks = not params["requested"] and not check_mode
-    with Cluster(params) as cluster:
-        if asks:
-            with cluster.ioctx(settings.pool) as ioctx:
-                records.request_backups(ioctx, names)
-        found = request.backup_progress(cluster, settings.pool, names)
-    if not check_mode and any(one["state"] == "waiting" for one in found.values()):
-        run("systemctl", "start", "--no-block", "cairn-backup.service")
-    return {"changed": not params["requested"], "backups": found}
+ENTRY = acting(back_up_now, CONNECTION | OPTIONS)
 
 
 def main() -> None:
     """Entry point."""
-    run_function(back_up_now, CONNECTION | OPTIONS)
+    run(ENTRY)
 
 
 if __name__ == "__main__":

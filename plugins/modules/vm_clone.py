@@ -79,7 +79,7 @@ clones:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
 
@@ -94,11 +94,12 @@ OPTIONS = {
     "snapshot": {"type": "str"},
     "disks": {"type": "list", "elements": "dict", "required": True, "options": DISK},
 }
+ENTRY = managing(VmClones, OPTIONS, CONNECTION | FINDER)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(VmClones, OPTIONS, CONNECTION | FINDER)
+    run(ENTRY)
 
 
 if __name__ == "__main__":

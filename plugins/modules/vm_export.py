@@ -70,7 +70,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_vm
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
 
 OPTIONS = {
     "name": {"type": "str", "required": True},
@@ -87,9 +87,10 @@ def find_and_export(options: Object, check_mode: bool) -> Object:
     with Cluster(options) as cluster:
         pool, _nodes = cluster_settings(cluster.pool_names())
         with VmFinder(cluster, options["pool"] or pool, options["nodes"]) as finder:
-            vm = finder.get(options["name"])
-            if not check_mode:
-                files = export_vm(finder, vm, Path(options["folder"]), options["format"])
+            if check_mode:
+                finder.get(options["name"])
+            else:
+                files = export_named(finder, options["name"], Path(options["folder"]), options["format"])
     return {"changed": True, "files": files}
 
 

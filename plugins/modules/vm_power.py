@@ -16,6 +16,8 @@ description:
   - VMs that Pacemaker manages are started and stopped by Pacemaker, so that none runs twice. The others are domains of
     one of O(nodes).
   - All guests are asked to shut down at once. Then the module waits until they are off.
+  - It waits while another operation has a VM, such as a snapshot. V(powered_off) never waits, and V(stopped) ends a
+    migration. If Ceph is silent, the module goes ahead with a warning.
   - The next run of C(site.yml) restores the power state that the inventory declares.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._libvirt]
 options:
@@ -57,6 +59,13 @@ options:
       - For the other VMs, Pacemaker knows this number. After that, it cuts the power, and the module warns.
     type: int
     default: 120
+  step_since:
+    description:
+      - Makes this a step of an operation that began at this time, in seconds since 1970 by the node's clock.
+      - A VM that somebody has switched off since then is not started, and the step does not count as a newer wish than
+        that of a running C(site.yml).
+    type: float
+    version_added: 1.2.0
 seealso:
   - module: cairn.hci.vm
   - module: cairn.hci.domain
@@ -96,6 +105,7 @@ COMMON = {
     "nodes": {"type": "list", "elements": "str", "default": []},
     "storage_vms": {"type": "list", "elements": "str", "default": []},
     "shutdown_timeout": {"type": "int", "default": 120},
+    "step_since": {"type": "float"},
 }
 ENTRY = managing(PoweredVms, OPTIONS, CONNECTION | COMMON)
 

@@ -66,7 +66,7 @@ vms:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import VmRenames
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
 
@@ -78,11 +78,12 @@ COMMON = {
     "storage_vms": {"type": "list", "elements": "str", "default": []},
     "shutdown_timeout": {"type": "int", "default": 120},
 }
+ENTRY = managing(VmRenames, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(VmRenames, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
+    run(ENTRY)
 
 
 if __name__ == "__main__":

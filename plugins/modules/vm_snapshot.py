@@ -103,7 +103,7 @@ snapshots:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER, VmSnapshots
 
 OPTIONS = {
@@ -117,11 +117,12 @@ COMMON = {
     "by": {"type": "str"},
     "shutdown_timeout": {"type": "int", "default": 120},
 }
+ENTRY = managing(VmSnapshots, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
 
 
 def main() -> None:
     """Entry point."""
-    run_module(VmSnapshots, OPTIONS, CONNECTION | LIBVIRT | FINDER | COMMON)
+    run(ENTRY)
 
 
 if __name__ == "__main__":

@@ -85,12 +85,15 @@ def library(name: str) -> Any:
     return importlib.import_module(f"{PACKAGE}.{name}")
 
 
+def is_copy(domain: libvirt.virDomain) -> bool:
+    """Whether a paused domain belongs to a migration, which alone may resume it."""
+    return bool(domain.state()[1] == libvirt.VIR_DOMAIN_PAUSED_MIGRATION or ARRIVING in domain.XMLDesc())
+
+
 def guest(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | None:
     """Find a running guest. A mere copy is ended: Pacemaker only starts a VM when its source is gone."""
     domain = running_domain(connection, name)
-    if domain is None or (state := domain.state())[0] != libvirt.VIR_DOMAIN_PAUSED:
-        return domain
-    if state[1] != libvirt.VIR_DOMAIN_PAUSED_MIGRATION and ARRIVING not in domain.XMLDesc():
+    if domain is None or domain.state()[0] != libvirt.VIR_DOMAIN_PAUSED or not is_copy(domain):
         return domain
     domain.destroy()
     return None
@@ -263,7 +266,7 @@ def ask_to_stop(name: str) -> None:
         if domain.jobInfo()[0] != libvirt.VIR_DOMAIN_JOB_NONE:
             # Or it would go on running on the target of its migration.
             domain.abortJob()
-        if domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
+        if domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED and not is_copy(domain):
             domain.resume()
         wake(domain)
         domain.shutdown()
@@ -349,7 +352,7 @@ def resume(name: str, pid: int) -> int:
         return FAILURE
 
     def go_on(domain: libvirt.virDomain) -> None:
-        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR]:
+        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR] and not is_copy(domain):
             domain.resume()
 
     return try_with(name, go_on)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import json
 import zlib
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from datetime import UTC, datetime
 from xml.etree import ElementTree as ET
 
@@ -24,6 +24,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Repor
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import TIMER_SECONDS, Busy, claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -32,6 +34,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import rem
 
 # Days after which a VM is read as a whole, so that an error in a difference is not inherited for ever. VMs take turns.
 FULL_DAYS, TURNS = 21, 14
+BY = "cairn-backup"
+
+
+def claim_snapshots(name: str) -> AbstractContextManager[None]:
+    """Have a VM for taking or removing snapshots. Raise Busy if that is not possible in a moment."""
+    return claim({name: Operation.SNAPSHOT}, by=BY, seconds=TIMER_SECONDS)
 
 
 class VmBackup:
@@ -46,29 +54,35 @@ class VmBackup:
     def run(self, name: str, *, requested: bool = False, points: list[Object] | None = None) -> list[Object]:
         """Back up a VM, and return its backups. Raise ResourceError if there is no good new one.
 
-        `points` are those that it has, if the caller knows them.
+        `points` are those that it has, if the caller knows them. Raise Busy if another operation has the VM.
         """
-        vm = self.finder.get(name)
-        refuse_unfinished(self.finder.pools, vm.images)
+        with claim({name: Operation.BACKUP}, by=BY, seconds=TIMER_SECONDS):
+            return self.back_up(name, requested=requested, points=points)
+
+    def back_up(self, name: str, *, requested: bool, points: list[Object] | None) -> list[Object]:
+        """Take a snapshot and read it. Only the first keeps migrations and changes away."""
         points = self.restic.points(name) if points is None else points
         last = self.last(name, points)
-        pool = vm.images[0].partition("/")[0] if vm.images else self.settings.pool
-        self.tidy(pool, name, keep=last["snapshot"] if last else None)
-        snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
-        record = take(self.finder, vm, snapshot, kind=BACKUP, by="cairn-backup")
+        with claim_snapshots(name):
+            vm = self.finder.get(name)
+            refuse_unfinished(self.finder.pools, vm.images)
+            self.tidy(name, keep=last["snapshot"] if last else None)
+            snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
+            record = take(self.finder, vm, snapshot, kind=BACKUP, by=BY)
         try:
             parent = None if last is None or full_due(name, last) else last["id"]
             manifest = self.examine(vm, record, last, full=parent is None) | {"requested": requested}
             point = self.save(vm, manifest, parent)
         except BaseException:
             # No other: if this node stood still, another one has taken over, and reads its own.
-            remove_snapshots(self.finder.pools, pool, name, [snapshot])
+            with suppress(Busy), claim_snapshots(name):
+                remove_snapshots(self.finder.pools, name, [snapshot])
             raise
         scheduled = name in self.settings.scheduled()
         if scheduled:
             manifests.write_copy(self.finder.pools[self.settings.pool], manifest, point["id"])
         # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
-        self.tidy(pool, name, keep=snapshot if scheduled else None)
+        self.tidy(name, keep=snapshot if scheduled else None)
         return [*points, point]
 
     def last(self, name: str, points: list[Object]) -> Object | None:
@@ -83,14 +97,14 @@ class VmBackup:
         except (ResourceError, ValueError):
             return None
 
-    def tidy(self, pool: str, name: str, keep: str | None) -> None:
+    def tidy(self, name: str, keep: str | None) -> None:
         """Remove the RBD snapshots of interrupted and older backups."""
         found = list_snapshots(self.finder.pools, [name]).get(name, [])
         for one in found:
             if one["kind"] == BACKUP and one["name"] != keep:
-                # One that has clones stays, and must not end the backups of its VM.
-                with suppress(ResourceError):
-                    remove_snapshots(self.finder.pools, pool, name, [one["name"]])
+                # One that has clones stays, and must not end the backups of its VM. Nor must a migration.
+                with suppress(ResourceError), claim_snapshots(name):
+                    remove_snapshots(self.finder.pools, name, [one["name"]])
 
     def examine(self, vm: FoundVm, record: Object, last: Object | None, *, full: bool) -> Object:
         """Return the manifest: what each disk has, and what must be read. If it is `full`, everything will be."""

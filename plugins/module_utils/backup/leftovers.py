@@ -9,13 +9,14 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests, records
+from ansible_collections.cairn.hci.plugins.module_utils.backup.job import claim_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots
 
 
@@ -36,7 +37,7 @@ def release_snapshots(pools: Pools, settings: Settings) -> None:
         for one in (one for one in there if one["kind"] == BACKUP):
             try:
                 # A requested backup may be reading it.
-                with exclusive(ioctx, f"backup/{name}"):
-                    remove_snapshots(pools, split(one["disks"][0])[0], name, [one["name"]])
+                with exclusive(ioctx, f"backup/{name}"), claim_snapshots(name):
+                    remove_snapshots(pools, name, [one["name"]])
             except ResourceError as error:
                 say(f"{name}: {one['name']} stays: {error}", problem=True)

@@ -42,6 +42,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_d
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 
@@ -52,6 +53,8 @@ ONE = "/run/cairn-backup.lock"
 REPORTS = 5
 # Seconds until the next attempt if the repository is locked.
 LOCK_SECONDS = 15
+# Seconds between two attempts at VMs that another operation has, and how many before the timer takes over.
+BUSY_SECONDS, BUSY_ROUNDS = 10, 60
 IN_USE = "a restore, a backup or another program is using the repository"
 
 
@@ -65,6 +68,9 @@ class Night:
         self.ioctx: Any = finder.pools[settings.pool]
         # What this run has tried, or others are working on.
         self.seen: set[str] = set()
+        # The VMs that another operation had.
+        self.postponed: set[str] = set()
+        self.rounds = BUSY_ROUNDS
         self.ended = False
         # How often it waits for a lock of the repository that is not this cluster's.
         self.patience = 120
@@ -76,7 +82,7 @@ class Night:
         self.expect()
         self.make_room()
         failed = 0
-        while not self.ended and (found := self.next()):
+        while not self.ended and (found := self.next_or_postponed()):
             name, wanted = found
             self.seen.add(name)
             with suppress(Taken), exclusive(self.ioctx, f"backup/{name}"):
@@ -84,6 +90,15 @@ class Night:
                 if found == self.next(name):
                     failed |= not self.attempt(name, wanted)
         return int(failed)
+
+    def next_or_postponed(self) -> tuple[str, str] | None:
+        """Return what to do next. Postponed VMs are tried again before the upkeep, which may take hours."""
+        found = self.next()
+        if self.postponed and self.rounds and (found is None or found[0] == records.REPOSITORY):
+            time.sleep(BUSY_SECONDS)
+            self.seen, self.postponed, self.rounds = self.seen - self.postponed, set(), self.rounds - 1
+            return self.next()
+        return found
 
     def expect(self) -> None:
         """Write down when a new VM must have its first backup, and that one without a schedule needs none."""
@@ -141,9 +156,17 @@ class Night:
         if name == records.REPOSITORY:
             latest, record["postponed"] = records.iso_time(started + UPKEEP), ""
         record.setdefault("due", latest)
+        record.pop("waits", None)
         try:
             record |= self.action(name)(name, record)
             record |= {"at": records.iso_time(started), "problem": "", "due": latest}
+        except Busy as busy:
+            # Its request stays, and it counts neither as a failure nor as an attempt.
+            before = records.read_backups(self.ioctx).get(name, {})
+            records.write_backup(self.ioctx, name, before | {"running": None, "waits": busy.reason})
+            self.postponed.add(name)
+            say(f"{name}: postponed; it waits for {busy.reason}")
+            return True
         except RepositoryFault as error:
             self.listed = None
             if error.reason == LOCKED and name != records.REPOSITORY and self.wait_for_lock(name):

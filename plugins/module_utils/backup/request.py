@@ -11,9 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, require_repository
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import (
+    Settings,
+    read_settings,
+    require_repository,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 GIB = 1 << 30
@@ -27,6 +32,21 @@ def check_known(names: Iterable[str], settings: Settings) -> None:
             f"{', '.join(unknown)}: the inventory had no such VM with disks in the cluster when site.yml last ran; "
             f"there are {', '.join(sorted(settings.vms)) or 'none'}."
         )
+
+
+def back_up_now(params: Object, check_mode: bool) -> Object:
+    """Ask for the backups, and return their state."""
+    settings, names = read_settings(), params["name"]
+    check_known(names, settings)
+    asks = not params["requested"] and not check_mode
+    with Cluster(params) as cluster:
+        if asks:
+            with cluster.ioctx(settings.pool) as ioctx:
+                records.request_backups(ioctx, names)
+        found = backup_progress(cluster, settings.pool, names)
+    if not check_mode and any(one["state"] == "waiting" for one in found.values()):
+        run("systemctl", "start", "--no-block", "cairn-backup.service")
+    return {"changed": not params["requested"], "backups": found}
 
 
 def backup_progress(cluster: Cluster, pool: str, names: Iterable[str]) -> dict[str, Object]:
@@ -52,7 +72,7 @@ def state_of(record: Object, *, waiting: bool) -> Object:
             "percent": 100 * running["done"] // running["size"] if running["size"] else 0,
         }
     if waiting:
-        return found
+        return found | ({"waits": record["waits"]} if record.get("waits") else {})
     problem = record.get("problem", "")
     return found | {
         "state": "failed" if problem else "done",
@@ -70,4 +90,6 @@ def line_of(name: str, one: Object) -> str:
         new = f", {one['new'] / GIB:.2f} GiB new" if one["new"] is not None else ""
         doubt = "; it may be unreadable, because the repository has failed its check" if one.get("damaged") else ""
         return f"{name}: done{new}{doubt}"
+    if one.get("waits"):
+        return f"{name}: waits for {one['waits']}"
     return f"{name}: {one['problem'] or one['state']}"

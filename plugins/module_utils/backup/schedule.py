@@ -31,6 +31,8 @@ PAUSE = timedelta(hours=1)
 
 def is_due(how_often: str, record: Object, window: str, now: datetime) -> bool:
     """Whether a VM, or anything else with a record, needs a backup now."""
+    if how_often in LATEST and record.get("waits"):
+        return True  # It was postponed, maybe beyond the window.
     if how_often not in LATEST or (how_often != HOURLY and not is_open(window, now)):
         return False
     return is_pending(how_often, record, window, now)

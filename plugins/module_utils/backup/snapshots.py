@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The program `cairn-backup snapshots`: take and remove the snapshots of `vm_snapshots`.
 
-It runs on every node. Each begins with the VMs that run there, and locks see to it that nothing is done twice.
+It runs on every node. Each begins with the VMs that run there, and claims see to it that nothing is done twice.
 
 Private to the collection.
 """
@@ -15,38 +15,41 @@ from datetime import datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.schedule import rules_due, surplus
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import release_forgotten
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 
 CONNECTION: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.libvirt", "timeout": 30}
+BY = "vm_snapshots"
 
 
-def keep_schedule(finder: VmFinder, vm: FoundVm, keep: dict[str, int]) -> None:
-    """Take the snapshot that is due for a VM, and then remove those that are too many."""
+def keep_schedule(finder: VmFinder, vm: str, keep: dict[str, int]) -> None:
+    """Take the snapshot that is due for a VM, and then remove those that are too many. Raise Busy if it is claimed."""
     pools = finder.pools
-    pool = split(vm.images[0])[0] if vm.images else finder.pool
-    with exclusive(pools[pool], f"schedule/{vm.name}"):
-        there = list_snapshots(pools, [vm.name]).get(vm.name, [])
+    with claim({vm: Operation.SNAPSHOT}, by=BY, seconds=0):
+        there = list_snapshots(pools, [vm]).get(vm, [])
         now = datetime.now().astimezone()
         if rules := rules_due(keep, there, now):
+            if (found := finder.find([vm]).get(vm)) is None:
+                return
             name = f"{rules[-1]}-{now:%Y-%m-%d-%H%M%S}"
             if any(one["name"] == name for one in there):
                 name += f"{now:%z}"  # An hour comes twice when summer time ends.
-            one = take(finder, vm, name, kind=rules[-1], by="vm_snapshots", rules=" ".join(rules))
-            say(f"{vm.name}: {name}" + (f" (not frozen: {one['why']})" if one["why"] else ""))
+            one = take(finder, found, name, kind=rules[-1], by=BY, rules=" ".join(rules))
+            say(f"{vm}: {name}" + (f" (not frozen: {one['why']})" if one["why"] else ""))
             there.append(one)
         # One by one, because one that has clones stays.
         for name in surplus(keep, there):
             try:
-                remove_snapshots(pools, pool, vm.name, [name])
+                remove_snapshots(pools, vm, [name])
             except ResourceError as error:
-                say(f"{vm.name}: {name} stays: {error}")
+                say(f"{vm}: {name} stays: {error}")
 
 
 def describe_failure(vm: str, error: Exception) -> str:
@@ -87,9 +90,9 @@ def main(_arguments: list[str]) -> int:
             say(f"{name}: its disks had been kept still by a node that was lost")
         for vm in sorted(find_due(finder, rules, failures), key=lambda vm: vm.node != finder.own):
             try:
-                keep_schedule(finder, vm, rules[vm.name])
-            except Taken:
-                continue
+                keep_schedule(finder, vm.name, rules[vm.name])
+            except Busy as busy:
+                say(f"{vm.name}: postponed; it waits for {busy.reason}")
             except Exception as error:
                 failures.append(describe_failure(vm.name, error))
     for failure in failures:

@@ -14,6 +14,7 @@ import re
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 NAMESPACE = "urn:cairn:migration"
 
@@ -35,6 +36,18 @@ def is_arriving(domain: Any) -> bool:
     if state != libvirt.VIR_DOMAIN_PAUSED:
         return False
     return reason == libvirt.VIR_DOMAIN_PAUSED_MIGRATION or NAMESPACE in domain.XMLDesc()
+
+
+def is_migrating(domain: Any) -> bool:
+    """Whether a running domain is the source or the target of a migration."""
+    return NAMESPACE in domain.XMLDesc() or bool(domain.jobInfo()[0] != binding().VIR_DOMAIN_JOB_NONE)
+
+
+def resume_guest(domain: Any) -> None:
+    """Resume a paused domain. Raise ResourceError for a copy, because the guest would then run twice."""
+    if is_arriving(domain):
+        raise ResourceError(f"{domain.name()} is being migrated, so it is not resumed; try again after that.")
+    domain.resume()
 
 
 def admit(domain: Any, *, running: bool) -> None:

@@ -15,9 +15,11 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving, resume_guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import RESUME, read_note, write_note
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Seconds between two shutdown requests, because a booting guest misses the first.
@@ -53,10 +55,20 @@ class Guest:
             return "stopped"
         return "paused" if self.state() == self.libvirt.VIR_DOMAIN_PAUSED else "running"
 
+    def is_kept_still(self) -> bool:
+        """Whether it is only paused for a snapshot."""
+        return self.power() == "paused" and RESUME in read_note(self.domain)
+
     def hold(self, *, paused: bool) -> None:
-        """Pause or resume the domain, but never start it."""
-        if self.power() == ("running" if paused else "paused"):
-            (self.domain.suspend if paused else self.domain.resume)()
+        """Pause or resume the domain, but never start it. An interrupted snapshot then has no say any more."""
+        power = self.power()
+        if power == "stopped":
+            return
+        if power == "paused" and not paused:
+            resume_guest(self.domain)
+        write_note(self.domain, RESUME, None)
+        if power == "running" and paused:
+            self.domain.suspend()
 
     def start(self, *, paused: bool = False) -> None:
         """Start, resume or wake the domain."""
@@ -70,7 +82,7 @@ class Guest:
         elif state == self.libvirt.VIR_DOMAIN_PMSUSPENDED:
             self.domain.pMWakeup()
         elif state == self.libvirt.VIR_DOMAIN_PAUSED:
-            self.domain.resume()
+            resume_guest(self.domain)
 
     def cut_power(self) -> None:
         """End the guest at once, if it still runs."""
@@ -122,6 +134,8 @@ class Guest:
             state = self.state()
             if state == self.libvirt.VIR_DOMAIN_CRASHED:
                 self.domain.destroy()
+                return
+            if is_arriving(self.domain):
                 return
             if state in {self.libvirt.VIR_DOMAIN_PAUSED, self.libvirt.VIR_DOMAIN_PMSUSPENDED}:
                 self.start()

@@ -45,6 +45,10 @@ class Record:
         new.write_text(" ".join(words) + "\n", encoding="utf-8")
         new.replace(RECORDS / self.name)
 
+    def exists(self) -> bool:
+        """Whether the record is still there."""
+        return (RECORDS / self.name).exists()
+
     def remove(self) -> None:
         """Remove the record."""
         (RECORDS / self.name).unlink(missing_ok=True)

@@ -28,9 +28,18 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
     unless_gone,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
+    RESUME,
+    is_overdue,
+    read_note,
+    release_overdue,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import link, pace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -43,6 +52,9 @@ CANCEL, ANSWER = 5.0, 10.0
 ADMIT = 20.0
 # Seconds after a copy should have been given up in which libvirt must have ended it.
 OVERDUE = 90.0
+# Seconds for which a guest that has moved stays claimed, unless Pacemaker has learned where it runs.
+HAND_OVER = 30.0
+WAITING = "waiting"
 KIB_PER_GIB = 2**20
 
 
@@ -84,35 +96,95 @@ class Transfer:
         self.pace = self._pace(0)
         # Why the guest has stayed; the first reason counts.
         self.why = ""
+        # What it waits for before the copy, such as "the snapshot of web1 (on node2)".
+        self.waits = ""
         self.done = Event()
+        self._claimed, self._ended = Event(), Event()
         self._domain: Any = None
         self._target: Any = None
         self._call: Thread | None = None
 
     def cancel(self, why: str) -> None:
-        """Have the copy end, unless it is too late."""
+        """Have the wait or the copy end, unless it is too late."""
         self.why = self.why or why
 
     def state(self) -> str:
-        """Return the stage, or that libvirt hangs. The copy is still followed then, because libvirt may complete it."""
+        """Return the stage, that it waits, or that libvirt hangs. libvirt may still complete the copy then."""
+        if self.waits and not self._ended.is_set():
+            return WAITING
         hangs = self.record.stage != SWITCHED and time.monotonic() > self.pace.deadline + OVERDUE
         return HANGING if hangs else self.record.stage
 
     def run(self, *, begun: bool = False) -> None:
         """Migrate the guest. If an earlier process has `begun`, libvirt has gone on without it."""
+        keeper = in_background(lambda: self._keep_claim(begun=begun))
         try:
             try:
                 (self._rejoin if begun else self._begin)()
             except (ResourceError, binding().libvirtError) as error:
                 self.cancel(str(error))
-            if self.record.stage == SWITCHED or self._follow():
+            if not (begun or self._call):
+                # Nothing was copied. What libvirt's files say is about another migration.
+                self.record.remove()
+            elif self.record.stage == SWITCHED or self._follow():
                 self._switch()
             else:
                 self._stay()
             share_ports(self.record.ports)
         finally:
             self._domain = self._target = None
+            self._ended.set()
+            if self.record.stage != SWITCHED:
+                # The next migration of this VM must not take the claim for its own.
+                keeper.join()
             self.done.set()
+
+    def _keep_claim(self, *, begun: bool) -> None:
+        """Have the VM until Pacemaker knows where it runs. A copy that has `begun` is followed even without that."""
+
+        def waiting(reason: str) -> None:
+            if self._ended.is_set() or (self.why and not begun):
+                raise ResourceError(self.why)
+            self.waits = "" if begun else reason
+
+        deadline = self.pace.deadline
+        try:
+            while True:
+                try:
+                    with claim({self.record.name: Operation.MIGRATE}, waiting=waiting):
+                        self._claimed.set()
+                        self._ended.wait()
+                        wait(lambda: self.record.stage != SWITCHED or not self.record.exists(), HAND_OVER)
+                        return
+                except StoreSilent:
+                    if time.monotonic() > deadline and not begun:
+                        raise
+                    waiting("an answer from Ceph")
+                    time.sleep(1)
+        except ResourceError as error:
+            if not begun:
+                self.cancel(str(error))
+        finally:
+            if not (begun or self._claimed.is_set()):
+                self.cancel("it could not be claimed; see 'journalctl -u cairn-migrate'")
+
+    def _await_turn(self) -> Any:
+        """Return the guest when it is claimed, and no snapshot keeps it still. Raise ResourceError if cancelled."""
+        while not (self._claimed.wait(LOOK) or self.why):
+            pass
+        connection = None
+        while not self.why:
+            connection = connection or connect(LOCAL)
+            domain = running_domain(connection, self.record.name)
+            if domain is None or is_arriving(domain):
+                raise ResourceError("it is not running")
+            # A snapshot may have lost its claim. A guest whose agent never confirms a thaw can move all the same.
+            if not read_note(domain) or is_overdue(domain):
+                release_overdue(domain, (RESUME,))
+                return domain
+            self.waits = f"the end of a snapshot of {self.record.name}"
+            time.sleep(LOOK)
+        raise ResourceError(self.why)
 
     def _pace(self, gibibytes: float, *, plain: bool = False) -> pace.Pace:
         start = self.settings.get("start_timeout", pace.START)
@@ -130,9 +202,10 @@ class Transfer:
 
     def _begin(self) -> None:
         libvirt, record = binding(), self.record
-        self._domain = domain = running_domain(connect(LOCAL), record.name)
-        if domain is None:
-            raise ResourceError("it is not running")
+        try:
+            self._domain = domain = self._await_turn()
+        finally:
+            self.pace, self.waits = self._pace(0), ""
         discard_copy(self._reach_target(), record.name)
         xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
         record.running = domain.state() != [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_USER]
@@ -143,6 +216,7 @@ class Transfer:
         flags, parameters = self._options(marked(xml, running=record.running), streams)
         self.pace = self._pace(size, plain=not streams)
         domain.migrateSetMaxDowntime(self.pace.pause)
+        confirm(record.name)
         record.save()
         share_ports(record.ports, os.uname().nodename, record.to)
 

@@ -35,6 +35,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import Mirror
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import load_settings, other_site
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, in_the_way
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import switch
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
@@ -134,7 +136,10 @@ def send_all(mirror: Mirror, here: dict[str, list[Held]], there: dict[str, list[
             continue
         # Not while the other cluster has disks that it could start: only the records say whose the VM is.
         if vm in settings["not_mirrored"] and all(disk.copy for disk in there.get(vm, [])):
-            mirror.stop_sending(disks)
+            try:
+                mirror.stop_sending(disks)
+            except Busy as busy:
+                say(f"{vm}: the end of its mirroring waits for {busy.reason}")
             continue
         point, problem = None, ""
         try:
@@ -142,7 +147,11 @@ def send_all(mirror: Mirror, here: dict[str, list[Held]], there: dict[str, list[
                 raise ResourceError(f"{settings['peer']} has a VM of this name, too; rename one of them")
             point = mirror.send(found, disks)
         except (ResourceError, mirror.rbd.Error, librados().Error, binding().libvirtError) as error:
-            problem = str(error)
+            # During a rollback, for example, its disks have other names.
+            if reason := error.reason if isinstance(error, Busy) else in_the_way(vm, Operation.EXPORT):
+                say(f"{vm}: its copy waits for {reason}")
+            else:
+                problem = str(error)
         states[vm] = describe_copy(settings, settings["site"], point, problem)
     return states
 

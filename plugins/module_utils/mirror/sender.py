@@ -15,6 +15,7 @@ from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
     POINT,
     newest_common,
@@ -27,6 +28,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     Held,
     record_text,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -35,6 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import rem
 
 # The variables with which a VM is declared, in the metadata of its first disk.
 INVENTORY = "cairn.inventory"
+BY = "cairn-mirror"
 
 
 class Mirror:
@@ -64,12 +68,17 @@ class Mirror:
                 if image.mirror_image_get_info()["state"] != self.rbd.RBD_MIRROR_IMAGE_ENABLED:
                     known.discard(split(path)[1])
         if known < set(names):
-            self.enable(vm, names, max([disk.term for disk in disks], default=0) or 1)
+            with claim({vm.name: Operation.EXPORT}, by=BY, seconds=0):
+                self.enable(vm, names, max([disk.term for disk in disks], default=0) or 1)
         self.describe(vm)
         arrived = self.arrived(names)
         newest = newest_common(here)
         if newest is None or (newest == arrived and self.is_due(newest)):
-            self.take_point(vm, sorted(set().union(*here) - {newest, arrived}))
+            try:
+                with claim({vm.name: Operation.SNAPSHOT}, by=BY, seconds=0):
+                    self.take_point(vm, sorted(set().union(*here) - {newest, arrived}))
+            except Busy as busy:
+                say(f"{vm.name}: its copy waits for {busy.reason}")
         elif newest != arrived:
             self.push(vm, newest)
         return arrived
@@ -121,7 +130,7 @@ class Mirror:
             return
         vm, point = replace(now, images=vm.images), POINT + utc_time()
         take(self.finder, vm, point, kind="mirror", reason=f"copy for {self.settings['peer']}")
-        remove_snapshots(self.pools, self.settings["pool"], vm.name, old)
+        remove_snapshots(self.pools, vm.name, old)
         self.push(vm, point)
 
     def push(self, vm: FoundVm, point: str) -> None:
@@ -135,10 +144,10 @@ class Mirror:
     def stop_sending(self, disks: list[Held]) -> None:
         """End the mirroring of a VM; the other cluster removes its copies."""
         pool = self.settings["pool"]
-        for disk in disks:
-            if disk.site:
+        for disk in (disk for disk in disks if disk.site):
+            with claim({disk.vm: Operation.SNAPSHOT}, by=BY, seconds=0):
                 with open_image(self.pools, f"{pool}/{disk.image}") as image:
                     old = list(points(image))
                     image.mirror_image_disable(False)
                     image.metadata_remove(RECORD)
-                remove_snapshots(self.pools, pool, disk.vm, old)
+                remove_snapshots(self.pools, disk.vm, old)

@@ -29,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import INVENTORY
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECONDS, OtherSite, load_settings, other_site
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
@@ -86,10 +88,14 @@ def plan_secondary(current: Object, peer: str, discard: bool) -> list[Change]:
     return [] if current["arrived"] else [Change("arrived", False, True)]
 
 
-class MirroredVms(RbdResource):
+class MirroredVms(ClaimsFirst, RbdResource):
     """VMs with disks in both clusters."""
 
     plural = "vms"
+
+    def operations(self) -> dict[str, Operation]:
+        """Each changes sides."""
+        return {item["name"]: Operation.MIRROR for item in self.wanted}
 
     def open(self) -> None:
         """Connect to this cluster, and to the other one if it answers."""

@@ -30,6 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.store import 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell, warn
 
 TABLE = "cairn.claims"
+# The claims that were taken from their holders, and for how long that is remembered.
+LOST, LOST_SECONDS = "cairn.claims.lost", 7 * 86400.0
 RENEW_SECONDS = 2.0
 # A claim that was not renewed for so long has ended with its process or node.
 LEASE_SECONDS = 20.0
@@ -38,6 +40,8 @@ GRACE_SECONDS = 3 * RENEW_SECONDS
 LOOK_SECONDS = 0.25
 # How long people's operations wait, and how long Ceph may be silent meanwhile.
 WAIT_SECONDS, SILENCE_SECONDS = 6 * 3600.0, 60.0
+# How long a timer waits before it postpones its work: enough for another's snapshot.
+TIMER_SECONDS = 5.0
 
 
 class Busy(ResourceError):
@@ -95,6 +99,15 @@ def under_way(store: Store) -> list[Entry]:
     return [one for one in read_entries(store) if not (one.is_old() or one.is_orphan())]
 
 
+def in_the_way(vm: str, operation: Operation) -> str:
+    """Return what an operation would have to wait for now; empty if there is nothing, or if Ceph is silent."""
+    own = Entry("", {vm: operation}, "", os.uname().nodename, os.getpid(), time.time())
+    with suppress(StoreSilent), open_store() as store:
+        other = obstacle(own, under_way(store), queues=False) if store else None
+        return other.describe(vm) if other else ""
+    return ""
+
+
 def obstacle(own: Entry, others: list[Entry], *, queues: bool) -> Entry | None:
     """Return whom a claim waits for: a holder or, if it `queues`, an older one that is about to become one. Pure.
 
@@ -118,6 +131,8 @@ class Claim:
         self._seen: dict[tuple[str, float], float] = {}
         self._answered = time.monotonic()
         self._ended: list[Entry] = []
+        # A time just before it got the VMs.
+        self.granted = entry.since
 
     def _write(self, waits: str = "") -> None:
         self.entry = replace(self.entry, renewed=time.time(), waits=waits)
@@ -138,10 +153,19 @@ class Claim:
         return [one for one in found if one not in self._ended]
 
     def _tidy(self) -> None:
-        """Remove the entries of holders that are gone. Should one of them come back, it finds this claim."""
-        gone = [one.id for one in self._ended if self.entry.blocked(one) or one.is_orphan()]
+        """Remove the entries of holders that are gone. One that comes back learns that, even after this has ended."""
+        gone = [one for one in self._ended if one.blocked(self.entry) or one.is_orphan()]
+        now, own = time.time(), self.entry
+        lost = {
+            one.id: {"at": now, "vm": vms[0], "reason": own.describe(vms[0])}
+            for one in gone
+            if not (one.waits or one.is_orphan()) and (vms := one.blocked(own))
+        }
+        if lost:
+            old = [key for key, one in self.store.read(LOST).items() if now - one["at"] > LOST_SECONDS]
+            self.store.write(LOST, lost, old)
         if gone:
-            self.store.write(TABLE, {}, gone)
+            self.store.write(TABLE, {}, [one.id for one in gone])
 
     def attempt(self, *, queues: bool) -> Entry | None:
         """Take the VMs, or else return who is in the way."""
@@ -151,28 +175,34 @@ class Claim:
             other = obstacle(self.entry, self._others(), queues=queues)
         if other is None:
             self._tidy()
+            self.granted = self.entry.renewed
             return None
         waits = other.describe(other.blocked(self.entry)[0])
         if waits != self.entry.waits or abs(time.time() - self.entry.renewed) > RENEW_SECONDS:
             self._write(waits)
         return other
 
-    def take(self, seconds: float, waiting: Callable[[str], None], *, queues: bool) -> None:
-        """Wait for the VMs. Raise Busy if that takes more than `seconds`, or if the operation is refused."""
-        begin = time.monotonic()
+    def take(self, seconds: float, waiting: Callable[[str], None], *, queues: bool, patient: bool) -> None:
+        """Wait for the VMs. Raise Busy if that takes more than `seconds`, or if the operation is refused.
+
+        Unless it is `patient`, it only outwaits a silence of the store if it knows that somebody has a VM.
+        """
+        begin, reason = time.monotonic(), ""
         while True:
             try:
                 other = self.attempt(queues=queues)
             except StoreSilent:
-                if time.monotonic() - self._answered > min(seconds, SILENCE_SECONDS):
+                if not (patient or reason) or time.monotonic() - self._answered > min(seconds, SILENCE_SECONDS):
                     raise
+                waiting(reason or "an answer from Ceph")
             else:
                 if other is None:
                     return
-                # Whether an old claim has ended shows in a moment.
-                if not other.is_old():
-                    self._give_up(other, late=time.monotonic() - begin >= seconds)
-                waiting(self.entry.waits)
+                reason, waited = self.entry.waits, time.monotonic() - begin
+                # Whether an old claim has ended shows in a moment. One that lasts comes from a node with a wrong clock.
+                if not other.is_old() or waited > seconds + LEASE_SECONDS:
+                    self._give_up(other, late=waited >= seconds)
+                waiting(reason)
             time.sleep(LOOK_SECONDS)
 
     def _give_up(self, other: Entry, *, late: bool) -> None:
@@ -196,13 +226,13 @@ class Claim:
         own, deadline = self.entry, time.monotonic() + RENEW_SECONDS
         while True:
             holders = (one for one in self._others() if not one.waits)
-            rivals = {vm: one for one in holders for vm in one.blocked(own) if vm in own.blocked(one)}
-            if not rivals:
+            rivals = {vm: one.describe(vm) for one in holders for vm in one.blocked(own) if vm in own.blocked(one)}
+            lost = {one["vm"]: one["reason"] for one in self.store.read(LOST, [own.id]).values()}
+            if not (rivals or lost):
                 return
             # One that has only just tried steps back.
-            if time.monotonic() > deadline:
-                vm = min(rivals)
-                reason = rivals[vm].describe(vm)
+            if lost or time.monotonic() > deadline:
+                vm, reason = min((lost or rivals).items())
                 raise Busy(f"The {own.vms[vm]} of {vm} was held up, and gave way to {reason}; try again.", reason)
             time.sleep(LOOK_SECONDS)
 
@@ -224,6 +254,11 @@ def held(vm: str) -> list[Claim]:
 def is_covered(operation: Operation, vm: str) -> bool:
     """Whether this process may do something to a VM without a further claim."""
     return any(covers(one.entry.vms[vm], operation) for one in held(vm))
+
+
+def held_since(vm: str) -> float:
+    """Return since when this process has a VM; now, if it has no claim."""
+    return min((one.granted for one in held(vm)), default=time.time())
 
 
 def confirm(vm: str) -> None:
@@ -265,7 +300,7 @@ def claim(
                 own = Claim(store, Entry(uuid.uuid4().hex, new, by, node, os.getpid(), time.time()))
                 stack.callback(own.release)
                 # Those in the queue may be waiting for what this process has already.
-                own.take(seconds, note, queues=not any(map(held, new)))
+                own.take(seconds, note, queues=not any(map(held, new)), patient=needs_store)
                 stack.enter_context(_kept(own))
                 if reasons and waiting is say_what:
                     warn(f"Waited {time.monotonic() - begin:.0f} s for {' and '.join(reasons)}.")

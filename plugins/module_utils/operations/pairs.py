@@ -26,7 +26,7 @@ class Operation(StrEnum):
     CLONE = "cloning"  # of this VM
     MIRROR = "handover"  # to or from the second cluster
     BACKUP = "backup"  # while it reads its snapshot
-    EXPORT = "export"  # likewise
+    EXPORT = "export"  # likewise; also while its disks are prepared for the second cluster
     ROLLBACK = "rollback"
     RESTORE = "restore"
     MOVE = "disk move"
@@ -40,31 +40,31 @@ class Meeting(StrEnum):
     REFUSED = "R"
 
 
-# A row for the operation that is under way, and a column for the one that comes, both in the order of `Operation`.
-# A power-off and a failover take no claim. A shutdown ends a migration, which nobody needs any more.
-TABLE = {
-    #                    change  start   failover  clone  backup rollback
-    Operation.CHANGE: "   w w w   w w .   . w w     w w    . .    w w w",
-    Operation.REMOVE: "   w w w   R w .   . w R     R w    R R    R w w",
-    Operation.RENAME: "   w w w   R w .   . w R     R w    R R    R w w",
-    Operation.START: "    w w w   w w .   . w w     w w    . .    w w w",
-    Operation.STOP: "     w w w   w . .   . w w     w w    . .    w w w",
-    Operation.POWER_OFF: ". . .   . . .   . . .     . .    . .    . . .",
-    Operation.FAILOVER: " . . .   . . .   . . .     . .    . .    . . .",
-    Operation.MIGRATE: "  w w w   w . .   . w w     w w    . .    w w w",
-    Operation.SNAPSHOT: " w w w   w w .   . w w     w w    . .    w w w",
-    Operation.CLONE: "    w w w   w w .   . w w     w w    . .    w w w",
-    Operation.MIRROR: "   w w w   w w .   . w w     w w    w w    w w w",
-    Operation.BACKUP: "   . w w   . . .   . . .     . w    w .    w w w",
-    Operation.EXPORT: "   . w w   . . .   . . .     . w    . w    w w w",
-    Operation.ROLLBACK: " w w w   w w .   . w w     w w    w w    w w w",
-    Operation.RESTORE: "  w w w   w w .   . w w     w w    w w    w w w",
-    Operation.MOVE: "     w w w   w w .   . w w     w w    w w    w w w",
-}
+# A row for the operation that is under way, and a column for the one that comes, in the same order.
+# A power-off and a failover never wait. A shutdown ends a migration, which nobody needs any more.
+TABLE = """
+           CHA REM REN STA STO POW FAI MIG SNA CLO MIR BAC EXP ROL RES MOV
+CHANGE      w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w
+REMOVE      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w
+RENAME      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w
+START       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w
+STOP        w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w
+POWER_OFF   w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w
+FAILOVER    .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .
+MIGRATE     w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w
+SNAPSHOT    w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w
+CLONE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w
+MIRROR      w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w
+BACKUP      .   w   w   .   .   .   .   .   .   .   w   w   .   w   w   w
+EXPORT      .   w   w   .   .   .   .   .   .   .   w   .   w   w   w   w
+ROLLBACK    w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w
+RESTORE     w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w
+MOVE        w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w
+"""
 PAIRS: dict[tuple[str, str], Meeting] = {
-    (first, second): Meeting(sign)
-    for first, row in TABLE.items()
-    for second, sign in zip(Operation, row.split(), strict=True)
+    (Operation[first], second): Meeting(sign)
+    for first, *row in map(str.split, TABLE.strip().splitlines()[1:])
+    for second, sign in zip(Operation, row, strict=True)
 }
 
 

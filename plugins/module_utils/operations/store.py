@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils import basics
@@ -83,9 +84,16 @@ def home_pool() -> str:
     return read_text(NOTED_POOL).strip()
 
 
+# The connection that this thread has open. A claim, its stamps and the claims for its parts share it.
+OPEN: ContextVar[Store | None] = ContextVar("store", default=None)
+
+
 @contextmanager
 def open_store(seconds: int = TIMEOUT_SECONDS) -> Iterator[Store | None]:
     """Connect; yield None on a machine that is in none of our clusters. Nothing takes longer than `seconds`."""
+    if store := OPEN.get():
+        yield store
+        return
     cluster, name = Cluster({"conf": basics.CONF, "client": client_here(), "timeout": seconds}), home_pool()
     try:
         try:
@@ -98,6 +106,8 @@ def open_store(seconds: int = TIMEOUT_SECONDS) -> Iterator[Store | None]:
             yield None
         else:
             with pool:
-                yield Store(pool)
+                OPEN.set(Store(pool))
+                yield OPEN.get()
     finally:
+        OPEN.set(None)
         cluster.close()

@@ -12,13 +12,30 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, connect_to, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
+    connect,
+    connect_to,
+    explained,
+    unless_gone,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, is_covered
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import (
+    TIMEOUT_SECONDS,
+    Store,
+    StoreSilent,
+    open_store,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import (
     shutdown_seconds,
@@ -29,8 +46,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     NotInstalled,
     Object,
-    Resource,
     ResourceError,
+    converge,
     warn,
 )
 
@@ -40,12 +57,24 @@ PATIENCE, ELECTION = 180.0, 10.0
 BEGIN = 10.0
 AGAIN = {"restarted", "from_cd"}
 OFF = {"stopped", "powered_off", *AGAIN}
+# All others are a START.
+OPERATIONS = {"stopped": Operation.STOP, "powered_off": Operation.POWER_OFF}
+# A stamp beside that of the power: the same wish has it if it leaves the VM on.
+ON = "on"
 
 
-class PoweredVms(Resource):
+def switched_off(store: Store, wish: stamps.Wish, vms: Collection[str]) -> dict[str, stamps.Wish]:
+    """Return the VMs that somebody has wanted off since a wish, and nobody on again."""
+    found = stamps.newer(store, wish, stamps.POWER, vms)
+    on = stamps.newer(store, wish, ON, found)
+    return {vm: one for vm, one in found.items() if on.get(vm) != one}
+
+
+class PoweredVms(ClaimsFirst):
     """VMs that should be running, paused, stopped, powered off, restarted or reset."""
 
     plural = "vms"
+    needs_store = False
 
     def __init__(self, params: Object) -> None:
         """Keep the options."""
@@ -54,10 +83,57 @@ class PoweredVms(Resource):
         self.clustered = True
         self.managed: set[str] = set()
         self.guests: dict[str, Guest] = {}
+        # Those whose power is about to change without this request.
+        self.turning: set[str] = set()
         self.since = time.time()
+        self.store: Store | None = None
+        self.wish = stamps.Wish()
+
+    def operations(self) -> dict[str, Operation]:
+        """A start includes all that leaves the VM on."""
+        return {item["name"]: OPERATIONS.get(item["power"], Operation.START) for item in self.wanted}
+
+    def take_claims(self, vms: Mapping[str, Operation]) -> None:
+        """Stamp the request and wait for its VMs, with one connection; or do without both if Ceph is silent.
+
+        Beside a power-off, the others are claimed after that is done.
+        """
+        urgent = {vm: operation for vm, operation in vms.items() if operation == Operation.POWER_OFF}
+        on = [vm for vm, operation in vms.items() if operation == Operation.START]
+        run, step = WISH.get(), self.params.get("step_since")
+        by = self.params.get("by") or (run.by if run else "")
+        if step and not on and all(is_covered(operation, vm) for vm, operation in vms.items()):
+            return
+        try:
+            self.store = self.claims.enter_context(open_store(stamps.HURRY_SECONDS if urgent else TIMEOUT_SECONDS))
+            if self.store is None:
+                return
+            # Before its stamp: whoever misses this claim then has an older wish.
+            self.claims.enter_context(claim(urgent, by=by, needs_store=False))
+            self.wish = stamps.Wish(as_of=step) if step else run or stamps.Wish(by)
+            if not step:
+                stamps.stamp(self.store, self.wish, ON, on)
+                stamps.stamp(self.store, self.wish, stamps.POWER, vms)
+        except StoreSilent as error:
+            warn(f"{', '.join(vms)}: going on without a claim. {error}")
+            return
+        if not urgent:
+            self.claims.enter_context(claim(vms, by=by, needs_store=False))
+            self.spared |= self.left_off(on)
+
+    def left_off(self, names: Collection[str]) -> set[str]:
+        """Return the VMs that somebody has switched off since this request, and warn of them."""
+        found = {}
+        with suppress(StoreSilent):
+            found = switched_off(self.store, self.wish, names) if self.store else {}
+        for name, wish in sorted(found.items()):
+            warn(f"{name} is not started, because it was switched off {wish.describe()}.")
+        return set(found)
 
     def open(self) -> None:
         """Wait until Pacemaker is ready. In a cluster without it, all VMs are domains of one node."""
+        super().open()
+        self.since = time.time()
         try:
             cli.wait_ready(ELECTION)
         except NotInstalled:
@@ -67,6 +143,7 @@ class PoweredVms(Resource):
         """Disconnect."""
         for connection in self.connections.values():
             connection.close()
+        super().close()
 
     # -- reading
 
@@ -82,11 +159,15 @@ class PoweredVms(Resource):
             name: {"name": name, "node": node, "power": "running" if node else "stopped"}
             for name, node in homes.items()
         }
-        for node, guest in self.domains(self.needed(names, homes, cli.nodes(shown))):
+        self.turning = {name for name, vm in vms.items() if (vm["target_role"] == "Stopped") == bool(homes[name])}
+        nodes = cli.nodes(shown)
+        for node, guest in self.domains(self.needed(names, homes, nodes), names):
             # Pacemaker's VMs count only where it runs them.
-            if guest.name in names and homes.get(guest.name, node) == node:
-                self.guests[guest.name] = guest
-                found[guest.name] = {"name": guest.name, "node": node, "power": guest.power()}
+            if homes.get(guest.name, node) == node:
+                with explained(f"domain {guest.name}"), unless_gone():
+                    found[guest.name] = {"name": guest.name, "node": node, "power": guest.power()}
+                    self.turning |= {guest.name} if guest.is_kept_still() else set()
+                    self.guests[guest.name] = guest
         return found
 
     def needed(self, names: set[str], homes: dict[str, str | None], nodes: dict[str, Object]) -> set[str]:
@@ -97,8 +178,8 @@ class PoweredVms(Resource):
             return set()
         return {node for node in homes.values() if node}
 
-    def domains(self, nodes: set[str]) -> list[tuple[str, Guest]]:
-        """Return the domains of these nodes; none of a node whose libvirt does not answer."""
+    def domains(self, nodes: set[str], names: set[str]) -> list[tuple[str, Guest]]:
+        """Return these domains of these nodes; none of a node whose libvirt does not answer."""
 
         def ask(node: str) -> list[tuple[str, Guest]]:
             try:
@@ -106,7 +187,8 @@ class PoweredVms(Resource):
                     own = node == os.uname().nodename
                     self.connections[node] = connect(self.params["uri"]) if own else connect_to(node)
                 with explained(f"domains of {node}"):
-                    return [(node, Guest(domain)) for domain in self.connections[node].listAllDomains()]
+                    there = self.connections[node].listAllDomains()
+                    return [(node, Guest(domain)) for domain in there if domain.name() in names]
             except ResourceError as error:
                 warn(str(error))
                 return []
@@ -128,21 +210,29 @@ class PoweredVms(Resource):
         if power == "reset" and current["node"] and name not in self.guests:
             raise ResourceError(f"{name} can't be reset, because libvirt on {current['node']} does not answer.")
         there = current["power"] == ("stopped" if power == "powered_off" else power)
-        return [] if there else [Change("power", current["power"], power)]
+        return [] if there and name not in self.turning else [Change("power", current["power"], power)]
 
     # -- acting
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Tell all VMs at once, then wait for them."""
         powers = {wanted["name"]: wanted["power"] for _current, wanted, _changes in work}
+        urgent = {name: power for name, power in powers.items() if power == "powered_off"}
+        if any(item["power"] == "powered_off" for item in self.wanted):
+            self.turn(urgent)
+            if rest := [{"name": name, "power": powers[name]} for name in sorted(powers.keys() - urgent.keys())]:
+                with closing(PoweredVms(self.params | {"step_since": self.wish.as_of})) as others:
+                    converge(others, rest, check_mode=False)
+            return
         for name in sorted(powers.keys() & self.guests.keys()):
             if powers[name] == "reset":
                 with explained(f"domain {name}"):
                     self.guests[name].reset()
         self.turn(powers)
-        if restarted := {name: "running" for name, power in powers.items() if power in AGAIN}:
-            self.turn(restarted)
-        if names := [name for name, power in powers.items() if power == "from_cd"]:
+        again = {name for name, power in powers.items() if power in AGAIN}
+        again -= self.left_off(again)
+        self.turn(dict.fromkeys(sorted(again), "running"))
+        if names := [name for name in sorted(again) if powers[name] == "from_cd"]:
             self.reset_to_cd(names)
 
     def reset_to_cd(self, names: list[str]) -> None:
@@ -161,7 +251,7 @@ class PoweredVms(Resource):
     def turn(self, powers: dict[str, str]) -> None:
         """Bring VMs into a state."""
         others = {name: guest for name, guest in self.guests.items() if name in powers.keys() - self.managed}
-        self.tell({name: power in OFF for name, power in powers.items() if name in self.managed})
+        cib = self.tell({name: power in OFF for name, power in powers.items() if name in self.managed})
         self.cut_power({name for name in powers.keys() & self.guests.keys() if powers[name] == "powered_off"})
         for name, guest in others.items():
             with explained(f"domain {name}"):
@@ -169,18 +259,25 @@ class PoweredVms(Resource):
                     guest.ask_to_stop()
                 else:
                     guest.start(paused=powers[name] == "paused")
-        self.wait_for({name: "stopped" if powers[name] in OFF else "running" for name in powers.keys() & self.managed})
+        # A power-off that has come just before the start has found nothing to do.
+        if late := dict.fromkeys(self.left_off([name for name in powers if powers[name] not in OFF]), "powered_off"):
+            self.turn(late)
+            powers = {name: power for name, power in powers.items() if name not in late}
+        ends = {name: "stopped" if powers[name] in OFF else "running" for name in powers.keys() & self.managed}
+        self.wait_for(ends, cib)
         for name, guest in others.items():
-            if powers[name] in OFF:
+            if powers.get(name) in OFF:
                 with explained(f"domain {name}"):
                     guest.stop(self.params["shutdown_timeout"], force=False)
         self.hold({name: power == "paused" for name, power in powers.items() if power not in OFF})
 
-    def tell(self, off: dict[str, bool]) -> None:
-        """Let Pacemaker start or stop VMs."""
-        if off:
-            before = cli.query()
-            cli.patch(before, switch(before, off))
+    def tell(self, off: dict[str, bool]) -> ET.Element:
+        """Let Pacemaker start or stop VMs; return the CIB of before."""
+        if not off:
+            return ET.Element("none")
+        before = cli.query()
+        cli.patch(before, switch(before, off))
+        return before
 
     def cut_power(self, names: set[str]) -> None:
         """End guests at once. Pacemaker begins to stop its own first, or it would take their end for a failure."""
@@ -196,13 +293,20 @@ class PoweredVms(Resource):
             with explained(f"domain {name}"):
                 self.guests[name].cut_power()
 
-    def wait_for(self, powers: dict[str, str]) -> None:
+    def wait_for(self, powers: dict[str, str], cib: ET.Element) -> None:
         """Wait until Pacemaker has started or stopped VMs, and warn of guests that ignored the shutdown."""
         if not powers:
             return
-        cib = cli.query()
         patience = {name: shutdown_seconds(cib, name) for name in powers}
-        outcome.await_powers(powers, self.since, max(patience.values()) + PATIENCE)
+        try:
+            outcome.await_powers(powers, self.since, max(patience.values()) + PATIENCE)
+        except ResourceError:
+            if not (off := self.left_off([name for name, power in powers.items() if power == "running"])):
+                raise
+            self.wait_for({name: power for name, power in powers.items() if name not in off}, cib)
+            return
+        if time.time() - self.since < min(patience.values()):
+            return
         cib = cli.query()
         cut = {item["name"] for item in self.wanted if item["power"] == "powered_off"} & self.guests.keys()
         for name in sorted(name for name, power in powers.items() if power == "stopped" and name not in cut):
@@ -215,5 +319,5 @@ class PoweredVms(Resource):
             # Pacemaker may just have started one.
             self.read(self.wanted)
         for name in paused.keys() & self.guests.keys():
-            with explained(f"domain {name}"):
+            with explained(f"domain {name}"), unless_gone():
                 self.guests[name].hold(paused=paused[name])

@@ -14,12 +14,14 @@ from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, read_side, record_text
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
@@ -33,8 +35,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 # What a VM has besides its disks, if it needs it: the variables of UEFI, and the state of its TPM.
 STATE = ("nvram", "tpm")
 JOB = "cairn-restore-fetch.service"
-# Seconds to wait for another run that restores the same VM.
-PATIENCE = 120
 
 
 def pool_with(image: str, existing: Collection[str], home: str) -> str:
@@ -84,7 +84,7 @@ def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collect
     return found[::-1]
 
 
-class RestoredVms(RbdResource):
+class RestoredVms(ClaimsChanged, RbdResource):
     """One object per VM. It exists as soon as its first disk does."""
 
     plural = "vms"
@@ -103,6 +103,10 @@ class RestoredVms(RbdResource):
         super().open()
         settings = read_settings()
         self.home, self.restic = settings.pool, Restic(settings, reader=True)
+
+    def operation(self, item: Object, changes: list[Change]) -> Operation:
+        """Also for a new VM."""
+        return Operation.RESTORE
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""
@@ -158,21 +162,21 @@ class RestoredVms(RbdResource):
         """Prepare the disks, which takes a second, and start to copy them."""
         now = datetime.now(UTC).isoformat(timespec="seconds")
         record = {"vm": wanted["vm"], "backup": wanted["backup"], "at": now}
-        with exclusive(self.pools[self.home], f"restored/{wanted['name']}", PATIENCE):
-            kept = self.make_room(wanted)
-            try:
-                for disk in self.disks[wanted["name"]]:
-                    if disk["image"] not in kept:
-                        about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
-                        fetch.prepare_image(self.pools, self.home, disk["image"], record | about)
-                self.keep_owner(wanted["name"])
-            except ResourceError:
-                if wanted["over"]:
-                    self.give_back(wanted)
-                raise
-            for path in self.images(wanted):
-                if fetch.image_exists(self.pools, path + HELD):
-                    fetch.discard(self.pools, path + HELD)
+        confirm(wanted["name"])
+        kept = self.make_room(wanted)
+        try:
+            for disk in self.disks[wanted["name"]]:
+                if disk["image"] not in kept:
+                    about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
+                    fetch.prepare_image(self.pools, self.home, disk["image"], record | about)
+            self.keep_owner(wanted["name"])
+        except ResourceError:
+            if wanted["over"]:
+                self.give_back(wanted)
+            raise
+        for path in self.images(wanted):
+            if fetch.image_exists(self.pools, path + HELD):
+                fetch.discard(self.pools, path + HELD)
         self.restored[wanted["name"]] = {key: value for key, value in wanted.items() if key != "over"}
         run("systemctl", "start", "--no-block", JOB)
 

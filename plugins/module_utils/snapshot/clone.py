@@ -8,8 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN, path_of, plan_new
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
@@ -29,7 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import che
 STATE = ("nvram", "tpm")
 
 
-class VmClones(FinderResource):
+class VmClones(ClaimsChanged, FinderResource):
     """Clones, made from the last disk to the first: once that exists, a clone is complete."""
 
     plural = "clones"
@@ -38,6 +41,16 @@ class VmClones(FinderResource):
         """Keep the options."""
         super().__init__(params)
         self.records: dict[str, list[Object]] = {}
+
+    def take_claims(self, vms: Mapping[str, Operation]) -> None:
+        """Wait for the new VMs and for their origins."""
+        origins = {item["vm"]: Operation.CLONE for item in self.wanted if item["name"] in vms}
+        super().take_claims(origins | dict(vms))
+
+    def revise(self, vms: set[str]) -> bool:
+        """Have the origins read again, even if this process had the new VMs already."""
+        super().revise(vms)
+        return True
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the new VMs that have their first disk, and read the snapshots of the others' origins."""

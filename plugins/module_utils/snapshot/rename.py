@@ -18,8 +18,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instanc
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import nics_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap, spare_mac
+from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import INSTANCE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
@@ -77,7 +83,16 @@ def renamed_definition(text: str, old: str, new: str) -> str:
     return ET.tostring(root, "unicode")
 
 
-class VmRenames(FinderResource):
+def pass_stamps_on(old: str, new: str) -> None:
+    """Keep older runs from creating the VM again under its old name, and from starting it if it was switched off."""
+    with open_store() as store:
+        if store:
+            stamps.stamp(store, WISH.get() or stamps.Wish(), stamps.SETTINGS, [old])
+            for wish in switched_off(store, stamps.Wish(as_of=held_since(old)), [old]).values():
+                stamps.stamp(store, wish, stamps.POWER, [new])
+
+
+class VmRenames(ClaimsFirst, FinderResource):
     """VMs that should have another name."""
 
     plural = "vms"
@@ -86,6 +101,10 @@ class VmRenames(FinderResource):
         """Keep the options."""
         super().__init__(params)
         self.images: dict[str, list[str]] = {}
+
+    def operations(self) -> dict[str, Operation]:
+        """Both names."""
+        return {name: Operation.RENAME for item in self.wanted for name in (item["name"], item["to"])}
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs that still have something under their old name, or are half renamed."""
@@ -143,6 +162,7 @@ class VmRenames(FinderResource):
         old, new, finder = wanted["name"], wanted["to"], self.connected()
         if old in self.vms:
             turn(self.params, {old: "stopped"})
+        confirm(old)
         hold_images(finder.pools, [path for path in self.images.get(old, []) if not path.endswith(HELD)])
         for path in self.images.get(old, []):
             pool, name = split(path.removesuffix(HELD))
@@ -154,6 +174,7 @@ class VmRenames(FinderResource):
             with open_image(finder.pools, path) as image:
                 rename_notes(image, old, new, seed=path.endswith(f".seed{HELD}"))
         let_start(finder.pools, [path.removesuffix(HELD) for path in self.held(new)])
+        pass_stamps_on(old, new)
 
     def define(self, old: str, new: str) -> None:
         """Move the definition, in the registry and in Pacemaker, or on the VM's node."""

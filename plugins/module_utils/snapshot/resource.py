@@ -12,6 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -25,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     list_snapshots,
     refuse_unfinished,
-    split,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import Rollback
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import (
@@ -83,10 +84,15 @@ class SnapshotsByVm(CephResource):
         return {vm: {"name": vm, "snapshots": snapshots} for vm, snapshots in there.items()}
 
 
-class VmSnapshots(FinderResource):
+class VmSnapshots(ClaimsFirst, FinderResource):
     """Snapshots, read with one operation on each first disk."""
 
     plural = "snapshots"
+
+    def operations(self) -> dict[str, Operation]:
+        """A rollback includes snapshots."""
+        back = {item["vm"]: Operation.ROLLBACK for item in self.wanted if item["vm"] and item["state"] == "rolled_back"}
+        return {item["vm"]: Operation.SNAPSHOT for item in self.wanted if item["vm"]} | back
 
     def identity(self, item: Object) -> str:
         """`vm@snapshot`."""
@@ -161,7 +167,7 @@ class VmSnapshots(FinderResource):
         """Take or remove one snapshot. What an interrupted run left is taken again."""
         finder, vm, name = self.connected(), wanted["vm"], wanted["name"]
         if current:
-            remove_snapshots(finder.pools, split(current["disks"][0])[0], vm, [name])
+            remove_snapshots(finder.pools, vm, [name])
         if wanted["state"] == "present":
             found = self.vms.get(vm) or finder.get(vm)
             one = take(finder, found, name, by=self.params["by"] or "", reason=wanted["reason"] or "")

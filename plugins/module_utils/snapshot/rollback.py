@@ -15,12 +15,14 @@ import json
 from contextlib import closing, suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, users
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     ROLLED_BACK,
     find_image,
@@ -103,10 +105,18 @@ def go_back(rbd: Any, image: Any, snapshot: str) -> None:
 
 
 def turn(params: Object, powers: dict[str, str]) -> None:
-    """Start or stop VMs, through Pacemaker if it manages them."""
+    """Start or stop claimed VMs, through Pacemaker if it manages them. What was switched off meanwhile stays off."""
     if powers:
-        with closing(PoweredVms(params)) as vms:
+        with closing(PoweredVms(params | {"step_since": min(map(held_since, powers))})) as vms:
             converge(vms, [{"name": name, "power": power} for name, power in powers.items()], check_mode=False)
+
+
+def power_of(vm: FoundVm | None) -> str:
+    """Return the power that a VM should get back."""
+    if vm is None or vm.node is None:
+        return "stopped"
+    with explained(f"domain {vm.name}"):
+        return "running" if vm.domain is None or Guest(vm.domain).is_kept_still() else Guest(vm.domain).power()
 
 
 class Rollback:
@@ -140,8 +150,7 @@ class Rollback:
         powers = {}
         found = self.finder.find(self.snapshots)
         for name, snapshot in self.snapshots.items():
-            first, vm = snapshot["disks"][0], found.get(name)
-            power = "stopped" if vm is None or vm.node is None else Guest(vm.domain).power() if vm.domain else "running"
+            first, power = snapshot["disks"][0], power_of(found.get(name))
             if power == "stopped":
                 power = (interrupted_rollback(self.pools, first) or {}).get("power", power)
             put_note(self.pools, first, {"to": snapshot["name"], "power": power})
@@ -167,7 +176,9 @@ class Rollback:
             reason = f"Before the rollback to {snapshot['name']}"
             vm = self.finder.get(name).including(paths)
             take(self.finder, vm, saved, kind="rollback", by=self.params["by"] or "", reason=reason)
+        confirm(name)
         hold_images(self.pools, paths)
         for path in paths:
+            confirm(name)
             return_image(self.pools, path + HELD, snapshot["name"])
         let_start(self.pools, paths)

@@ -11,33 +11,36 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+import inspect
 import os
-import time
 import uuid
 from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, excerpt, run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import release
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_migrating
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
+    FREEZE,
+    LIMIT,
+    RESUME,
+    THAW,
+    let_go,
+    read_note,
+    release_overdue,
+    write_note,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 
-# Seconds for a guest to write its caches to disk, for its disks to stand still in all, and to let it go on.
-FREEZE, LIMIT, RELEASE = 30, 60, 10
-# Our note in a domain, with the time and the command that lets it go on.
-NAMESPACE, PREFIX = "https://cairn.hci/still", "still"
+# Seconds to let a guest go on.
+RELEASE = 10
 AGENT = "devices/channel/target[@name='org.qemu.guest_agent.0']"
-THAW, RESUME = "domfsthaw", "resume"
-# $1: seconds, $2: the process to watch, $3: the command, $4: the VM; then the nodes that may run it.
-GUARD = """
-timeout "$1" tail --pid="$2" -f /dev/null
-verb=$3 name=$4; shift 4
-while :; do
-    for uri; do virsh --quiet --connect "$uri" "$verb" "$name" && exit; done
-    sleep 1
-done
-"""
+# $1: seconds, $2: the process to watch; then the text of a program, and its arguments.
+GUARD = 'timeout "$1" tail --pid="$2" -f /dev/null; shift 2; exec /usr/bin/python3 -I -c "$@"'
 
 
 def agent_missing(domain: Any) -> str:
@@ -68,8 +71,6 @@ class Stillness:
         self.clean = vm.node is None
         self.why = ""
         self._command = self._unit = ""
-        # Whether the guest may still be frozen, because its agent has not confirmed a thaw.
-        self._unthawed = False
 
     def __enter__(self) -> Stillness:
         """Freeze or pause."""
@@ -81,6 +82,10 @@ class Stillness:
                 raise self._unpaused(self.why)
             return self
         with explained(f"domain {self.vm.name}"):
+            if is_migrating(self.vm.domain):
+                # libvirt would pause it, but not resume it before the end of the copy.
+                reason = f"the migration of {self.vm.name} (on {self.vm.node})"
+                raise Busy(f"The snapshot of {self.vm.name} has to wait for {reason}; try again after that.", reason)
             running = self.vm.domain.state()[0] == self.libvirt.VIR_DOMAIN_RUNNING
             self.why = self.why or agent_missing(self.vm.domain) or ("" if running else "the VM is paused")
             if not self.why:
@@ -104,8 +109,10 @@ class Stillness:
         try:
             domain.agentSetResponseTimeout(FREEZE)
             self.clean = domain.fsFreeze() > 0
+            self._guard_again()
             self.why = "" if self.clean else "the guest agent found no file system to freeze"
         except self.libvirt.libvirtError as error:
+            self.clean = False
             self.why = f"the guest agent failed: {excerpt(error.get_error_message())}"
         if not self.clean:
             # It may still freeze them later.
@@ -119,11 +126,13 @@ class Stillness:
             return  # It has been switched off since it was found.
         if self.vm.domain is None:
             raise self._unpaused(self.why)
-        if self.vm.domain.state()[0] != self.libvirt.VIR_DOMAIN_RUNNING:
+        # The pause of an interrupted snapshot becomes this one's, or it could end at any moment.
+        if self.vm.domain.state()[0] != self.libvirt.VIR_DOMAIN_RUNNING and RESUME not in read_note(self.vm.domain):
             return
         self._guard(RESUME)
         try:
             self.vm.domain.suspend()
+            self._guard_again()
         except self.libvirt.libvirtError as error:
             self._release()
             raise self._unpaused(str(error)) from error
@@ -139,18 +148,30 @@ class Stillness:
         """Start the unit that lets the VM go on if this process dies or hangs, and leave the note in the domain."""
         nodes = sorted(self.finder.nodes, key=lambda node: node != self.vm.node)
         uris = [self.finder.address(node) for node in nodes]
-        words = ("sh", "-c", GUARD, "sh", str(LIMIT), str(os.getpid()), command, self.vm.name, *uris)
         # The unit of an earlier snapshot may still be asking an agent that hangs.
         self._unit = f"cairn-{command}-{self.vm.name}-{uuid.uuid4().hex[:8]}"
+        program = (inspect.getsource(release), command, self.vm.name, self._unit, *uris)
+        words = ("sh", "-c", GUARD, "sh", str(LIMIT), str(os.getpid()), *program)
         unit = (f"--unit={self._unit}", f"--description=Let {self.vm.name} go on after its snapshot")
         run("systemd-run", "--quiet", "--collect", *unit, "-p", "RuntimeMaxSec=900", *words)
         self._command = command
-        write_note(self.vm.domain, command)
+        try:
+            write_note(self.vm.domain, command, self._unit)
+        except self.libvirt.libvirtError:
+            # A migration may just have begun.
+            self._release()
+            raise
+
+    def _guard_again(self) -> None:
+        """Replace a unit that has ended, because this process stood still before the guest did."""
+        if self._command not in read_note(self.vm.domain):
+            self._guard(self._command)
 
     def _release(self) -> bool:
         """Let the VM go on; if that fails, the unit keeps trying. Return False if it may have gone on before."""
         command, self._command = self._command, ""
-        failure, held = "", True
+        failure = ""
+        held: bool | None = True
 
         def done() -> bool:
             nonlocal failure, held
@@ -160,16 +181,14 @@ class Stillness:
             if self.vm.domain is None:
                 return self.vm.node is None
             try:
-                held = let_go(self.vm.domain, command)
+                held = let_go(self.vm.domain, command, self._unit)
             except self.libvirt.libvirtError as error:
                 failure = excerpt(error) or "no reason given"
                 return False
-            if self._unthawed:
-                write_note(self.vm.domain, THAW)
-            return True
+            failure = "it is being migrated" if held is None else failure
+            return held is not None
 
         if not wait(done, RELEASE):
-            self._unthawed |= command == THAW
             who = "the guest agent" if command == THAW else "libvirt"
             self.clean, self.why = False, f"{who} does not answer any more, and is asked again: {failure}"
             return command == RESUME
@@ -178,41 +197,14 @@ class Stillness:
             # Windows ends a freeze after 10 s, and its agent then reports an error.
             early = "its file systems were thawed too early" if command == THAW else "it was resumed too early"
             self.clean, self.why = False, f"{early}: {failure}" if failure else early
-        return held
-
-
-def write_note(domain: Any, command: str) -> None:
-    """Leave a note in a running domain; without a command, remove it."""
-    libvirt = binding()
-    text = f"<since command='{command}' at='{time.time():.0f}'/>" if command else None
-    with suppress(libvirt.libvirtError):
-        live = libvirt.VIR_DOMAIN_AFFECT_LIVE
-        domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, text, PREFIX, NAMESPACE, live)
-
-
-def let_go(domain: Any, command: str) -> bool:
-    """Thaw or resume a domain; return whether it was still frozen or paused."""
-    libvirt = binding()
-    if command == THAW:
-        # Without a limit, one agent that hangs would hold up the snapshots of all VMs.
-        domain.agentSetResponseTimeout(FREEZE)
-        held = bool(domain.fsThaw())
-        domain.agentSetResponseTimeout(libvirt.VIR_DOMAIN_AGENT_RESPONSE_TIMEOUT_BLOCK)
-    elif held := domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
-        domain.resume()
-    write_note(domain, "")
-    return held
+        return bool(held)
 
 
 def release_forgotten(connection: Any) -> list[str]:
     """Let the domains of this node go on that a node which has died since kept still; return their names."""
     libvirt, found = binding(), []
     for domain in connection.listAllDomains(libvirt.VIR_CONNECT_LIST_DOMAINS_ACTIVE):
-        # Most have no note.
         with suppress(libvirt.libvirtError):
-            text = domain.metadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, NAMESPACE, libvirt.VIR_DOMAIN_AFFECT_LIVE)
-            since = ET.fromstring(text)
-            if abs(time.time() - float(since.get("at", "0"))) > LIMIT:
-                let_go(domain, since.get("command", ""))
+            if release_overdue(domain):
                 found.append(domain.name())
     return found

@@ -15,8 +15,9 @@ from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import refuse_clones
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, clones_of
@@ -32,8 +33,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness
 
-# Seconds that a VM may stand still for its snapshots, and that another snapshot of the same VM may take.
-SECONDS, PATIENCE = 20, 120
+# Seconds that a VM may stand still for its snapshots.
+SECONDS = 20
 
 
 def check_disks_of(vm: FoundVm) -> None:
@@ -57,13 +58,14 @@ def check_name(name: str) -> None:
 def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **notes: str) -> Object:
     """Take a snapshot of all disks of a VM at one moment; return its record, as `list_snapshots` does.
 
-    `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes` are `by` and `reason`.
+    `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes` are `by` and `reason`. The caller has
+    claimed the VM, and has found it after that.
     """
     check_disks_of(vm)
     check_name(name)
     pools, pool = finder.pools, split(vm.images[0])[0]
     record: Object = {"vm": vm.name, "kind": kind, "by": "", "reason": "", **notes, "disks": list(vm.images)}
-    with exclusive(pools[pool], f"snapshot/{vm.name}", PATIENCE), ExitStack() as stack:
+    with ExitStack() as stack:
         images = {path: stack.enter_context(open_image(pools, path)) for path in vm.images}
         first = images[vm.images[0]]
         if any(entry["name"] == name for image in images.values() for entry in image.list_snaps()):
@@ -71,6 +73,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
         stillness = Stillness(finder, vm)
         # If a freeze ends too early, the second attempt pauses the VM.
         for last in (False, True):
+            confirm(vm.name)
             # If this process dies, the record shows whose the snapshots are.
             record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
             with pools.explained(vm.images[0]):
@@ -120,12 +123,12 @@ def snap_all(pools: Pools, images: dict[str, Any], name: str, threads: ThreadPoo
         future.result()
 
 
-def remove_snapshots(pools: Pools, pool: str, vm: str, names: list[str]) -> list[str]:
-    """Remove snapshots of a VM whose first disk is in `pool`, by their records; return those that existed.
+def remove_snapshots(pools: Pools, vm: str, names: list[str]) -> list[str]:
+    """Remove snapshots of a VM by their records; return those that existed.
 
     Raise ResourceError for one that has clones, before anything is removed.
     """
-    with exclusive(pools[pool], f"snapshot/{vm}", PATIENCE):
+    with claim({vm: Operation.SNAPSHOT}):
         found = [one for one in list_snapshots(pools, [vm]).get(vm, []) if one["name"] in names]
         # A disk may have been deleted since.
         there = {one["name"]: [path for path in one["disks"] if find_image(pools, path)] for one in found}

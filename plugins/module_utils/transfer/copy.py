@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD, open_image, split
@@ -32,6 +33,7 @@ class Copy(DiskMove):
             self.check_room()
             image.deep_copy(ioctx, name + UNFINISHED)
             self.put_marks(name + UNFINISHED)
+            confirm(self.vm.name)
             self.check_still_off()
             api.rename(ioctx, name + UNFINISHED, name)
             self.define()

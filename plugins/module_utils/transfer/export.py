@@ -20,11 +20,12 @@ from pathlib import Path
 from typing import IO, Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import GRAIN, SPAN, vmdk_parts
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of, to_dict
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -42,24 +43,26 @@ LONGEST = 7 * 86400
 
 @contextmanager
 def held_still(finder: VmFinder, vm: FoundVm) -> Iterator[None]:
-    """Keep a snapshot of the VM for as long as it is read.
-
-    An export that was interrupted at the controller goes on here, and needs its snapshot until it ends.
-    """
-    pool = split(vm.images[0])[0]
-    with exclusive(finder.pools[pool], f"export/{vm.name}"):
-        remove_snapshots(finder.pools, pool, vm.name, [SNAPSHOT])
-        take(finder, vm, SNAPSHOT, kind=KIND)
-        try:
-            yield
-        finally:
-            remove_snapshots(finder.pools, pool, vm.name, [SNAPSHOT])
+    """Keep a snapshot of the VM for as long as it is read."""
+    with claim({vm.name: Operation.SNAPSHOT}):
+        remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
+        take(finder, finder.get(vm.name).including(vm.images), SNAPSHOT, kind=KIND)
+    try:
+        yield
+    finally:
+        remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
 
 
 def guest_disks(vm: FoundVm) -> dict[str, str]:
     """Return the images of the disks that the guest sees, by name."""
     disks = to_dict(ET.fromstring(vm.text))["disks"]
     return {disk["name"]: f"{disk['pool']}/{disk['image']}" for disk in disks if disk.get("image")}
+
+
+def export_named(finder: VmFinder, name: str, folder: Path, kind: str) -> list[str]:
+    """Wait for a VM, and export it. One that was interrupted at the controller goes on here, and keeps its claim."""
+    with claim({name: Operation.EXPORT}):
+        return export_vm(finder, finder.get(name), folder, kind)
 
 
 def export_vm(finder: VmFinder, vm: FoundVm, folder: Path, kind: str) -> list[str]:

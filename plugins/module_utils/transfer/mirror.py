@@ -17,10 +17,12 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import resume_guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import split
@@ -62,13 +64,14 @@ class LiveMove(DiskMove):
                 if not self.copies(target):
                     self.start(target)
                 self.await_copy(target)
+                confirm(self.vm.name)
                 running = domain.state()[0] == libvirt.VIR_DOMAIN_RUNNING
                 self.switch(target, running=running)
             elif self.target(self.new):
                 # An earlier run died during the switch.
                 self.define()
                 with suppress(libvirt.libvirtError):
-                    domain.resume()
+                    resume_guest(domain)
             else:
                 raise ResourceError(f"{self.vm.name}: the running VM doesn't have the disk {self.old}; restart it.")
         self.finish()
@@ -147,7 +150,7 @@ class LiveMove(DiskMove):
             alike = wait(self.defined, DEFINITION_SECONDS)
         finally:
             if running and alike:
-                domain.resume()
+                resume_guest(domain)
         if not alike:
             raise ResourceError(
                 f"{self.vm.name} is paused: its definition can't be written. See 'ceph status', then run this again."

@@ -15,9 +15,10 @@ from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, split
@@ -32,8 +33,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.transfer.mirror import L
 
 # Snapshots of this kind were made by people; schedules replace the others.
 PRECIOUS = "manual"
-# Seconds to wait for another run. The lock of one that was killed is free after 60.
-PATIENCE = 90
 
 
 def partners(wanted: list[Object], current: list[Object]) -> list[tuple[Object, Object | None]]:
@@ -43,7 +42,7 @@ def partners(wanted: list[Object], current: list[Object]) -> list[tuple[Object, 
     return [(disk, names.get(disk["name"]) or (unnamed.pop(0) if unnamed else None)) for disk in wanted]
 
 
-class DiskPlaces(CephResource):
+class DiskPlaces(ClaimsChanged, CephResource):
     """Where the disks of VMs are."""
 
     plural = "vms"
@@ -65,6 +64,10 @@ class DiskPlaces(CephResource):
         if hasattr(self, "finder"):
             self.finder.close()
         super().close()
+
+    def operation(self, item: Object, changes: list[Change]) -> Operation:
+        """All of its changes belong to a move."""
+        return Operation.MOVE
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs that exist, with the place of each disk according to their definitions."""
@@ -116,19 +119,17 @@ class DiskPlaces(CephResource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Move the disks of one VM, one after the other."""
-        vm, pool = self.found[wanted["name"]], self.finder.pools[self.params["pool"]]
-        options = {disk["name"]: disk for disk in wanted["disks"]}
-        with exclusive(pool, f"move/{vm.name}", PATIENCE):
-            for change in changes:
-                if change.action == "discard":
-                    stop_copy(vm, change.field)
-                    discard_image(self.finder.pools, change.field)
-                    continue
-                disk = options[change.field.removeprefix("disks.")] | self.access()
-                if change.action == "finish":
-                    DiskMove(self.finder, vm, change.before, disk).finish()
-                else:
-                    self.move(self.finder.get(vm.name), change.before, disk)
+        vm, options = self.found[wanted["name"]], {disk["name"]: disk for disk in wanted["disks"]}
+        for change in changes:
+            if change.action == "discard":
+                stop_copy(vm, change.field)
+                discard_image(self.finder.pools, change.field)
+                continue
+            disk = options[change.field.removeprefix("disks.")] | self.access()
+            if change.action == "finish":
+                DiskMove(self.finder, vm, change.before, disk).finish()
+            else:
+                self.move(self.finder.get(vm.name), change.before, disk)
 
     def access(self) -> Object:
         """How libvirt opens RBD images."""

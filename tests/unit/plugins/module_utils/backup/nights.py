@@ -123,7 +123,7 @@ class Site:
         self.snapshots.append(record | {"name": f"backup-{self.now:%Y%m%dT%H%M%S}", "at": self.now.isoformat()})
         return self.snapshots[-1]
 
-    def remove(self, _pools: Any, _pool: str, _vm: str, names: list[str]) -> None:
+    def remove(self, _pools: Any, _vm: str, names: list[str]) -> None:
         self.snapshots = [one for one in self.snapshots if one["name"] not in names]
 
     def declare(self, **web1: Any) -> None:

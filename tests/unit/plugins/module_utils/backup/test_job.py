@@ -16,7 +16,7 @@ from ..pools import Pools
 def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch: pytest.MonkeyPatch) -> None:
     kinds = {"backup-1": "backup", "backup-2": "backup", "mine": "manual", "backup-3": "backup"}
 
-    def remove(_pools: None, _pool: str, _vm: str, names: list[str]) -> None:
+    def remove(_pools: None, _vm: str, names: list[str]) -> None:
         if "backup-1" in names:
             raise ResourceError("backup-1 has clones")
         for name in names:
@@ -29,7 +29,7 @@ def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch
     monkeypatch.setattr(job, "list_snapshots", snapshots)
     finder: Any = SimpleNamespace(pools=None)
     nothing: Any = None
-    job.VmBackup(finder, nothing, nothing, nothing).tidy("vms", "web1", keep="backup-3")
+    job.VmBackup(finder, nothing, nothing, nothing).tidy("web1", keep="backup-3")
     assert list(kinds) == ["backup-1", "mine", "backup-3"]
 
 
@@ -38,7 +38,8 @@ def test_a_disk_that_is_half_restored_has_no_backup() -> None:
     pools = Pools(vms={"web1.disk0": "a"})
     pools["vms"].objects["rbd_header.a"] = {"migration": b"..."}
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
-    finder: Any = SimpleNamespace(pools=pools, get=lambda _name: vm)
+    finder: Any = SimpleNamespace(pools=pools, get=lambda _name: vm, cluster=SimpleNamespace(fsid=str))
     nothing: Any = None
+    restic: Any = SimpleNamespace(refuse_foreign=lambda *_given: None)
     with pytest.raises(ResourceError, match="still being copied"):
-        job.VmBackup(finder, nothing, nothing, nothing).run("web1")
+        job.VmBackup(finder, restic, nothing, nothing).run("web1", points=[])

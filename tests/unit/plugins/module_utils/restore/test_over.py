@@ -63,7 +63,6 @@ class Restore(vms.RestoredVms):
             "write_record": lambda _ioctx, _path, _record: None,
         }.items():
             monkeypatch.setattr(fetch, name, fake)
-        monkeypatch.setattr(vms, "exclusive", lambda *_lock: nullcontext())
         monkeypatch.setattr(vms, "run", lambda *_words: "")
 
     fault: BaseException | None
