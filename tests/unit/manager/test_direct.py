@@ -1,4 +1,4 @@
-"""Changes of VMs without a playbook: the real inventory, plan and processes, and nodes that are a script."""
+"""Tasks without a playbook: the real inventory, plan and processes, and nodes that are a script."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from typing import Any
 
 import pytest
 import yaml
-from cairn.models import UNDER_WAY, Change, ChangeState, Edit, Run, RunState
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import NOTHING
+from cairn.models import UNDER_WAY, ChangeState, Edit, Run, RunState
 from cairn.server.changes import Changes
 from cairn.server.runs import Catalogue, Runs
 from cairn.server.web.proposals import mistakes
@@ -25,26 +26,25 @@ from .conftest import OPS1, Bring
 PLAYBOOK = "site.yml has begun"
 # Stands for ssh. It notes what a node is asked, and answers as the file says.
 NODE = """
-import json, os, sys
+import json, os, sys, time
 folder, address, command = sys.argv[1:]
-def note(*what):
-    with open(f"{folder}/asked", "a") as file:
-        print(json.dumps(what), file=file)
-if "python3" not in command:
-    note("hold" if "while" in command else "release", address, None, None)
-    print(flush=True)
-    sys.exit(bool(sys.stdin.read()))
 (call,) = json.load(sys.stdin)
 name, params = call["target"].rpartition(":")[2], call["params"]
-note(name, address, call["check_mode"], params)
+with open(f"{folder}/asked", "a") as file:
+    print(json.dumps([name, address, call["check_mode"], params]), file=file)
 with open(f"{folder}/answers") as file:
     answers = json.load(file)
-answer = answers[address] if name == "look" else answers.get(name, {"changed": False, "diff": {"after": {}}})
-print(json.dumps(answer | {"locked": bool(params.get("run"))}) if answer else "")
+if answers[address]:
+    print("# ", flush=True)
+    about = json.dumps(params["only"] or params) if name == "perform" else ""
+    while any(f'"{vm}"' in about for vm in os.listdir(f"{folder}/busy")):
+        print("# Waits for the migration of web1 (on node2)", flush=True)
+        time.sleep(0.02)
+    print(json.dumps(answers[address] if name == "look" else answers[name]))
 """
 DISKS = ["vms/web1.disk0", "vms/db1.disk0", "vms/db1.disk1"]
 CONNECTION = ROOT / "roles/manager/templates/connection.yml.j2"
-MORE = {"changed": True, "diff": {"before": {"web1": {"memory": "2GiB"}}, "after": {"web1": {"memory": "4GiB"}}}}
+MORE = {"before": {"web1": {"memory": "2GiB"}}, "after": {"web1": {"memory": "4GiB"}}, "module": "vm"}
 
 
 class Site:
@@ -58,35 +58,50 @@ class Site:
         world.vms |= variables.get("vms", {})
         images = dict.fromkeys(["vms/base.debian-13.0123abcd", *DISKS], 1 << 30)
         world.facts["node1"] |= {"images": images, "domains": [domain("web1"), domain("db1")]}
+        for facts in world.facts.values():
+            facts |= {key: facts.get(key) for key in NOTHING}
+            facts["interfaces"] += [facts["interfaces"][0] | {"name": "lan", "kind": "bridge", "addresses": []}]
         hosts = {
             group: {"hosts": {name: world.hosts[name] for name in names}, "vars": getattr(world, group)}
             for group, names in world.groups.items()
         }
         self.folder, inventory = folder, bring({"hosts": yaml.safe_dump(hosts)})
         self.answers = {world.hosts[name]["ansible_host"]: {"node": facts} for name, facts in world.facts.items()}
-        self.answers["Vms"] = MORE
+        self.answers["perform"] = {"changed": True, "diff": [MORE]}
+        (folder / "busy").mkdir()
+        self.write()
         inventory.settings.connection = folder / "connection.yml"
         inventory.settings.connection.write_text(Template(CONNECTION.read_text()).render(ansible_managed=""))
         self.runs = Runs(inventory.settings, inventory, Catalogue(inventory.settings))
         self.runs.login = lambda address: [str(folder / "ssh"), str(folder), address]
         self.changes = Changes(inventory, self.runs)
 
-    def wait(self, identity: str) -> Run:
-        while (run := self.runs.get(identity)).state in UNDER_WAY:
+    def write(self):
+        (self.folder / "answers").write_text(json.dumps(self.answers))
+        (self.folder / "asked").write_text("")
+
+    def wait(self, identity, until=lambda run: run.state not in UNDER_WAY):
+        while not until(run := self.runs.get(identity)):
+            assert run.state in UNDER_WAY, run.problems
+            self.runs.look()
             time.sleep(0.02)
         self.runs.look()
         return run
 
-    def predict(self, **settings: Any) -> Change:
-        (self.folder / "answers").write_text(json.dumps(self.answers))
-        change = self.changes.propose([Edit(host="web1", settings=settings)], OPS1)
+    def predict(self, host="web1", **settings):
+        self.write()
+        change = self.changes.propose([Edit(host=host, settings=settings)], OPS1)
         self.wait(change.run)
         return self.changes.get(change.id)
 
-    def apply(self, change: Change) -> Run:
-        (self.folder / "answers").write_text(json.dumps(self.answers))
-        (self.folder / "asked").write_text("")
+    def apply(self, change):
+        self.write()
         return self.wait(self.changes.apply(change.id, OPS1).id)
+
+    def steps(self):
+        """Return the arguments of each module that has made a change."""
+        calls = [params for name, _node, check, params in self.asked() if (name, check) == ("perform", False)]
+        return {step["module"]: step["params"] for call in calls for step in call["steps"]}
 
     def asked(self) -> list[list[Any]]:
         return [json.loads(line) for line in (self.folder / "asked").read_text().splitlines()]
@@ -109,7 +124,7 @@ def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(os.environ, "PYTHONPATH", str(tmp_path / "stub"))
 
 
-def test_a_change_is_predicted_and_applied_under_the_lock(tmp_path: Path, bring: Bring) -> None:
+def test_a_change_touches_only_its_vm_and_takes_no_lock(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")
     assert [one.text for one in change.effects if one.code != "message"] == [
@@ -117,24 +132,19 @@ def test_a_change_is_predicted_and_applied_under_the_lock(tmp_path: Path, bring:
         "No other VM changes.",
     ]
     assert (change.state, site.runs.get(change.run).direct) == (ChangeState.READY, True)
-    assert {(name, check) for name, _node, check, _params in site.asked()} == {
-        (name, True) for name in ("look", "Images", "Seeds", "Vms")
-    }
+    assert {(name, check) for name, _node, check, _params in site.asked()} == {("look", True), ("perform", True)}
     run = site.apply(change)
-    assert (run.direct, reaches_playbook(run)) == (True, True)
-    assert [step.notes for step in run.steps] == [["web1: memory 2GiB → 4GiB"]]
-    names = [name for name, *_other in site.asked()]
-    assert names[:6] + names[8:] == ["look"] * 3 + ["hold"] * 3 + ["Vms"] + ["release"] * 3
-    calls = {name: params for name, _node, check, params in site.asked() if check is False}
-    assert calls["look"]["run"]["id"] == run.id
-    assert {vm["name"]: vm["memory"] for vm in calls["Vms"]["vms"]}["web1"] == "4GiB"
-    assert calls["Seeds"]["seeds"][0]["user_data"]["password"] == "hunter2"
-    assert not [
-        path for path in (tmp_path / "home/runs").rglob("*") if path.is_file() and "hunter2" in path.read_text()
-    ]
+    assert (run.state, [step.notes for step in run.steps]) == (RunState.DONE, [["web1: memory 2GiB → 4GiB"]])
+    *looks, (_name, _node, _check, call) = site.asked()
+    assert [(params["only_vms"], params["run"]) for *_other, params in looks] == [(True, None)] * 3
+    assert call["only"] == {"web1": "change"}
+    assert [(vm["name"], vm["memory"], vm["power"]) for vm in site.steps()["vm"]["vms"]] == [("web1", "4GiB", None)]
+    assert [seed["user_data"]["password"] for seed in site.steps()["cloud_init_seed"]["seeds"]] == ["hunter2"]
+    files = [*(tmp_path / "home/runs").rglob("*"), tmp_path / "home/facts.json"]
+    assert not [path for path in files if path.is_file() and "hunter2" in path.read_text()]
 
 
-def test_what_does_not_fit_is_refused_at_its_field(tmp_path: Path, bring: Bring) -> None:
+def test_what_does_not_fit_is_refused_at_its_field(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="900GiB")
     assert (change.state, site.runs.get(change.run).state) == (ChangeState.REFUSED, RunState.REFUSED)
@@ -142,39 +152,70 @@ def test_what_does_not_fit_is_refused_at_its_field(tmp_path: Path, bring: Bring)
     assert mistakes(change, site.runs.get(change.run), ["vm_vcpus"], first=False) == []
 
 
-def test_a_new_disk_needs_no_playbook_but_one_that_moves_does(tmp_path: Path, bring: Bring) -> None:
-    site = Site(tmp_path, bring)
-    change = site.predict(vm_disks=[{"size": "20GiB"}, {"size": "1GiB"}])
-    assert site.runs.get(change.run).direct
-    site.answers["DiskPlaces"] = {"changed": True, "diff": {"after": {}}}
-    assert reaches_playbook(site.apply(change))
-    assert {name for name, _node, check, _params in site.asked() if check is False} == {"look"}
-
-
-def test_nothing_changes_without_the_locks_of_all_nodes(tmp_path: Path, bring: Bring) -> None:
+def test_tasks_go_on_while_the_first_node_reboots(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")
-    site.answers["192.0.2.12"] = {}
-    run = site.apply(change)
-    assert (run.direct, run.steps, reaches_playbook(run)) == (False, [], True)
-    assert [name for name, *_other in site.asked()] == ["look"] * 3 + ["hold"] * 2 + ["release"] * 2
+    site.answers["192.0.2.12"]["node"]["images"] = site.answers["192.0.2.11"]["node"]["images"]
+    site.answers["192.0.2.11"] = {}
+    assert site.apply(change).state == RunState.DONE
+    assert site.asked()[-1][:2] == ["perform", "192.0.2.12"]
+    assert site.wait(site.runs.start("snapshot", {"vms": "web1"}, OPS1).id).state == RunState.DONE
+    assert [one["vm"] for one in site.steps()["vm_snapshot"]["snapshots"]] == ["web1"]
 
 
-def test_a_failure_ends_the_run_and_the_next_is_a_playbook(tmp_path: Path, bring: Bring) -> None:
+def test_tasks_of_one_vm_keep_their_order_and_say_what_they_wait_for(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    changes = [site.predict(vm_memory="4GiB"), site.predict("db1", vm_vcpus=3)]
+    site.write()
+    (tmp_path / "busy/web1").touch()
+    first = site.runs.start("snapshot", {"vms": "web1", "snapshot": "a"}, OPS1)
+    second, other = (site.changes.apply(change.id, OPS1) for change in changes)
+    assert site.wait(other.id).state == RunState.DONE
+    assert site.wait(first.id, lambda run: run.waits).waits == "the migration of web1 (on node2)"
+    assert (site.runs.get(second.id).state, site.runs.get(second.id).waits) == (RunState.QUEUED, "web1: snapshot a")
+    site.runs.cancel(first.id)
+    assert site.wait(first.id).state == RunState.CANCELED
+    (tmp_path / "busy/web1").unlink()
+    assert site.wait(second.id).state == RunState.DONE
+
+
+def test_a_start_that_waits_does_not_undo_a_later_power_off(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    (tmp_path / "busy/web1").touch()
+    site.runs.start("snapshot", {"vms": "web1"}, OPS1)
+    start, cut = (site.runs.start("power", {"vms": "web1", "power": one}, OPS1) for one in ("running", "powered_off"))
+    assert (start.state, cut.state) == (RunState.QUEUED, RunState.RUNNING)
+    (tmp_path / "busy/web1").unlink()
+    assert (site.wait(start.id).state, site.wait(cut.id).state) == (RunState.CANCELED, RunState.DONE)
+
+
+def test_a_failure_says_what_was_done_before_it(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")
-    site.answers["Images"] = {"failed": True, "msg": "Image vms/web1.disk0: the pool is full."}
+    site.answers["perform"] |= {"failed": True, "msg": "Image vms/web1.disk0: the pool is full."}
     run = site.apply(change)
-    assert (run.state, [one.text for one in run.problems]) == (RunState.FAILED, [site.answers["Images"]["msg"]])
-    assert [name for name, *_other in site.asked()][8:] == ["release"] * 3
-    assert (reaches_playbook(site.apply(change)), site.asked()) == (True, [])
+    assert (run.state, [one.text for one in run.problems]) == (RunState.FAILED, [site.answers["perform"]["msg"]])
+    assert run.steps[-1].notes == ["web1: memory 2GiB → 4GiB"]
 
 
-def test_no_vm_starts_before_the_rules_of_its_network(tmp_path: Path, bring: Bring) -> None:
+def test_no_vm_starts_before_the_rules_of_its_network(tmp_path, bring):
     groups = {"network_security_groups": {"web": {"allow": ["tcp/80"]}}}
     site = Site(tmp_path, bring, nodes=groups, vms={"vm_nics": [{"network": "lan", "groups": ["web"]}]})
     change = site.predict(vm_memory="4GiB")
     assert site.runs.get(change.run).direct
-    site.answers["Vms"] = {"changed": True, "diff": {"after": {"db1": {"power": "running"}}}}
-    assert reaches_playbook(site.apply(change))
-    assert {name for name, _node, check, _params in site.asked() if check is False} == {"look"}
+    site.answers["perform"]["diff"] = [{"after": {"web1": {"power": "running"}}}]
+    assert (reaches_playbook(site.apply(change)), site.steps()) == (True, {})
+
+
+def test_one_run_updates_what_follows_from_many_changes(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    site.apply(site.predict(vm_memory="4GiB"))
+    site.apply(site.predict("db1", vm_vcpus=3))
+    assert not [run for run in site.runs.list() if run.upkeep]
+    os.utime(tmp_path / "home/upkeep", (0, 0))
+    site.runs.look()
+    (run,) = (run for run in site.runs.list() if run.upkeep)
+    assert "_only_followers: true" in (tmp_path / "home/runs" / run.id / "env/extravars").read_text()
+    # It has failed, and is tried again.
+    assert reaches_playbook(site.wait(run.id))
+    assert (tmp_path / "home/upkeep").read_text() == "db1 web1"

@@ -1,0 +1,103 @@
+"""A run or a task changes its own VMs, whatever others have done to theirs since it read the inventory."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import basics
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
+from ansible_collections.cairn.hci.plugins.plugin_utils import library
+
+from .test_vm import NODES, connections, site, switch
+
+FIXTURES = (connections, site, switch)
+APART = {"apart": ["web"]}
+
+
+@pytest.fixture
+def steps(request, run_module, monkeypatch):
+    """Make the step of the module vm: `steps(a={"power": "running"}, as_of=...)`."""
+    request.getfixturevalue("site")
+    monkeypatch.setattr(basics, "CONF", str(basics.SETTINGS))
+    common = {"uri": "test:///default", "members": list(NODES), "conf": str(basics.SETTINGS)}
+
+    def run(as_of=None, only=None, **wanted):
+        listed = [{"name": name, "vcpus": 1, "memory": "1GiB", **own} for name, own in wanted.items()]
+        call = library.step("vm", {"vms": listed, **common})
+        result = run_module("vm_steps", steps=[call], as_of=as_of, only=only and dict.fromkeys(only, "change"))
+        assert not result.get("failed"), result["msg"]
+        return result
+
+    return run
+
+
+@pytest.fixture
+def there(request):
+    return request.getfixturevalue("site")
+
+
+def apart(there):
+    return [
+        one.get("id") for one in there.cluster.cib.iterfind(".//rsc_colocation[@id='cairn-apart-web']//resource_ref")
+    ]
+
+
+def test_a_removal_does_not_stop_a_vm_that_is_started_meanwhile(steps, there, request, monkeypatch):
+    steps(a={"power": "running"}, b={"power": "stopped"})
+    wait_for, start = vms.Vms.wait_for, request.getfixturevalue("switch")
+
+    def slowly(self, powers):
+        if powers == {"a": "stopped"}:
+            start("running", "b")
+        wait_for(self, powers)
+
+    monkeypatch.setattr(vms.Vms, "wait_for", slowly)
+    steps(a={"state": "absent"}, b={"power": "stopped"})
+    assert there.running().keys() == {"b"}
+
+
+def test_an_older_run_leaves_the_power_but_makes_its_other_changes(steps, there, request, monkeypatch):
+    warnings = []
+    monkeypatch.setattr(claiming, "warn", warnings.append)
+    steps(b={"power": "stopped"})
+    began = time.time()
+    request.getfixturevalue("switch")("running", "b")
+    result = steps(began, b={"power": "stopped", "priority": 5})
+    assert (there.running().keys(), list(result["diff"][0]["after"]["b"])) == ({"b"}, ["resource"])
+    assert [text.partition(":")[0] for text in warnings] == ["The power of b is left alone"]
+    steps(b={"power": "stopped", "priority": 5})
+    assert there.running() == {}
+
+
+def test_an_older_run_undoes_no_change_removal_or_new_vm(steps, there):
+    old = {name: {"power": "running", **APART} for name in "abc"} | {"d": {"power": "stopped"}}
+    steps(**old)
+    began = time.time()
+    steps(only="a", **old | {"a": {"vcpus": 2, **APART}})
+    steps(only="c", **old | {"c": {"state": "absent"}})
+    steps(only="e", a=APART, b=APART, e={"power": "running", **APART})
+    result = steps(began, **old | {"d": {"power": "running"}})
+    assert list(result["diff"][0]["after"]) == ["d"]
+    assert there.running().keys() == set("abde")
+    assert "current='2'" in there.registry()["a"]
+    assert apart(there) == ["vm-a", "vm-b", "vm-e"]
+
+
+def test_a_task_changes_the_constraints_of_its_vm_but_not_the_vms_in_them(steps, there):
+    steps(a={"power": "running", **APART}, b={"power": "running", **APART}, c={"power": "running"})
+    others = {"a": {"power": "stopped", "vcpus": 2, **APART}, "b": APART, "unborn": APART}
+    before = there.registry()
+    assert list(steps(only="c", c=APART, **others)["diff"][0]["after"]) == ["c"]
+    assert (apart(there), there.registry(), len(there.running())) == (["vm-a", "vm-b", "vm-c"], before, 3)
+    steps(only="c", c={}, **others)
+    assert apart(there) == ["vm-a", "vm-b"]
+    assert not steps(a=APART, b=APART, c={})["changed"]
+
+
+def test_a_task_that_has_waited_gives_way_to_a_newer_run(steps, there):
+    began = time.time()
+    steps(a={"vcpus": 3})
+    assert not steps(began, only="a", a={"vcpus": 2})["changed"]
+    assert "current='3'" in there.registry()["a"]
