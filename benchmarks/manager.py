@@ -1,7 +1,7 @@
 """Measure the manager: from a click to the guest, from the cluster to the page, and what watching costs the nodes.
 
-Needs a converged lab with a manager. One VM is created, changed and removed, and another is stopped and started a few
-times. For comparison, site.yml stops it, too.
+Needs a converged lab with a manager. VMs are created, changed and removed, also during a rolling reboot. Another one is
+stopped and started a few times. For comparison, site.yml stops it, too.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from collections.abc import Callable
 from pathlib import Path
 
 from _bench import INVENTORY, ROOT, Bench, play, repeat
+from _tasks import Tasks
 from cairn.client import Cairn
-from cairn.models import ChangeState, Edit, Run, RunState, VmState
+from cairn.models import Edit, Run, RunState, VmState
 from login import find_manager
 
 from tests.lab.harness.basics import command_line, extra_inventory, wait
-from tests.lab.harness.changes import predicted, reached
 from tests.lab.harness.machines import Machines
 
 VM, RUNS, REQUESTS = "web2", int(os.environ.get("RUNS", "3")), 20
@@ -29,14 +29,6 @@ WATCHED_SECONDS = 60.0
 BOOT_SECONDS = 900.0
 # The CPU ticks of the manager's programs on a node, with those of their children.
 TICKS = "for p in $(pgrep -f '[.]watch[.]watch'); do cut -d' ' -f14-17 /proc/$p/stat; done; getconf CLK_TCK"
-NEW = "bench-new"
-# It has no address, so no run may wait for its login.
-SETTINGS = {"vm_memory": "384MiB", "vm_disks": [{}], "vm_shutdown_timeout": 5, "vm_wait": 0}
-EDITS = {
-    "a new VM": Edit(host=NEW, new=True, settings=SETTINGS),
-    "a change of memory": Edit(host=NEW, settings={"vm_memory": "512MiB"}),
-    "a new disk": Edit(host=NEW, settings={"vm_disks": [{}, {"size": "1GiB"}]}),
-}
 Wait = Callable[[], None]
 
 
@@ -103,34 +95,6 @@ class Site(Machines):
         subprocess.run(command, cwd=ROOT, stdout=subprocess.DEVNULL, check=True)
         return taken
 
-    def edit(self, edit: Edit) -> tuple[float, float, float]:
-        """Return the seconds of Ansible's ping, from an edit to its prediction, and from Apply until the VM has it."""
-        ping = ["ansible", "nodes", "-i", str(INVENTORY), "-m", "ansible.builtin.ping"]
-        times = [time.monotonic()]
-        subprocess.run(ping, cwd=ROOT, stdout=subprocess.DEVNULL, check=True)
-        times.append(time.monotonic())
-        change = predicted(self.cairn, self.cairn.propose(edit))
-        if change.state != ChangeState.READY:
-            raise RuntimeError(f"{change.title}: {[each.text for each in change.problems]}")
-        times.append(time.monotonic())
-        run = reached(self.cairn, self.cairn.apply(change.id))
-        times.append(time.monotonic())
-        self.done(run)
-        return times[1] - times[0], times[2] - times[1], times[3] - times[2]
-
-    def edits(self, bench: Bench) -> None:
-        """Measure the changes of a VM, which is removed again."""
-        rounds = []
-        for _run in range(RUNS):
-            rounds.append({what: self.edit(edit) for what, edit in EDITS.items()})
-            self.edit(Edit(host=NEW, remove=True, settings={"vm_delete_disks": True}))
-        for what in EDITS:
-            for place, title, target in ((1, f"predicting {what}", "2"), (2, f"applying {what}", "6")):
-                times = [one[what] for one in rounds]
-                bench.add(title, [one[place] for one in times], "s")
-                ratios = [one[place] / one[0] for one in times]
-                bench.add(f"{title}, against Ansible's ping", ratios, "times as long", target=target)
-
     def news(self) -> float:
         """Return the seconds from an event in the cluster to the open page."""
         node = self.cairn.vm(VM).node
@@ -176,9 +140,11 @@ def main() -> None:
         site = Site(cairn)
         bench.add("load on a node that the manager watches", [site.watching()], "% of a core", target="2 %")
         bench.add("an event shows on an open page", repeat(RUNS, site.news), "s", target="2 s")
-        site.edits(bench)
+        tasks = Tasks(cairn)
+        alone = tasks.alone(bench, RUNS)
         click = bench.add("from a click on Stop to the shutdown signal", repeat(RUNS, site.stop), "s", target="3 s")
         bench.add("stopping a VM through site.yml", [site.stop_with_site()], "s", against=click)
+        tasks.beside_reboot(bench, alone)
     bench.finish()
 
 

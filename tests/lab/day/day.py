@@ -100,6 +100,15 @@ class Day:
         run = self.cairn.wait(run)
         expect(run.state == RunState.DONE, f"{run.title}: {' '.join(one.text for one in run.problems)}")
 
+    def kept_up(self, since: Run) -> None:
+        """Wait until the manager has updated what follows from the VMs."""
+
+        def late() -> list[str]:
+            runs = [run for run in self.cairn.runs(limit=10) if run.upkeep and run.queued > since.queued]
+            return [] if runs and runs[0].state == RunState.DONE else ["names and lists are not updated"]
+
+        wait(late, IDLE_SECONDS)
+
     def do(self, verb: str, **answers: object) -> None:
         """Run a verb."""
         self.finish(self.cairn.start(verb, answers))

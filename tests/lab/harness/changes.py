@@ -6,7 +6,7 @@ import time
 from collections.abc import Collection
 
 from cairn.client import Cairn
-from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Run
+from cairn.models import Change, ChangeState, Effect, EffectCode
 
 LOOK = 0.05
 
@@ -17,14 +17,6 @@ def predicted(cairn: Cairn, change: Change) -> Change:
         time.sleep(LOOK)
         change = cairn.change(change.id)
     return change
-
-
-def reached(cairn: Cairn, run: Run) -> Run:
-    """Return a run once the steps of its VMs are done."""
-    while run.state in UNDER_WAY and not run.direct:
-        time.sleep(LOOK)
-        run = cairn.run(run.id)
-    return run
 
 
 def of_vms(change: Change, vms: Collection[str]) -> list[Effect]:

@@ -109,6 +109,7 @@ def test_random_edits_are_predicted_and_applied_as_by_site_yml(day, record_prope
         changes += predict(cairn, edits)
         run = cairn.wait(cairn.apply(predicted(cairn, cairn.propose(edits[0])).id))
         assert (run.state, run.direct) == (RunState.DONE, True), f"{edits[0]}: {run.problems}"
+        day.kept_up(run)
         site = cairn.wait(cairn.start("site", {}))
         assert set(re.findall(r"\bchanged=(\d+)", cairn.output(site.id))) == {"0"}, edits[0]
     direct = sum(not one.run or cairn.run(one.run).direct for one in changes)
