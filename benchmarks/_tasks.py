@@ -16,8 +16,8 @@ from cairn.models import UNDER_WAY, ChangeState, Edit, NodeState, Run, RunState
 from tests.lab.harness.changes import predicted
 
 VM, CLONE, RENAMED = "bench-new", "bench-clone", "bench-renamed"
-# No guest's shutdown is waited for, and no login.
-SETTINGS = {"vm_disks": [{}], "vm_nics": [{"network": "lan"}], "vm_shutdown_timeout": 0, "vm_wait": 0}
+# A guest that is still booting ignores the shutdown, and gets the shortest time for it.
+SETTINGS = {"vm_disks": [{}], "vm_nics": [{"network": "lan"}], "vm_shutdown_timeout": 1, "vm_wait": 0}
 # At most so many times as long as the ping.
 TARGETS = {"start": 1, "stop": 1, "snapshot": 1, "memory": 2, "disk": 2, "card": 2}
 TARGETS |= dict.fromkeys(("new VM", "remove", "clone", "rename", "rollback"), 3)
