@@ -57,12 +57,19 @@ def describe_run(variables: Mapping[str, Any]) -> Object:
         "process": (main and main.pid) or os.getpid(),
         "playbook": " ".join(context.CLIARGS.get("args") or ()),
         "since": STARTED,
+        "manager": "_manager_is_here" in variables and "awx_user_name" in variables,
     }
 
 
 def refuse(holder: Object) -> str:
     """Say who has the lock, and what to do."""
     since = datetime.fromtimestamp(holder["since"]).astimezone()
+    if holder.get("manager"):
+        return (
+            f"Another run is changing this cluster: {holder['playbook']}, started by {holder['user']} in the manager "
+            f"at {since:%Y-%m-%d %H:%M %Z}. Wait until it has ended, or stop it under Tasks in the console, or with "
+            "'cairn runs cancel'."
+        )
     return (
         f"Another run is changing this cluster: {holder['playbook']}, started by {holder['user']} on {holder['host']} "
         f"(process {holder['process']}) at {since:%Y-%m-%d %H:%M %Z}. Wait until it has ended, or end it there; if "

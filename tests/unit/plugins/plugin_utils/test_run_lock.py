@@ -75,3 +75,10 @@ def test_the_message_names_the_other_run() -> None:
     sentence = run_lock.refuse(run)
     assert "playbooks/site.yml, started by alice on laptop (process 42) at 19" in sentence
     assert "cluster_lock=false" in sentence
+
+
+def test_nobody_is_advised_to_ignore_a_task_of_the_manager() -> None:
+    sentence = run_lock.refuse(run_lock.describe_run({"awx_user_name": "alice", "_manager_is_here": True}))
+    assert "started by alice" in sentence
+    assert "cairn runs cancel" in sentence
+    assert "cluster_lock" not in sentence
