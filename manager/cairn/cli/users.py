@@ -19,7 +19,7 @@ factor = typer.Typer(help="Your second factor: codes from an app (TOTP).", no_ar
 
 Name = Annotated[str, typer.Argument(metavar="NAME")]
 Rank = Annotated[Role | None, typer.Option(help="look, operate or change.", show_default=False)]
-Vms = Annotated[list[str] | None, typer.Option("--vm", help="Only this VM or group of VMs; can be repeated.")]
+Vms = Annotated[list[str] | None, typer.Option("--vm", help="A tenant: only this VM or group; can be repeated.")]
 Keys = Annotated[list[str] | None, typer.Option("--ssh-key", help="A public key for the inventory; can be repeated.")]
 Ask = Annotated[bool | None, typer.Option("--password/--no-password", help="Ask for a password, or set none.")]
 Days = Annotated[int | None, typer.Option(min=1, max=3650, help="Until it expires; by default, 90 after its last use.")]

@@ -13,6 +13,7 @@ from cairn.server.inventory.users import written
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, passwords
 from cairn.server.people.person import NAME, Person
+from cairn.server.people.sessions import fingerprint
 
 # Without options, which would follow those that keep the key's owner within git.
 SSH_KEY = re.compile(r"(ssh|ecdsa|sk)-[\w@.-]+ AAAA[\w+/]+=*( .*)?", re.ASCII)
@@ -54,10 +55,20 @@ def add(parts: Manager, author: User, name: str, edit: AccountEdit) -> Account:
     return one_of(parts, name)
 
 
-def change(parts: Manager, author: User, name: str, edit: AccountEdit) -> Account:
-    """Change what an edit names about a user. If that is their password or their rights, their logins end."""
+def version(user: Account | Person) -> str:
+    """Return what changes with a user's rights and keys."""
+    return fingerprint(repr((str(user.role), user.vms, user.ssh_keys)))
+
+
+def change(parts: Manager, author: User, name: str, edit: AccountEdit, seen: str | None = None) -> Account:
+    """Change what an edit names about a user. If that is their password or their rights, their logins end.
+
+    A form names everything, so it also says which `version` it has shown.
+    """
     with EDITING:
         old = _declared(parts, name)
+        if seen not in (None, version(old)):
+            raise Conflict(f"Somebody has changed {name} meanwhile, so nothing was saved. The form shows that now.")
         new = _edited(parts, old, edit, [])
         if name == author.name and new.stamp() != old.stamp():
             raise Refused("Only another user can change your rights. You change your password on your own page.")

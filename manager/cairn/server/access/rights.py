@@ -177,7 +177,7 @@ def check_start(parts: Manager, run: Run) -> None:
         return
     user = parts.users.named(run.author)
     if not user:
-        raise Forbidden(f"{run.author} is not a user any more.")
+        raise Forbidden(f"{run.author} is not a user any more, or their login has expired.")
     if run.change:
         check_change(parts.users, user, parts.changes.get(run.change))
     else:

@@ -32,6 +32,7 @@ class Session(BaseModel):
     directory: bool = False  # it was the latter
     role: Role | None = None  # the most that it may do
     creators: list[str] = []  # the fingerprints of the session that created it, of that one's creator, and so on
+    logged_out: bool = False  # it has no secret any more, and only gives its rights to work that still waits
 
     def holds(self, now: datetime) -> bool:
         """Whether it was used lately, and isn't too old."""
@@ -90,11 +91,12 @@ class Sessions:
     def log_out(self, key: str) -> None:
         """End a session at its own wish. The tokens that a person has created for programs outlast their login."""
         with self._lock:
-            if key in self._sessions and not self._sessions[key].creators:
-                del self._sessions[key]
-                self._save()
-                return
-        self.end(key)
+            session = self._sessions.pop(key, None)
+            if session and session.person:  # Nothing else says what this user may do.
+                self._sessions[secrets.token_hex(32)] = session.model_copy(update={"logged_out": True})
+            self._save()
+        if not session or session.creators:
+            self.end(key)
 
     def of(self, name: str) -> dict[str, Session]:
         """Return a user's sessions by fingerprint."""

@@ -139,8 +139,7 @@ class Users:
 
     def logins(self, name: str) -> dict[str, Session]:
         """Return a user's sessions that still work, by fingerprint."""
-        now = datetime.now(UTC)
-        return {key: one for key, one in self.sessions.of(name).items() if one.holds(now) and self._holds(one)}
+        return {key: one for key, one in self._valid(name).items() if not one.logged_out}
 
     def check_unlimited(self, secret: str) -> None:
         """Keep a token that was given a role away from its user's account and other logins."""
@@ -161,8 +160,11 @@ class Users:
         return None
 
     def named(self, name: str) -> User | None:
-        """Return a user who isn't here now, for work that starts later."""
-        sessions = [session for session in self.sessions.of(name).values() if self._holds(session)]
+        """Return a user who isn't here now, for work that starts later.
+
+        One of the directory or the provider has the rights of their newest login, until that would have expired.
+        """
+        sessions = sorted(self._valid(name).values(), key=lambda one: one.end or one.created, reverse=True)
         return self._user(self.person(name) or next((session.person for session in sessions if session.person), None))
 
     def may(self, user: User, role: Role | str, vm: str | None = None) -> bool:
@@ -214,6 +216,10 @@ class Users:
         if right := self.factors.use(name, code):
             self._attempts.code_was_right(counted)
         return right
+
+    def _valid(self, name: str) -> dict[str, Session]:
+        now = datetime.now(UTC)
+        return {key: one for key, one in self.sessions.of(name).items() if one.holds(now) and self._holds(one)}
 
     def _holds(self, session: Session) -> bool:
         return session.stamp == self._stamp(session)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 
-from cairn.errors import Refused
+from cairn.errors import Conflict, Refused
 from cairn.models import AccountEdit, Problem, Role
 from cairn.server import accounts
 from cairn.server.acme import Acme
@@ -25,12 +25,13 @@ def _page(view: View, name: str = "", given: dict[str, str] | None = None, error
     view.check(Role.CHANGE)
     users, acme = view.parts.users, Acme(view.parts.settings)
     account = accounts.one_of(view.parts, name) if name else None
-    values = {"name": "", "role": "look", "vms": "", "ssh_keys": ""}
+    values = {"name": "", "role": "look", "vms": "", "ssh_keys": "", "version": ""}
     if account:
         values |= {
             "role": account.role or "",
             "vms": " ".join(account.vms or []),
             "ssh_keys": "\n".join(account.ssh_keys),
+            "version": accounts.version(account),
         }
     answer = view.page(
         "pages/user.html" if account else "pages/users.html",
@@ -91,7 +92,9 @@ def change(view: Look, name: str, given: Answers) -> Response:
         edit = _edit(given)
         if edit.vms is None and accounts.one_of(view.parts, name).vms == []:
             edit.vms = []  # The field was empty before, and meant no VM.
-        accounts.change(view.parts, view.user, name, edit)
+        accounts.change(view.parts, view.user, name, edit, given.get("version", ""))
+    except Conflict as error:
+        return _page(view, name, None, error)
     except Refused as error:
         return _page(view, name, given, error)
     return RedirectResponse("/users", 303)
