@@ -14,7 +14,7 @@ import os
 import ssl
 import time
 from collections.abc import Callable, Generator, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Self, TypeVar
 from urllib.parse import quote
@@ -73,6 +73,7 @@ from cairn.models import (
     Shell,
     State,
     Storage,
+    Task,
     Token,
     Updates,
     Upload,
@@ -340,8 +341,11 @@ class Cairn:
 
     def power(self, vms: list[str], state: str) -> list[Run]:
         """Bring VMs into one of the states of `Power`. The inventory remembers it for those that it has."""
-        with suppress(Missing):
+        try:
             return self._send(list[Run], "power", Power.model_validate({"vms": vms, "state": state}))
+        except Missing:
+            if not {vm.name for vm in self.vms()}.issuperset(vms):
+                raise
         # A manager of 1.0.0 lacks that route.
         said = {
             vm.name: self.vm(vm.name).settings.get("vm_power") for vm in self.vms() if vm.name in vms and vm.declared
@@ -352,6 +356,10 @@ class Cairn:
         runs = [self.apply(self.propose(*edits).id)] if edits else []
         others = [vm for vm in vms if vm not in edited]
         return [*runs, self.start("power", {"vms": others, "power": state})] if others else runs
+
+    def tasks(self, vm: str = "", limit: int = 100) -> list[Task]:
+        """Return all that runs or waits, whoever has started it, and then up to `limit` runs that have ended."""
+        return self._get(list[Task], "tasks", vm=vm, limit=limit)
 
     def runs(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first."""
@@ -366,7 +374,7 @@ class Cairn:
         return self._call("GET", f"runs/{run}/output").text
 
     def cancel(self, run: str, *, now: bool = False) -> Run:
-        """Stop a run after its current step, or `now`."""
+        """Cancel a run that waits; stop another after its current step, or `now`."""
         answer = self._call("DELETE", f"runs/{run}", params={"now": True} if now else {})
         return TypeAdapter(Run).validate_json(answer.content)
 

@@ -860,6 +860,24 @@ class Run(BaseModel):
     waits: str = ""  # for what, such as "the migration of web1 (alice, on node2)"; it can be cancelled meanwhile
 
 
+class Task(BaseModel):
+    """What is done to the cluster: by a run of the manager, or by a node for somebody else. Never a prediction."""
+
+    title: str
+    author: str
+    about: list[str] = []  # the VMs and nodes that it concerns
+    state: RunState  # queued whenever it waits, also on a node
+    queued: datetime
+    started: datetime | None = None
+    ended: datetime | None = None
+    waits: str = ""  # for what
+    step: str = ""  # what it does now
+    problems: list[Problem] = []
+    run: str = ""  # which has its steps, and can be cancelled; empty if the manager has not started it
+    change: str = ""  # that the run applies
+    node: str = ""  # that does it, if there is no run
+
+
 # -- People
 
 

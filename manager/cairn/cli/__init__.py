@@ -43,8 +43,7 @@ def build(words: list[str]) -> typer.Typer:
     app.add_typer(node.app, name="node")
     app.add_typer(network.app, name="network")
     node.add_to(app)
-    app.add_typer(changes.changes, name="changes")
-    app.add_typer(changes.runs, name="runs")
+    changes.add_to(app)
     app.add_typer(alerts.app, name="alerts")
     known = connect().verbs() if "run" in words else []
     app.add_typer(verbs.build(known), name="run")

@@ -1,17 +1,37 @@
-"""cairn changes ... and cairn runs ..."""
+"""cairn tasks, cairn changes ... and cairn runs ..."""
 
 from __future__ import annotations
+
+from typing import Annotated
 
 import typer
 
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
-from cairn.cli.follow import consent, follow
-from cairn.cli.names import ChangeName, RunName
-from cairn.models import Change, Run
+from cairn.cli.follow import advise, consent, follow
+from cairn.cli.names import ChangeName, RunName, vm_names
+from cairn.models import Change, Run, Task
 
 changes = typer.Typer(help="Changes of the inventory.", no_args_is_help=True)
 runs = typer.Typer(help="Runs of playbooks.", no_args_is_help=True)
+OfVm = Annotated[str, typer.Option("--vm", help="Only those of this VM.", autocompletion=vm_names)]
+Ended = Annotated[int, typer.Option(min=1, help="How many of those that have ended.")]
+
+
+def add_to(top: typer.Typer) -> None:
+    """Add these commands."""
+
+    @command(top, "tasks")
+    def tasks(*, vm: OfVm = "", limit: Ended = 20) -> list[Task]:
+        """List what runs, what waits and for what, and what has ended."""
+        cairn = connect()
+        found = cairn.tasks(vm, limit)
+        if vm and not found:
+            cairn.vm(vm)  # It may be a typo.
+        return found
+
+    top.add_typer(changes, name="changes")
+    top.add_typer(runs, name="runs")
 
 
 @command(changes, "list")
@@ -48,7 +68,7 @@ def discard(change: ChangeName) -> None:
 
 @command(runs, "list")
 def list_runs(*, who: str = "", text: str = "") -> list[Run]:
-    """List the latest runs."""
+    """List the latest runs, also those that only predict."""
     return connect().runs(text=text, who=who)
 
 
@@ -65,7 +85,9 @@ def output(run: RunName) -> str:
     return connect().output(run)
 
 
-@command(runs, "cancel")
+@command(runs, "cancel", cancels=True)
 def cancel(run: RunName) -> Run:
-    """Stop a run after its current step. Running it again finishes the work."""
-    return connect().cancel(run)
+    """Cancel a run that waits, or stop one after its current step. Running it again finishes the work."""
+    found = connect().cancel(run)
+    advise(found)
+    return found

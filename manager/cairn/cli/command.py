@@ -30,8 +30,10 @@ Wait = Annotated[bool, typer.Option(" /--no-wait", help="Don't wait for the end.
 AsJson = Annotated[bool, typer.Option("--json", help="Print JSON for programs.", show_default=False)]
 
 
-def command(app: typer.Typer, name: str, **more: Any) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-    """Add a command. Whatever its function returns is printed, as a table or as JSON."""
+def command(
+    app: typer.Typer, name: str, *, cancels: bool = False, **more: Any
+) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """Add a command. Its result is printed, as a table or as JSON. Unless it `cancels`, a run must end well."""
 
     def add(function: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(function)
@@ -41,7 +43,7 @@ def command(app: typer.Typer, name: str, **more: Any) -> Callable[[Callable[...,
                 out.out(json.dumps(to_jsonable_python(result), indent=2, ensure_ascii=False))
             elif result is not None:
                 show(result)
-            if isinstance(result, Run) and result.state in ENDS:
+            if isinstance(result, Run) and result.state in ENDS and not cancels:
                 raise typer.Exit(ENDS[result.state])
             several = result if isinstance(result, list) else []
             if any(isinstance(one, Delivery) and one.code != DeliveryCode.TAKEN for one in several):

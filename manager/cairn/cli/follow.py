@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import nullcontext
 
 import typer
 from rich.live import Live
@@ -10,20 +11,35 @@ from rich.text import Text
 
 from cairn.cli.command import ENDS
 from cairn.cli.show import change as show_change
-from cairn.cli.show import err, say, steps
+from cairn.cli.show import err, outcome, say, steps
 from cairn.client import Cairn
 from cairn.errors import Refused
-from cairn.models import Change, ChangeState, Run
+from cairn.models import UNDER_WAY, Change, ChangeState, Run, RunState
 
 
 def follow(cairn: Cairn, run: Run, *, wait: bool = True) -> Run:
     """Show the progress of a run until it has ended."""
-    if not wait or not err.is_terminal:
-        return cairn.wait(run) if wait else run
-    with Live(console=err, auto_refresh=False, transient=True) as live:
+    if not wait:
+        return run
+    said = ""
+    live = Live(console=err, auto_refresh=False, transient=True)
+    with live if err.is_terminal else nullcontext():
         for now in cairn.follow(run):
-            live.update(steps(now.steps) if now.steps else Text(f"{now.title}: {now.state}"), refresh=True)
+            if now.state in UNDER_WAY and now.waits not in ("", said):
+                said = now.waits
+                say(f"Waits for {said}. 'cairn runs cancel {now.id}' cancels it.", "yellow")
+            if err.is_terminal:
+                live.update(steps(now.steps) if now.steps else Text(f"{now.title}: {outcome(now)}"), refresh=True)
+    if run.state in UNDER_WAY and now.state == RunState.CANCELED:
+        advise(now)
     return now
+
+
+def advise(run: Run) -> None:
+    """Say how to go on after a run was cancelled whose change is committed."""
+    if run.change and not run.check:
+        ways = f"'cairn changes apply {run.change}' goes on, and 'cairn changes revert {run.change}' takes it back"
+        say(f"The inventory keeps this change: {ways}.", "yellow")
 
 
 def predict(cairn: Cairn, change: Change) -> Change:

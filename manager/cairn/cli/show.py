@@ -13,6 +13,7 @@ from rich.text import Text
 
 from cairn import words
 from cairn.models import (
+    UNDER_WAY,
     Account,
     Change,
     Delivery,
@@ -27,10 +28,12 @@ from cairn.models import (
     Problem,
     Receiver,
     Run,
+    RunState,
     Saved,
     Setting,
     State,
     Step,
+    Task,
     Token,
     Upload,
     User,
@@ -219,13 +222,35 @@ def steps(found: Sequence[Step]) -> Table:
     return table(" ,> , ", rows)
 
 
+def outcome(found: Run | Task) -> str:
+    """Say how far a run or task is. A prediction is never done, because it does nothing."""
+    waits = found.state in UNDER_WAY and found.waits
+    text = f"waits for {found.waits}" if waits else str(found.state)
+    if isinstance(found, Run) and found.check:
+        return "predicted" if found.state == RunState.DONE else f"prediction {text}"
+    return text
+
+
+def tasks(found: list[Task]) -> Table:
+    """Show what runs, what waits, and how the others have ended."""
+    rows = []
+    for one in found:
+        begin = one.queued if one.state == RunState.QUEUED else one.started
+        end = datetime.now(UTC) if one.state in UNDER_WAY else one.ended
+        took = words.duration(max((end - begin).total_seconds(), 0)) if begin and end else ""
+        more = one.step or (one.problems[0].text if one.problems and one.state in RED else "")
+        state = f"{outcome(one)}: {more}" if more else outcome(one)
+        rows.append((one.run or f"(on {one.node})", moment(one.queued), one.author, one.title, took, state))
+    return table("Run,Since,Who,Task,>Time,State", rows)
+
+
 def run(found: Run) -> Group:
     """Show one run with its steps."""
     seconds = (found.ended - found.started).total_seconds() if found.ended and found.started else 0
     took = f" in {words.duration(seconds)}" if seconds else ""
     parts: list[RenderableType] = [steps(found.steps)] if found.steps else []
     parts += [Text(found.table)] if found.table and not found.change else []
-    return Group(*parts, problems(found.problems), Text(f"{found.title}: {found.state}{took}. Run {found.id}"))
+    return Group(*parts, problems(found.problems), Text(f"{found.title}: {outcome(found)}{took}. Run {found.id}"))
 
 
 class Answer(Run):
@@ -242,8 +267,8 @@ def history(kind: str, found: Iterable[Change | Run]) -> Table:
     """Show changes or runs."""
     rows = []
     for each in found:
-        at = each.at if isinstance(each, Change) else each.queued
-        rows.append((each.id, moment(at), each.author, each.title, each.state))
+        at, state = (each.at, str(each.state)) if isinstance(each, Change) else (each.queued, outcome(each))
+        rows.append((each.id, moment(at), each.author, each.title, state))
     return table(f"ID,When,Who,{kind},State", rows)
 
 
@@ -300,6 +325,7 @@ LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Node: nodes,
     Run: lambda found: history("Run", found),
     Setting: settings,
+    Task: tasks,
     Token: _tokens,
     Upload: lambda found: table(
         "ID,File,>Size,State,Problem", [(x.id, x.name, words.size(x.size), x.state, x.problem) for x in found]

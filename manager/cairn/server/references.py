@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from cairn.errors import Refused
-from cairn.models import Problem, Verb
+from cairn.errors import Missing, Refused
+from cairn.models import Problem, User, Verb
+from cairn.server.access.scope import no_vm
 from cairn.server.manager import Manager
 from cairn.server.runs.catalogue import words
 from cairn.words import names
@@ -21,19 +22,38 @@ def check_nodes(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
             raise Refused(Problem(text=text, field=question.name))
 
 
-def check_vms(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
+def check_names(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:
+    """Refuse a VM that nobody knows. A repository may have backups of which this cluster has never heard."""
+    restores = any(question.type == "point" for question in verb.questions)
+    if not restores and (problems := list(_unknown(parts, user, verb, answers))):
+        raise Missing(*problems)
+
+
+def check_vms(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:
     """Refuse a VM that nobody knows, and a new snapshot that is there already. Programs may repeat themselves."""
-    if problems := list(_problems(parts, verb, answers)):
+    if problems := [*_unknown(parts, user, verb, answers), *_taken(parts, verb, answers)]:
         raise Refused(*problems)
 
 
-def _problems(parts: Manager, verb: Verb, answers: dict[str, Any]) -> Iterator[Problem]:
-    there = parts.inventory.declared().vms.keys() | {vm.name for vm in parts.cluster.state().vms}
+def _named(verb: Verb, answers: dict[str, Any]) -> list[tuple[str, str]]:
+    """Return the VMs in the answers, each after its question."""
+    questions = [question.name for question in verb.questions if question.type in ("vm", "vms")]
+    return [(name, vm) for name in questions for vm in words(answers.get(name, []))]
+
+
+def _unknown(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> Iterator[Problem]:
+    declared, named = parts.inventory.declared().vms, _named(verb, answers)
+    if any(vm not in declared for _field, vm in named):
+        there = declared.keys() | {vm.name for vm in parts.cluster.state().vms}
+        for field, vm in named:
+            saved = parts.cluster.saved(vm)
+            if vm not in there and not (saved.backups or saved.snapshots):
+                yield Problem(text=no_vm(user, vm, there), field=field)
+
+
+def _taken(parts: Manager, verb: Verb, answers: dict[str, Any]) -> Iterator[Problem]:
     labels = {one.name: answers.get(one.name) for one in verb.questions if one.label}
-    for question in verb.questions:
-        for vm in words(answers.get(question.name, [])) if question.type in ("vm", "vms") else ():
-            if vm not in there and not parts.cluster.saved(vm).backups:
-                yield Problem(text=f"There is no VM {vm}.", field=question.name)
-            for field, label in labels.items():
-                if any(one.name == label for one in parts.cluster.saved(vm).snapshots):
-                    yield Problem(text=f"{vm} has a snapshot {label} already; choose another name.", field=field)
+    for _field, vm in _named(verb, answers):
+        for field, label in labels.items():
+            if any(one.name == label for one in parts.cluster.saved(vm).snapshots):
+                yield Problem(text=f"{vm} has a snapshot {label} already; choose another name.", field=field)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import ceph
+from ansible_collections.cairn.hci.plugins.module_utils.watch.claims import claims
 from ansible_collections.cairn.hci.plugins.module_utils.watch.disks import disks
 from ansible_collections.cairn.hci.plugins.module_utils.watch.domains import domains
 from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine, rules
@@ -16,6 +17,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Wat
 
 if __name__ == "__main__":
     watcher = Watcher()
-    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, routers):
+    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, routers, claims):
         watcher.start(part)
     watcher.listen()

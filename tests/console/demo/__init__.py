@@ -8,8 +8,10 @@ Log in as ops1 (may change everything), ops2 (operate), audit1 (look) or shop1 (
 from __future__ import annotations
 
 import os
+import time
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from cairn.server.manager import Manager
 from cairn.server.runs import Catalogue
 
@@ -26,6 +28,7 @@ def create(home: Path) -> Manager:
     inventory = demo_inventory(home)
     settings, cluster = inventory.settings, PlayedCluster(inventory)
     settings.share = Path(os.environ.get("CAIRN_SHARE", "/usr/share"))
+    cluster.claimed = [Entry("rollback", {"files1": "rollback"}, "alice", "node1", 4711, time.time() - 200)]
     # A report from the future never gets old.
     (settings.waiting / NEWCOMER).write_text(KEY)
     os.utime(settings.waiting / NEWCOMER, (0, 1 << 32))

@@ -44,12 +44,21 @@ class PlayedRuns(DemoRuns):
             state=RunState.RUNNING,
             **more,
         )
+        if claim := self._in_the_way(run):
+            run.state, run.started, run.waits = RunState.QUEUED, None, claim
         self._runs[run.id] = run
-        threading.Thread(target=self._play, args=(run,), daemon=True).start()
+        if not run.waits:
+            threading.Thread(target=self._play, args=(run,), daemon=True).start()
+        self._happened += 1
         return run
 
+    def _in_the_way(self, run: Run) -> str:
+        """Return the claim that a run has to wait for; those of the demo never end."""
+        vms = [] if run.check else run.about
+        return next((one.describe(vm) for one in self.cluster.claimed for vm in vms if vm in one.vms), "")
+
     def cancel(self, run: str, *, now: bool = False) -> Run:
-        self._set(self.get(run), state=RunState.CANCELED, ended=datetime.now(UTC))
+        self._set(self.get(run), state=RunState.CANCELED, waits="", ended=datetime.now(UTC))
         return self.get(run)
 
     def _play(self, run: Run) -> None:

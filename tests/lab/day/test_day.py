@@ -129,7 +129,7 @@ def test_revert_a_change(user, day):
     # A running guest would keep the DIMM, and its balloon would take the memory that it uses.
     day.do("power", vms=[VM], power="stopped")
     user.begin("revert a change")
-    user.click("History", MORE_MEMORY)
+    user.click("Tasks", MORE_MEMORY)
     user.read(MORE_MEMORY, "aside.job h2")
     user.click("Revert")
     user.predict("vm_memory: 128MiB")

@@ -35,7 +35,7 @@ def test_open_a_shell_on_a_node(user, day):
     rows, columns = map(int, day.machines.run(node, f"stty size < /proc/{process}/fd/0").split())
     assert rows > 24
     assert columns > 120
-    user.click("History")
+    user.click("Tasks")
     user.check(lambda: day.machines.ask(node, f"pgrep --session {process} || echo none") == "none")
     user.read(rf"{node}: root shell admin closed")
 

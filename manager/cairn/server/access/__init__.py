@@ -12,6 +12,7 @@ from cairn.server.access.gate import admit, admit_request
 from cairn.server.access.guard import CurrentUser, address, csrf_token, inside, log_in, log_out, require
 from cairn.server.access.headers import SecureHeaders
 from cairn.server.access.rights import (
+    check_cancel,
     check_change,
     check_console,
     check_edits,
@@ -43,6 +44,7 @@ __all__ = [
     "admit_request",
     "change_for",
     "changes_for",
+    "check_cancel",
     "check_change",
     "check_console",
     "check_edits",

@@ -42,7 +42,7 @@ OF_OWN_VMS = {
     "GET /vms/{name}/settings",
     "GET /vms/{name}/settings/{names}",
     "POST /vms/{name}/settings/{names}",
-    *(f"PART {name}" for name in ("connect", "disks", "load", "nics", "points", "screen", "settings", "vm")),
+    *(f"PART {name}" for name in ("connect", "disks", "load", "nics", "points", "screen", "settings", "tasks", "vm")),
 }
 # These have something for each user.
 FOR_EVERYBODY = {
@@ -73,6 +73,7 @@ FOR_EVERYBODY = {
     "POST /api/v1/runs",
     "GET /api/v1/runs/{run}",
     "DELETE /api/v1/runs/{run}",
+    "GET /api/v1/tasks",
     "GET /api/v1/verbs",
     "GET /changes/{identity}",
     "POST /changes/{identity}/apply",

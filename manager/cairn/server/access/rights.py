@@ -7,9 +7,9 @@ from collections.abc import Iterable, Sequence
 from itertools import product
 from typing import Any
 
-from cairn.errors import Forbidden, Missing
+from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Edit, Role, Run, User, Verb
-from cairn.server.access.scope import check_vm
+from cairn.server.access.scope import check_vm, no_vm
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, Users
 from cairn.server.people.tenant import tenancy_of
@@ -156,12 +156,29 @@ def check_run(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -
         raise Forbidden(f"Only users with rights for the whole cluster may choose this: {', '.join(foreign)}.")
 
 
+def check_cancel(parts: Manager, user: User, run: Run) -> None:
+    """Refuse to cancel a run that the user could not have started."""
+    if run.change and user.vms is not None:
+        check_change(parts.users, user, parts.changes.get(run.change))
+    else:
+        check_run(parts, user, parts.catalogue.verb(run.verb), run.answers)
+
+
+def may_cancel(parts: Manager, user: User, run: Run) -> bool:
+    """Whether to offer a user to cancel a run."""
+    try:
+        check_cancel(parts, user, run)
+    except Refused:
+        return False
+    return True
+
+
 def check_power(parts: Manager, user: User, vms: Sequence[str], state: str) -> None:
     """Refuse to start, stop, pause or restart VMs that aren't the user's to operate, or that don't exist."""
     check_role(parts.users, user, Role.OPERATE, vms)
     there = parts.inventory.declared().vms.keys() | {vm.name for vm in parts.cluster.state().vms}
     if unknown := [vm for vm in vms if vm not in there]:
-        raise Missing(f"There is no VM {unknown[0]}.")
+        raise Missing(no_vm(user, unknown[0], there))
     edits = parts.changes.power_edits(vms, state)
     check_edits(parts.users, user, edits)
     edited = {edit.host for edit in edits}

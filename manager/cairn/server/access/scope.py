@@ -5,9 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import UTC, datetime
+from difflib import get_close_matches
 from functools import partial
 from typing import Any, TypeVar, cast
+
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 
 from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Incident, Problem, Run, State, Storage, User, Verb
@@ -22,6 +25,7 @@ from cairn.words import matches
 
 OTHERS = "Something that doesn't belong to you is in the way, such as a lack of room. Ask who runs the cluster."
 OTHER_VM = "another VM"
+OTHER_WORK = "other work in the cluster"
 SHARED_LINE = "(a line that also has other VMs)"
 # The settings whose values are the names of VMs.
 NAMING = ("vm_from", "vm_start_after")
@@ -36,7 +40,14 @@ Value = TypeVar("Value")
 def check_vm(user: User, vm: str) -> None:
     """Answer a tenant who names somebody else's VM or group as if there were none."""
     if user.vms is not None and vm not in user.vms + user.groups:
-        raise Missing(f"There is no VM {vm}.")
+        raise Missing(no_vm(user, vm, user.vms))
+
+
+def no_vm(user: User, vm: str, there: Iterable[str]) -> str:
+    """Say that a VM doesn't exist, and which of those that the user may see was probably meant."""
+    known = {one.lower(): one for one in there if user.vms is None or one in user.vms}
+    meant = get_close_matches(vm.lower(), known, 1, 0.7)
+    return f"There is no VM {vm}." + (f" Did you mean {known[meant[0]]}?" if meant else "")
 
 
 def _own(user: User) -> set[str]:
@@ -171,7 +182,23 @@ def started_by(user: User, run: Run) -> Run:
         return run
     steps = [step.model_copy(update={"notes": [], "effects": []}) for step in run.steps]
     texts = _masked(user, {"title": run.title, "answers": run.answers, "steps": steps}, run.about)
+    texts["waits"] = _awaited(user, run.waits)
     return run.model_copy(update=texts | {"table": "", "problems": problems_for(user, run.problems, run.about)})
+
+
+def claim_for(user: User, claim: Entry) -> Entry | None:
+    """Return a claim as a user may see it, or None: a tenant's has only the tenant's VMs."""
+    if user.vms is None:
+        return claim
+    since = datetime.fromtimestamp(claim.since, UTC)
+    vms = {vm: operation for vm, operation in claim.vms.items() if vm in user.vms and _owns(user, [vm], since)}
+    return replace(claim, vms=vms, waits=_awaited(user, claim.waits)) if vms else None
+
+
+def _awaited(user: User, waits: str) -> str:
+    """Return for what a tenant's task waits. A title that is also about others may have their settings."""
+    is_own = not waits or (_own(user).intersection(WORD.findall(waits)) and _masked(user, waits) == waits)
+    return waits if is_own else OTHER_WORK
 
 
 def runs_for(user: User, parts: Manager, *, limit: int, text: str = "", who: str = "") -> list[Run]:

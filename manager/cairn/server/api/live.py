@@ -26,6 +26,7 @@ from cairn.models import (
     VmState,
 )
 from cairn.server.access import CurrentUser, check_role, declared_for, state_for
+from cairn.server.access.scope import no_vm
 from cairn.server.api.common import NodeName, VmName
 from cairn.server.declaration import declaration
 from cairn.server.manager import Parts
@@ -86,7 +87,7 @@ def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
     declared = declared_for(user, parts.inventory.declared())
     live = next((each for each in parts.cluster.state().vms if each.name == vm), None)
     if not live and vm not in declared.vms:
-        raise Missing(f"There is no VM {vm}.")
+        raise Missing(no_vm(user, vm, [*declared.vms, *(each.name for each in parts.cluster.state().vms)]))
     known = declared.settings(vm) if vm in declared.vms else []
     settings = {each.name: declared.lean(each.name, each.value) for each in known if not each.default}
     return VmDetails(

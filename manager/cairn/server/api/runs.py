@@ -8,11 +8,21 @@ from fastapi import APIRouter, Query
 from fastapi.responses import PlainTextResponse, Response
 
 from cairn.errors import Missing
-from cairn.models import Order, Power, Run, User, Verb
-from cairn.server.access import CurrentUser, check_power, check_run, run_for, runs_for, started_by, verbs_for
+from cairn.models import Order, Power, Run, Task, User, Verb
+from cairn.server.access import (
+    CurrentUser,
+    check_cancel,
+    check_power,
+    check_run,
+    run_for,
+    runs_for,
+    started_by,
+    verbs_for,
+)
 from cairn.server.api.common import Limit, media
 from cairn.server.manager import Parts
-from cairn.server.references import check_nodes
+from cairn.server.references import check_names, check_nodes
+from cairn.server.tasklist import tasks_for
 
 router = APIRouter(tags=["runs"])
 
@@ -23,6 +33,17 @@ def verbs(parts: Parts, user: CurrentUser) -> list[Verb]:
     return verbs_for(user, parts)
 
 
+@router.get("/tasks")
+def tasks(
+    parts: Parts,
+    user: CurrentUser,
+    vm: Annotated[str, Query(description="Only the tasks of this VM")] = "",
+    limit: Limit = 100,
+) -> list[Task]:
+    """Return all that runs or waits, whoever has started it, and then up to `limit` runs that have ended."""
+    return tasks_for(user, parts, ended=limit, vm=vm)
+
+
 @router.get("/runs")
 def runs(
     parts: Parts,
@@ -31,16 +52,17 @@ def runs(
     who: Annotated[str, Query(description="The name of a user")] = "",
     limit: Limit = 100,
 ) -> list[Run]:
-    """Return the latest runs, the last one first."""
+    """Return the latest runs, the last one first. One with `check` is a prediction, and changes nothing."""
     return runs_for(user, parts, text=text, who=who, limit=limit)
 
 
 @router.post("/runs", status_code=202)
 def start(order: Order, parts: Parts, user: CurrentUser) -> Run:
-    """Run a verb. One that changes the cluster waits for the one before."""
+    """Run a verb. If it has to wait, `waits` says for what."""
     answers = parts.catalogue.answers(order.verb, order.answers)
     check_run(parts, user, parts.catalogue.verb(order.verb), answers)
     check_nodes(parts, parts.catalogue.verb(order.verb), answers)
+    check_names(parts, user, parts.catalogue.verb(order.verb), answers)
     return started_by(user, parts.runs.start(order.verb, order.answers, user, check=order.check))
 
 
@@ -70,9 +92,8 @@ def cancel(
     user: CurrentUser,
     now: Annotated[bool, Query(description="Don't wait for the end of the current step")] = False,
 ) -> Run:
-    """Stop a run after its current step. Running it again finishes the work."""
-    found = _show(user, parts.runs.get(run))
-    check_run(parts, user, parts.catalogue.verb(found.verb), found.answers)
+    """Cancel a run that waits, or stop one after its current step. Its change stays in the inventory."""
+    check_cancel(parts, user, _show(user, parts.runs.get(run)))
     return _show(user, parts.runs.cancel(run, now=now))
 
 

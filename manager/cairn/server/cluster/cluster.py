@@ -6,10 +6,12 @@ import asyncio
 import logging
 import threading
 import time
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Self
+
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 
 from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import (
@@ -201,6 +203,11 @@ class Cluster:
         domains = [machine.domains[vm] for machine in known.machines.values() if vm in machine.domains]
         there = [known.registry.get(vm), *(one.stored or one.definition for one in domains)]
         return next((one.options for one in there if one), None)
+
+    def claims(self) -> Sequence[Entry]:
+        """Return what the nodes do to VMs, or wait to do, the oldest first."""
+        self.state()  # The nodes look more often while somebody watches.
+        return self._watch.known.claims
 
     # -- what if
 

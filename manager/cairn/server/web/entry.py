@@ -16,8 +16,8 @@ RESULTS: dict[str, str] = {
     ChangeState.CHECKING: "being checked",
     ChangeState.READY: "not applied",
     ChangeState.APPLIED: "done",
-    RunState.QUEUED: "waits its turn",
-    RunState.CANCELED: "stopped",
+    RunState.QUEUED: "waits",
+    RunState.CANCELED: "cancelled",
 }
 WORKING = {ChangeState.APPLYING, *UNDER_WAY}
 BAD = {ChangeState.REFUSED, ChangeState.FAILED, RunState.INTERRUPTED}
@@ -30,7 +30,7 @@ VERDICTS: dict[str, str] = {
     ChangeState.OVERTAKEN: "Somebody else has changed the same meanwhile. Look again.",
     ChangeState.WAITING: "Done, but it waits for a restart.",
     ChangeState.REVERTED: "Done, and reverted since.",
-    RunState.CANCELED: "Stopped. What was done until then stays.",
+    RunState.CANCELED: "Cancelled. What was done until then stays.",
     RunState.INTERRUPTED: "Interrupted. What was done until then stays.",
 }
 # What the history's filter finds: title -> states.
@@ -56,7 +56,19 @@ class Entry:
     @property
     def title(self) -> str:
         """The objects, and what happened to them."""
+        if self.run and self.predicts:
+            return f"{self.run.title} (prediction)"
         return self.change.title if self.change else self.run.title if self.run else ""
+
+    @property
+    def predicts(self) -> bool:
+        """Whether it is a run that only says what it would do."""
+        return not self.change and self.run is not None and self.run.check
+
+    @property
+    def waits(self) -> str:
+        """For what its run waits, if that is known."""
+        return self.run.waits if self.run and self.run.state in UNDER_WAY else ""
 
     def what(self, name: str) -> str:
         """Return what happens to a VM, without its name."""
@@ -76,16 +88,21 @@ class Entry:
 
     @property
     def state(self) -> str:
-        """How far it is; a run knows better than its change while it works."""
-        if self.change and not (self.run and self.change.state == ChangeState.APPLYING):
+        """How far it is; a run knows better than its change while it works, or if it was cancelled."""
+        if not self.run:
+            return self.change.state if self.change else ""
+        known = ChangeState.FAILED if self.run.state == RunState.CANCELED else ChangeState.APPLYING
+        if self.change and self.change.state != known:
             return self.change.state
-        return self.run.state if self.run else ""
+        return RunState.QUEUED if self.waits else self.run.state
 
     @property
     def result(self) -> str:
         """How far it is, in words."""
         if self.state == RunState.RUNNING and self.run:
             return f"step {len(self.run.steps)}" if self.run.steps else "begins"
+        if self.state == RunState.DONE and self.predicts:
+            return "predicted"
         return RESULTS.get(self.state, str(self.state))
 
     @property
@@ -147,7 +164,11 @@ class Entry:
         """The first sentence about it."""
         took = f" in {duration(self.seconds)}" if self.seconds is not None else ""
         if self.kind == "running":
-            return self.result[:1].upper() + self.result[1:]
+            return f"Waits for {self.waits}" if self.waits else self.result[:1].upper() + self.result[1:]
+        if self.predicts and self.state != RunState.REFUSED:
+            return f"{self.result.capitalize()}{took}. A prediction changes nothing."
+        if self.state == RunState.CANCELED and self.run and not self.run.steps:
+            return "Cancelled before it began."
         if self.state in VERDICTS:
             return VERDICTS[self.state]
         return f"Done{took}."
@@ -166,4 +187,4 @@ class Entry:
     @property
     def commit(self) -> str:
         """The commit that it made."""
-        return self.change.commit[:7] if self.change and self.change.state not in BAD else ""
+        return self.change.commit[:7] if self.change and self.state not in BAD else ""

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any, NamedTuple
 
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
 
@@ -13,6 +15,7 @@ from cairn.words import count
 
 # CPUs and GiB of memory, and the one that the form begins with.
 USUAL, FIRST = {1: 2, 2: 4, 4: 16}, "2"
+USUAL_DISK = "20GiB"
 
 
 class Size(NamedTuple):
@@ -46,3 +49,12 @@ def first_choice(values: Mapping[str, Any], *, fresh: bool) -> str:
     if not fresh or values.keys() & flavours.VARIABLES.values():
         return ""
     return next(iter(sizes(values))) if values.get(flavours.ALL) else FIRST
+
+
+def first_disk(declared: Any, free: int | None) -> Any:
+    """Return the size of the disk that the form begins with: at most what is `free`, and none if that is no GiB."""
+    wanted = declared or USUAL_DISK
+    with suppress(ResourceError):
+        if free is not None and parse_size(wanted) > free:
+            return f"{free >> 30}GiB" if free >> 30 else ""
+    return wanted

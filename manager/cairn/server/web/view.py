@@ -56,7 +56,7 @@ PLACES = [
     ("Storage", "/storage"),
     ("Networks", "/networks"),
     ("Maintenance", "/do"),
-    ("History", "/history"),
+    ("Tasks", "/history"),
 ]
 
 

@@ -15,9 +15,13 @@ from pathlib import Path
 
 import pytest
 from cairn.cli import main
+from cairn.cli.show import out
 from cairn.client import Cairn
+from cairn.models import RunState
 
 from ..demo.manager import TOKEN
+from ..demo.parts import DemoRuns
+from ..demo.story import runs
 from .conftest import Server
 from .test_handbook import examples
 
@@ -233,3 +237,41 @@ def test_no_session_ticket_gets_in_the_way_of_a_console(server: Server) -> None:
         console.recv(60)
         assert isinstance(console.socket, ssl.SSLSocket)
         assert not (console.socket.session and console.socket.session.has_ticket)
+
+
+def test_a_typo_starts_no_run(cairn: Run) -> None:
+    before = cairn("runs", "list", "--json")[1]
+    for words in (["vm", "stop"], ["vm", "restart"], ["vm", "migrate"], ["tasks", "--vm"]):
+        assert cairn(*words, "wbe1") == (3, "", "There is no VM wbe1. Did you mean web1?\n")
+    assert cairn("runs", "list", "--json")[1] == before
+
+
+def test_a_prediction_is_not_done(cairn: Run) -> None:
+    run = json.loads(cairn("run", "drain", "--node", "node3", "--check", "--json")[1])["id"]
+    (line,) = [one for one in cairn("runs", "list")[1].splitlines() if one.startswith(f"{run} ")]
+    assert line.split()[-1] == "predicted"
+    assert ": predicted" in cairn("runs", "show", run)[1]
+    listed = [one["run"] for one in json.loads(cairn("tasks", "--json")[1])]
+    assert ("old0" in listed, run in listed) == (True, False)
+
+
+def test_a_change_waits_and_is_cancelled(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(out, "width", 200)
+    get, waits = DemoRuns.get, {"state": RunState.QUEUED, "waits": "the backup of web2 (on node1)", "ended": None}
+    monkeypatch.setattr(DemoRuns, "list", lambda runs, **_only: [get(runs, "for1").model_copy(update=waits)])
+    assert "waits for the backup of web2 (on node1)" in cairn("tasks")[1]
+
+    def cancelled(runs: DemoRuns, run: str, **_how: bool) -> object:
+        return get(runs, run).model_copy(update={"state": RunState.CANCELED})
+
+    monkeypatch.setattr(DemoRuns, "cancel", cancelled)
+    way = "'cairn changes apply change1' goes on, and 'cairn changes revert change1' takes it back"
+    code, _output, said = cairn("runs", "cancel", "for1")
+    assert (code, way in said) == (0, True)
+
+    # Who waits for a run hears both, too.
+    states = [runs()["for1"].model_copy(update=one) for one in (waits, {"state": RunState.CANCELED})]
+    monkeypatch.setattr(Cairn, "start", lambda *_other: states[0])
+    monkeypatch.setattr(Cairn, "follow", lambda *_other: states)
+    code, _output, said = cairn("vm", "restart", "web2")
+    assert (code, "Waits for the backup of web2" in said, way in said) == (1, True, True)

@@ -372,3 +372,12 @@ def test_a_bmc_is_shown_without_its_login(healthy: Recording) -> None:
     healthy.know(nodes={**healthy.known.nodes, "node1": {**healthy.known.nodes["node1"], "ha_bmc": bmc}})
     assert [node.bmc and node.bmc.url for node in healthy.state.nodes] == ["https://[2001:db8::21]:8443/", None, None]
     assert "hunter2" not in healthy.state.model_dump_json()
+
+
+def test_claims_are_forgotten_when_no_node_answers(healthy: Recording) -> None:
+    claim = {"id": "a", "vms": {"web1": "backup"}, "by": "", "node": "node2", "process": 7, "since": 1.0}
+    healthy.watch.hear("node1", {"at": 1.0, "claims": [claim]})
+    assert [one.describe("web1") for one in healthy.known.claims] == ["the backup of web1 (on node2)"]
+    for node in healthy.known.machines:
+        healthy.watch.hear(node, None)
+    assert not healthy.known.claims

@@ -50,7 +50,11 @@ class DemoCluster(_Part, DemoServers):
         self.receivers = DemoReceivers()
         self.definitions: dict[str, Any] = {}
         self.images = frozenset({"vms/base.debian-13.0badcafe"})
+        self.claimed: list[Any] = []
         self._news = asyncio.Event()
+
+    def claims(self) -> list[Any]:
+        return self.claimed
 
     def state(self, *, watching: bool = True) -> State:
         return self.now

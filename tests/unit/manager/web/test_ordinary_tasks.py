@@ -165,3 +165,14 @@ def test_disks_are_kept_although_the_group_deletes_them(desk: Desk) -> None:
     assert desk.plan(desk.change("/vms/plain/remove", {"disks": "keep"}))["disks_absent"] == []
     assert desk.plan(desk.change("/vms/plain/remove", {"disks": "delete"}))["disks_in_use"] != []
     assert "the group vms sets it" in str(desk.send("/vms/plain/settings/vm_memory_max", {"vm_memory_max": ""}))
+
+
+@pytest.mark.parametrize(
+    ("shared", "free", "offered"),
+    [({}, 50, "20"), ({}, 7.2, "7"), ({}, 0.5, ""), ({"vm_disks": [{"size": "40GiB"}]}, 30, "30")],
+)
+def test_a_new_vm_is_offered_a_disk_that_fits(desk: Desk, free: float, offered: str) -> None:
+    (pool,) = pools = desk.cluster.now.storage.pools
+    pools.append(pool.model_copy(update={"name": "archive"}))
+    pool.available = int(free * GIB)
+    assert desk.form("/new").values["disk"] == offered

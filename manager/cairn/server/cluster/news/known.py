@@ -6,6 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+
 from cairn.server.cluster.news.ceph import Ceph
 from cairn.server.cluster.news.domains import Definition
 from cairn.server.cluster.news.machine import Machine
@@ -26,6 +28,7 @@ class Known:
     ceph: Ceph | None = None
     registry: Mapping[str, Definition] = field(default_factory=dict)  # how VMs start next time
     refusal: str = ""  # why there is no inventory
+    claims: Sequence[Entry] = ()  # on VMs, the oldest first
     saved: Archive = field(default_factory=Archive)
     routers: dict[str, str] | None = None  # of isolated networks, with their nodes; None if OVN does not answer
     images: Mapping[str, tuple[int, int | None]] = field(default_factory=dict)  # pool/name -> size and bytes used

@@ -10,6 +10,8 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+
 from cairn.errors import Refused
 from cairn.server.cluster.news.ceph import Ceph
 from cairn.server.cluster.news.domains import Definition
@@ -127,7 +129,7 @@ class Watch:
         best = max(there, key=lambda one: (one.pacemaker, one.name == self.speaker), default=None)
         if best is None:
             self.speaker = ""
-            self.know(pacemaker=None, ceph=None, routers=None)
+            self.know(pacemaker=None, ceph=None, routers=None, claims=())
         elif best.name != self.speaker:
             self.speaker = best.name
             self.order()
@@ -148,6 +150,8 @@ class Watch:
             self.know(fencings=news["fencings"])
         if "routers" in news:
             self.know(routers=news["routers"])
+        if "claims" in news:
+            self.known = replace(self.known, claims=[Entry(**one) for one in news["claims"]])
         if "images" in news:
             images = {name: (size, used) for name, (size, used) in news["images"].items()}
             self.known = replace(self.known, images={**self.known.images, **images})

@@ -14,7 +14,8 @@ from markupsafe import escape
 
 from cairn.errors import Conflict
 from cairn.models import Effect, Restart, Role, Run, RunState, VmState
-from cairn.server.access import check_change, check_run
+from cairn.server.access import check_cancel, check_change
+from cairn.server.access.rights import may_cancel
 from cairn.server.declaration import hosts_of
 from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import Entry
@@ -86,6 +87,8 @@ def buttons(view: View, identity: str, word: str = "") -> dict[str, Any]:
 
 def allowed(view: View, entry: Entry) -> bool:
     """Whether the user may do with a change or run what its buttons say."""
+    if entry.run and entry.kind == "running":
+        return may_cancel(view.parts, view.user, entry.run)
     role = Role.CHANGE if entry.change else view.parts.catalogue.verb(entry.run.verb).role if entry.run else Role.CHANGE
     vms = [None] if view.whole or (entry.change and entry.change.pushed) else entry.about
     return all(view.may(role, name) for name in vms)
@@ -132,10 +135,10 @@ def discard(view: Look, identity: str) -> Response:
 
 @router.post("/runs/{identity}/stop")
 def stop(view: Look, identity: str) -> Response:
-    """Stop a run after its current step."""
+    """Cancel a run that waits, or stop one after its current step."""
     entry = find(view, identity)
     if entry.run:
-        check_run(view.parts, view.user, view.parts.catalogue.verb(entry.run.verb), entry.run.answers)
+        check_cancel(view.parts, view.user, entry.run)
         view.parts.runs.cancel(entry.run.id)
     return RedirectResponse(f"/changes/{identity}", 303)
 

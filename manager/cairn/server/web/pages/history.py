@@ -8,16 +8,20 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Query
 from fastapi.responses import Response
 
+from cairn.models import RunState, Task
+from cairn.server.access.rights import may_cancel
 from cairn.server.access.scope import incidents_for
+from cairn.server.tasklist import tasks_for
 from cairn.server.web.entries import find
 from cairn.server.web.entry import FILTERS, Entry
 from cairn.server.web.happening import FILTER, Happening
 from cairn.server.web.live import part
-from cairn.server.web.search import Search, entries
+from cairn.server.web.search import EVERYTHING, Search, entries
 from cairn.server.web.shell_entry import SHELLS, ShellEntry
 from cairn.server.web.view import Look, View
 
 PAGE = 40  # lines
+LAST_OF_VM = 5  # tasks that have ended
 router = APIRouter()
 
 
@@ -58,16 +62,31 @@ def _page(view: View, search: Search, entry: Entry | None) -> Response:
 
 @part("jobs")
 def jobs(view: View, chosen: str, **query: str) -> dict[str, Any]:
-    """Fill in the lines, by day."""
+    """Fill in what is under way, and then the other lines, by day."""
     search = Search.model_validate(query)
-    found = list(islice(entries(view.parts, view.user, search), PAGE + 1))
+    now = tasks_for(view.user, view.parts, ended=0) if search == EVERYTHING else []
+    above = {task.change or task.run for task in now}
+    found = list(islice((one for one in entries(view.parts, view.user, search) if one.id not in above), PAGE + 1))
     shown = found[:PAGE]
     return {
+        **_listed(view, now),
         "days": [(day, list(lines)) for day, lines in groupby(shown, key=lambda entry: view.clock.day(entry.at))],
         "chosen": chosen,
         "query": search.address(),
         "older": search.address(before=shown[-1].at) if len(found) > PAGE else "",
     }
+
+
+@part("tasks")
+def tasks(view: View, name: str) -> dict[str, Any]:
+    """List what is being done to a VM, and what was done last."""
+    return {"name": name, **_listed(view, tasks_for(view.user, view.parts, ended=LAST_OF_VM, vm=name))}
+
+
+def _listed(view: View, found: list[Task]) -> dict[str, Any]:
+    """Return tasks, and the waiting runs that the user may cancel."""
+    waiting = (view.parts.runs.get(task.run) for task in found if task.run and task.state == RunState.QUEUED)
+    return {"tasks": found, "cancels": {run.id for run in waiting if may_cancel(view.parts, view.user, run)}}
 
 
 @part("job")

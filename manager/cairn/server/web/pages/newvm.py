@@ -25,7 +25,7 @@ from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.firstlogin import login, user_of, without_password
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
-from cairn.server.web.sizes import first_choice, sizes
+from cairn.server.web.sizes import first_choice, first_disk, sizes
 from cairn.server.web.view import Look, View
 
 FIRST = ["ansible_host", "vm_from", "vm_image", "vm_flavour", "vm_vcpus", "vm_memory", "vm_disks", "vm_nics"]
@@ -97,6 +97,7 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
     nic, disk = ((values.get(name) or [{}])[0] for name in ("vm_nics", "vm_disks"))
     networks = [(name, ", ".join(listed(options.get("cidr")))) for name, options in declared.networks.items()]
     network = nic.get("network") or ("" if copy else next(iter(declared.networks), ""))
+    free = _free(view, disk)
     context = {
         "name": before.host or (free_name(copy.vm, declared.order) if copy else ""),
         "copy": copy,
@@ -106,7 +107,7 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "user": user_of(values | {"vm_user": None}),
         "sizes": sizes(values),
         "chosen": first_choice(values, fresh=not (copy or again)),
-        "disk": (DISK, disk.get("size") or "20GiB"),
+        "disk": (DISK, (again and disk.get("size")) or first_disk(disk.get("size"), free)),
         "further": {name: len((values.get(name) or [])[1:]) for name in ("vm_disks", "vm_nics")},
         "networks": networks if view.whole else [],
         "network": network,
@@ -114,11 +115,18 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         if before.settings.get("ansible_host")
         else "",
         "note": _address_note(base, values | {"vm_nics": [nic | {"network": network}] if network else []}),
-        "free": max((pool.available for pool in view.state.storage.pools), default=0),
+        "free": free if view.whole else None,
         "more": [fields[name] for name in _more(view)],
         "values": ({"vm_vnc": True} if view.whole else {}) | flavours.sizes_of(values) | values,
     }
     return view.page("pages/new.html", **context)
+
+
+def _free(view: View, disk: dict[str, Any]) -> int | None:
+    """Return the free space in the pool of a disk; None if Ceph has not said."""
+    node = next(iter(view.parts.inventory.declared().nodes.values()), {})
+    name = disk.get("pool") or next(iter(node.get("ceph_pools") or ["vms"]))
+    return next((pool.available for pool in view.parts.cluster.state().storage.pools if pool.name == name), None)
 
 
 def _system(view: View, fields: dict[str, Field], image: str) -> str:

@@ -82,7 +82,7 @@ def _check(view: View, verb: Verb, given: dict[str, str]) -> None:
     answers = view.parts.catalogue.answers(verb.name, given)
     check_run(view.parts, view.user, verb, answers)
     check_nodes(view.parts, verb, answers)
-    check_vms(view.parts, verb, answers)
+    check_vms(view.parts, view.user, verb, answers)
 
 
 def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:

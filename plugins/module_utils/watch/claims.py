@@ -1,0 +1,36 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is being done to the VMs, whoever has asked for it."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import suppress
+from dataclasses import asdict, replace
+
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import under_way
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store, StoreSilent, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
+
+
+def claims(watcher: Watcher, bell: threading.Event) -> None:
+    """Report the claims on VMs; none while the store is silent."""
+    while True:
+        if watcher.cluster:
+            with suppress(StoreSilent), open_store() as store:
+                if store:
+                    follow(watcher, bell, store)
+            watcher.say(claims=[])
+        pause(bell, watcher.every if watcher.cluster else 3600)
+
+
+def follow(watcher: Watcher, bell: threading.Event, store: Store) -> None:
+    """Look every second while somebody watches. That a claim was renewed is no news."""
+    told = None
+    while watcher.cluster:
+        found = [asdict(replace(one, renewed=0.0)) for one in under_way(store)]
+        if found != told:
+            watcher.say(claims=found)
+        # New orders may mean that another node has spoken meanwhile.
+        told = None if pause(bell, 1 if watcher.every < 10 else watcher.every) else found

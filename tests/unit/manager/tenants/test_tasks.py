@@ -1,0 +1,156 @@
+"""The list of tasks: what runs, what waits and for what, and what each did."""
+
+from __future__ import annotations
+
+import re
+import time
+from typing import Any
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from cairn.models import Run, RunState, Task
+from cairn.server.tasklist import belongs
+from fastapi.testclient import TestClient
+
+from .conftest import Site
+
+MIGRATION = "the migration of web1 (ops2, on node3)"
+
+
+def claim(vms: dict[str, str], by: str = "", waits: str = "", age: float = 90) -> Entry:
+    return Entry(f"{vms}{by}", vms, by, "node3", 7, time.time() - age, waits=waits)
+
+
+def tasks(client: TestClient, **query: Any) -> list[Task]:
+    return [Task.model_validate(one) for one in client.get("/api/v1/tasks", params=query).json()]
+
+
+def text(client: TestClient, path: str) -> str:
+    answer = client.get(path)
+    assert answer.status_code == 200, answer.text
+    return " ".join(re.sub(r"<[^>]*>", " ", answer.text).split())
+
+
+def pretend(site: Site, monkeypatch: pytest.MonkeyPatch, identity: str, **fields: Any) -> None:
+    """Let a run that has ended be otherwise, until it is cancelled."""
+    runs = site.parts.runs
+    get, now = runs.get, {"ended": None, **fields}
+
+    def cancel(run: str, **_how: Any) -> Run:
+        now.update(state=RunState.CANCELED, waits="")
+        return runs.get(run)
+
+    monkeypatch.setattr(runs, "get", lambda run: get(run).model_copy(update=now) if run == identity else get(run))
+    monkeypatch.setattr(runs, "cancel", cancel)
+
+
+def waiting_change(site: Site, monkeypatch: pytest.MonkeyPatch, state: RunState, waits: str) -> tuple[str, str]:
+    """Let the tenant shop1 apply a change of web1. Return it and its run."""
+    shop = site.user("shop1")
+    change = site.propose(shop, host="web1", settings={"vm_memory": "7GiB"})
+    run = site.post(shop, f"changes/{change}/apply", 202)["id"]
+    pretend(site, monkeypatch, run, state=state, waits=waits)
+    return change, run
+
+
+@pytest.mark.parametrize("state", [RunState.QUEUED, RunState.RUNNING])
+def test_a_change_that_waits_says_for_what_and_can_be_cancelled(
+    site: Site, monkeypatch: pytest.MonkeyPatch, state: RunState
+) -> None:
+    change, run = waiting_change(site, monkeypatch, state, MIGRATION)
+    site.cluster.claimed = [claim({"web1": "migration"}, "ops2")]
+    if state == RunState.RUNNING:
+        site.cluster.claimed += [claim({"web1": "change"}, "shop1", MIGRATION, age=0)]
+    shop = site.user("shop1")
+    assert [(one.author, one.state, one.waits, one.run, one.node) for one in tasks(shop)] == [
+        ("ops2", "running", "", "", "node3"),
+        ("shop1", "queued", MIGRATION, run, ""),
+    ]
+    for path in ("/parts/jobs/-", "/parts/tasks/web1", f"/parts/change/{change}"):
+        assert text(shop, path).count(f"Waits for {MIGRATION}") == 1
+    assert text(shop, "/parts/jobs/-").count("shop1") == 1
+    for path in ("/parts/jobs/-", "/parts/tasks/web1", f"/parts/buttons/{change}"):
+        assert ["Cancel" in text(one, path) for one in (shop, site.user("shop2"))] == [True, False]
+
+    assert site.user("shop2").delete(f"/api/v1/runs/{run}").status_code == 403
+    assert site.user("office1").delete(f"/api/v1/runs/{run}").status_code == 404
+    assert shop.post(f"/runs/{run}/stop").headers["location"] == f"/changes/{run}"
+    for path in (f"/changes/{run}", f"/history/{change}"):
+        said = text(shop, path)
+        assert "Cancelled before it began. The inventory has this change, but the cluster doesn't yet." in said.replace(
+            "&#39;", "'"
+        )
+        assert "Apply again Revert" in said
+
+
+@pytest.mark.parametrize("waits", ["db1: address 192.0.2.7", "web1, erp1: snapshot audit", "User eve: new password"])
+def test_a_tenant_learns_nothing_of_what_others_do(site: Site, monkeypatch: pytest.MonkeyPatch, waits: str) -> None:
+    _change, run = waiting_change(site, monkeypatch, RunState.QUEUED, waits)
+    site.cluster.claimed = [claim({"erp1": "backup"}), claim({"web2": "snapshot", "db1": "snapshot"}, waits=waits)]
+    shop, other = site.user("shop1"), "other work in the cluster"
+    first, second = tasks(shop)
+    assert (first.title, first.author, first.about, first.waits) == ("web2: snapshot", "cluster", ["web2"], other)
+    assert second.waits == shop.get(f"/api/v1/runs/{run}").json()["waits"] == other
+    assert tasks(shop, vm="erp1") == []
+    assert [one.waits for one in tasks(site.user("audit1"))] == ["", waits, waits]
+
+
+def test_what_is_under_way_is_listed_however_much_has_ended_since(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    admin, order = site.user("ops1"), {"verb": "snapshot", "answers": {"vms": "db1"}}
+    drain = site.post(admin, "runs", 202, {"verb": "drain", "answers": {"node": "node1"}})["id"]
+    for _other in range(3):
+        site.post(admin, "runs", 202, order)
+    pretend(site, monkeypatch, drain, state=RunState.RUNNING)
+    # The claim of the last snapshot has ended, but its node has not said so yet.
+    site.cluster.claimed = [claim({"web1": "migration"}, "ops1"), claim({"db1": "snapshot"}, "ops1")]
+    assert [(one.title, one.state) for one in tasks(admin, limit=1)] == [
+        ("web1: migration", "running"),
+        ("node1: drained for maintenance", "running"),
+        ("db1: snapshot", "done"),
+    ]
+    assert [one.title for one in tasks(admin, vm="web1")] == ["web1: migration"]
+
+
+@pytest.mark.parametrize(
+    ("run", "found", "own"),
+    [
+        ({}, claim({"web1": "cloning", "web9": "change"}, "ops1"), True),
+        ({}, claim({"web1": "snapshot"}, "ops2"), False),
+        ({}, claim({"web2": "snapshot"}, "ops1"), False),
+        ({"state": "queued"}, claim({"web1": "migration"}, "ops1"), False),
+        ({"waits": MIGRATION}, claim({"web1": "migration"}, "ops1"), False),
+        ({"waits": MIGRATION}, claim({"web1": "cloning"}, "ops1", MIGRATION), True),
+        ({"verb": "site", "about": ["shop"]}, claim({"web1": "change"}, "ops1"), True),
+        ({"verb": "site", "about": []}, claim({"web1": "migration"}, "ops1"), False),
+    ],
+)
+def test_whose_claim_it_is(run: dict[str, Any], found: Entry, own: bool) -> None:
+    usual = {"id": "1", "verb": "clone", "title": "", "author": "ops1", "about": ["web1"], "state": "running"}
+    assert belongs(found, Run.model_validate(usual | {"queued": 0} | run)) == own
+
+
+def test_a_prediction_is_never_done(site: Site) -> None:
+    admin = site.user("ops1")
+    site.propose(admin, host="web1", settings={"vm_memory": "7GiB"})
+    run = site.post(admin, "runs", 202, {"verb": "migrate", "answers": {"vms": "web1"}, "check": True})["id"]
+    assert tasks(admin) == []
+    assert [one["check"] for one in admin.get("/api/v1/runs").json()] == [True, True]
+    for path in ("/parts/jobs/-", "/parts/events", f"/parts/job/{run}", f"/parts/change/{run}"):
+        assert re.search("predict", text(admin, path))
+        assert not re.search(r"(?i)\bdone\b", text(admin, path))
+
+
+@pytest.mark.parametrize(("user", "typed", "meant"), [("ops1", "EPR1", " Did you mean erp1?"), ("shop1", "epr1", "")])
+def test_a_typo_starts_no_run(site: Site, user: str, typed: str, meant: str) -> None:
+    client = site.user(user)
+    answers = [
+        site.post(client, "power", 404, {"vms": [typed], "state": "stopped"}),
+        site.post(client, "runs", 404, {"verb": "snapshot", "answers": {"vms": ["web1", typed]}}),
+        client.get(f"/api/v1/vms/{typed}").json(),
+    ]
+    assert {one["problems"][0]["text"] for one in answers} == {f"There is no VM {typed}.{meant}"}
+    assert site.parts.runs.list() == []
+
+
+def test_a_backup_that_only_the_repository_knows_can_be_restored(site: Site) -> None:
+    site.post(site.user("ops1"), "runs", 202, {"verb": "restore", "answers": {"vm": "gone1"}})
