@@ -857,7 +857,7 @@ class Run(BaseModel):
     problems: list[Problem] = []
     table: str = Field(default="", description="What a run ends with: a plan, a report or the cluster")
     page: bool = Field(default=False, description="Whether the run has written a page to keep, as the self-test does")
-    upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs")
+    upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs or users")
     waits: str = ""  # for what, such as "the migration of web1 (alice, on node2)"; it can be cancelled meanwhile
 
 

@@ -21,7 +21,7 @@ def ask(console: Console, path: str, body: object = None) -> dict[str, str]:
 
 def test_what_waits_appears_and_is_cancelled(console: Console, resize: Callable[..., None]) -> None:
     console.press("Tasks", "nav")
-    console.see(".tasks", "files1: rollback\nStarted outside the manager, on node1")
+    console.see(".tasks", "files1: rollback\nCarried out on node1")
     change = ask(console, "changes", {"edits": [{"host": "files1", "settings": {"vm_vcpus": 3}}]})
     ask(console, f"changes/{change['id']}/apply")
     for path in ("", "/vms/files1"):

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from itertools import islice
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.job import BY as BACKUP_JOB
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 
@@ -15,7 +16,7 @@ from cairn.server.manager import Manager
 from cairn.server.runs.past import KEPT
 from cairn.words import names
 
-NOBODY = "cluster"  # the author of what a timer or Pacemaker does
+NOBODY = "cluster"  # the author of a claim that names none
 # The news that a claim has ended come later than the end of its run.
 CLAIM_LINGERS = timedelta(seconds=5)
 
@@ -39,7 +40,9 @@ def _seen(user: User, runs: Sequence[Run]) -> Iterator[Run]:
 
 def belongs(claim: Entry, run: Run) -> bool:
     """Whether a claim is that of a run. A run that waits doesn't have its VMs, so their holder is somebody else."""
-    if claim.by != run.author or run.state == RunState.QUEUED or (run.waits and not claim.waits):
+    # A backup is only asked for, and then made by the nodes' own job.
+    authors = (run.author, BACKUP_JOB) if run.verb == "backup" else (run.author,)
+    if claim.by not in authors or run.state == RunState.QUEUED or (run.waits and not claim.waits):
         return False
     # site.yml for a group or for everything doesn't name its VMs.
     declares = run.verb == "site" and set(claim.vms.values()) == {Operation.CHANGE}

@@ -175,7 +175,7 @@ def test_a_failure_is_at_its_step(runs: Runs) -> None:
 def test_one_run_changes_the_cluster_at_a_time(runs: Runs, gate: TextIO) -> None:
     first, second, check = (runs.start("wait", {}, OPS1, check=check) for check in (False, False, True))
     assert [run.state for run in (first, second, check)] == [RunState.RUNNING, RunState.QUEUED, RunState.RUNNING]
-    assert (second.waits, [problem.text for problem in second.problems]) == ("wait", ["Waits for wait."])
+    assert (second.waits, [problem.level for problem in second.problems]) == ("wait", ["warning"])
     assert runs.cancel(second.id).state == RunState.CANCELED
     step = await_run(runs, first, until=lambda run: bool(run.steps))
     assert [(step.title, step.state) for step in step.steps] == [("First", "now")]

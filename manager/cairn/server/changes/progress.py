@@ -26,7 +26,7 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         "about": hosts_of(record),
     }
     if record.users:
-        return "site", {}, about | {"tags": ["monitoring", "manager"]}
+        return "site", {}, about | {"tags": ["monitoring", "manager"], "upkeep": True}
     if record.pushed:
         return "site", {}, about
     if replaced := [edit.host for edit in record.edits if edit.replaced]:

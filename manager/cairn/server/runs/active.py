@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 
     from cairn.server.inventory import Inventory
 
+# Without the other's title, which a tenant may not see.
+WAITS = "It begins by itself when the task that it waits for has ended."
+
 
 @dataclass(eq=False)
 class Active:
@@ -87,7 +90,7 @@ class Active:
         """Say what it waits for; nothing if it doesn't."""
         about = ", ".join(self.run.about)
         self.run.waits = what
-        self.run.problems = [Problem(text=f"Waits for {what}.", level=Level.WARNING, about=about)] if what else []
+        self.run.problems = [Problem(text=WAITS, level=Level.WARNING, about=about)] if what else []
 
     def give_way(self, later: Active) -> None:
         """Leave out the VMs whose power is cut before this run could start or stop them."""

@@ -65,6 +65,7 @@ class About(TypedDict, total=False):
     title: str
     about: list[str]  # the VMs and nodes that it concerns; by default, those that the answers name
     tags: list[str]  # only these parts of the playbook
+    upkeep: bool  # it changes neither nodes nor VMs
     edited: Edited  # it only concerns VMs, whose steps may need no playbook
 
 
@@ -114,6 +115,7 @@ class Runs(Background):
             commit=about.get("commit") or self.inventory.head(),
             change=about.get("change", ""),
             check=check,
+            upkeep=about.get("upkeep", False),
         )
         active = Active(run, self._past.place(run), chosen, variables, about.get("tags", ()))
         if self.login:

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from cairn.models import Run, RunState, Task
+from cairn.server.runs.folder import Folder
 from cairn.server.tasklist import belongs
 from fastapi.testclient import TestClient
 
@@ -69,6 +70,7 @@ def test_a_change_that_waits_says_for_what_and_can_be_cancelled(
     for path in ("/parts/jobs/-", "/parts/tasks/web1", f"/parts/change/{change}"):
         assert text(shop, path).count(f"Waits for {MIGRATION}") == 1
     assert text(shop, "/parts/jobs/-").count("shop1") == 1
+    assert "web1: migration Carried out on node3 ops2 runs" in text(shop, "/parts/tasks/web1")
     for path in ("/parts/jobs/-", "/parts/tasks/web1", f"/parts/buttons/{change}"):
         assert ["Cancel" in text(one, path) for one in (shop, site.user("shop2"))] == [True, False]
 
@@ -95,6 +97,28 @@ def test_a_tenant_learns_nothing_of_what_others_do(site: Site, monkeypatch: pyte
     assert [one.waits for one in tasks(site.user("audit1"))] == ["", waits, waits]
 
 
+def test_a_new_user_holds_up_no_task_of_a_vm(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    admin, shop, runs = site.user("ops1"), site.user("shop1"), site.parts.runs
+    change = site.propose(shop, host="web1", settings={"vm_memory": "7GiB"})
+    monkeypatch.setattr(Folder, "launch", lambda _folder: None)
+    monkeypatch.setattr(Folder, "is_alive", lambda _folder: True)
+    site.post(admin, "accounts", 201, {"name": "eve"})
+
+    # Only what needs site.yml itself waits, as all does without a connection to the nodes.
+    waiting = site.post(shop, f"changes/{change}/apply", 202)["id"]
+    assert runs.get(waiting).waits == "User eve: new, with the role look"
+    assert "eve:" not in "".join(shop.get(f"/api/v1/{one}").text for one in ("tasks", "runs", "changes"))
+    assert shop.delete(f"/api/v1/runs/{waiting}").json()["state"] == "canceled"
+
+    calls: list[dict[str, Any]] = []
+    monkeypatch.setattr(site.inventory.reader, "fork", lambda _module, order: calls.append(order))
+    runs.login = lambda address: ["ssh", address]
+    other = site.propose(shop, host="web2", settings={"vm_memory": "7GiB"})
+    assert site.post(shop, f"changes/{other}/apply", 202)["state"] == "running"
+    # It also knows that the holder of the cluster's lock gives out no addresses.
+    assert [(one["check"], one["upkeep"]) for one in calls] == [(True, True), (False, True)]
+
+
 def test_what_is_under_way_is_listed_however_much_has_ended_since(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     admin, order = site.user("ops1"), {"verb": "snapshot", "answers": {"vms": "db1"}}
     drain = site.post(admin, "runs", 202, {"verb": "drain", "answers": {"node": "node1"}})["id"]
@@ -117,6 +141,8 @@ def test_what_is_under_way_is_listed_however_much_has_ended_since(site: Site, mo
         ({}, claim({"web1": "cloning", "web9": "change"}, "ops1"), True),
         ({}, claim({"web1": "snapshot"}, "ops2"), False),
         ({}, claim({"web2": "snapshot"}, "ops1"), False),
+        ({}, claim({"web1": "backup"}, "cairn-backup"), False),
+        ({"verb": "backup"}, claim({"web1": "backup"}, "cairn-backup"), True),
         ({"state": "queued"}, claim({"web1": "migration"}, "ops1"), False),
         ({"waits": MIGRATION}, claim({"web1": "migration"}, "ops1"), False),
         ({"waits": MIGRATION}, claim({"web1": "cloning"}, "ops1", MIGRATION), True),
