@@ -857,8 +857,26 @@ class Run(BaseModel):
     problems: list[Problem] = []
     table: str = Field(default="", description="What a run ends with: a plan, a report or the cluster")
     page: bool = Field(default=False, description="Whether the run has written a page to keep, as the self-test does")
-    upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs")
+    upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs or users")
     waits: str = ""  # for what, such as "the migration of web1 (alice, on node2)"; it can be cancelled meanwhile
+
+
+class Task(BaseModel):
+    """What is done to the cluster: by a run of the manager, or by a node for somebody else. Never a prediction."""
+
+    title: str
+    author: str
+    about: list[str] = []  # the VMs and nodes that it concerns
+    state: RunState  # queued whenever it waits, also on a node
+    queued: datetime
+    started: datetime | None = None
+    ended: datetime | None = None
+    waits: str = ""  # for what
+    step: str = ""  # what it does now
+    problems: list[Problem] = []
+    run: str = ""  # which has its steps, and can be cancelled; empty if the manager has not started it
+    change: str = ""  # that the run applies
+    node: str = ""  # that does it, if there is no run
 
 
 # -- People
