@@ -28,6 +28,8 @@ DEBIAN = "debian"
 # In the order in which they start. A remote node has the last one instead of Corosync and Pacemaker.
 SERVICES = ("corosync.service", "cairn-guard.service", "pacemaker.service", "pacemaker_remote.service")
 UNITS = ("usr/lib/systemd/system", "etc/systemd/system")
+# The limit of ha_watchdog_timeout.
+LONGEST_WATCHDOG_SECONDS = 300
 
 
 def corosync_nodes(text: str) -> dict[str, dict[str, str]]:
@@ -100,8 +102,16 @@ def sbd(root: Path) -> int | None:
             # The name without a number is an old alias of the first device.
             name = "watchdog0" if device == "/dev/watchdog" else os.path.basename(device)
             seconds = read_text(root / "sys/class/watchdog" / name / "timeout").strip()
-            return int(seconds) if seconds else None
+            return int(seconds) if seconds else configured_timeout(root)
     return None
+
+
+def configured_timeout(root: Path) -> int:
+    """Return the timeout of a running sbd if the kernel doesn't show it; after a change of its file, the worst."""
+    file = root / "etc/default/sbd"
+    found = re.search(r"^SBD_WATCHDOG_TIMEOUT=(\d+)$", read_text(file), re.MULTILINE)
+    in_effect = found and file.stat().st_mtime <= (root / "run/sbd.pid").stat().st_mtime
+    return int(found[1]) if found and in_effect else LONGEST_WATCHDOG_SECONDS
 
 
 def remote_runs(root: Path) -> bool:

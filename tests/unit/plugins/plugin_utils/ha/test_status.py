@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
@@ -158,6 +159,11 @@ def test_the_time_of_a_watchdog_that_is_fed(tmp_path: Path, device: str) -> None
     assert report(tmp_path)["watchdog_timeout"] is None
     (opened / "3").symlink_to(device)
     assert report(tmp_path)["watchdog_timeout"] == 7
+    # A kernel without CONFIG_WATCHDOG_SYSFS. The file counts, unless it has changed since the daemon started.
+    (tmp_path / f"sys/class/watchdog/{fed}/timeout").unlink()
+    for written, seconds in ((0, 5), (2**31, 300)):
+        os.utime(tmp_path / "etc/default/sbd", (written, written))
+        assert report(tmp_path)["watchdog_timeout"] == seconds
 
 
 def test_softdog_is_not_a_watchdog(tmp_path: Path) -> None:
