@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - monitoring - The alert ``DiskSilent`` names a disk that doesn't answer ``smartctl``. The other disks are still checked.
+  - monitoring - The alert ``DiskSilent`` names a disk that hangs, is offline, or fails the commands of ``smartctl``. The other disks are still checked.
 bugfixes:
   - >-
     monitoring - The alerts and a node's page read a disk in the same way, by the names that ``smartctl`` gives its attributes. ``DiskWornOut`` also

@@ -62,7 +62,7 @@ def disks() -> Iterator[Sample]:
         if serial and serial in direct and device[1] != smartctl.AUTO:
             continue  # A controller also lists the disks that it passes through.
         labels, health = {"device": name, "model": smart.model(report), "serial": serial}, smart.health(report)
-        if not report:
+        if smart.is_silent(report):
             yield "cairn_disk_silent", {"device": name}, True
         if health["state"] in {"good", "failing"}:
             yield "cairn_disk_failing", labels, health["state"] == "failing"

@@ -34,6 +34,8 @@ LEVELING, WEAROUT = "Wear_Leveling_Count", "Media_Wearout_Indicator"
 # Micron's attribute for the life: its raw value is the used percentage, also beyond 100.
 MICRON_LIFE = 202
 NVME = "nvme_smart_health_information_log"
+# smartctl's errors about a disk that the kernel has taken offline, or whose commands fail.
+DEAD = re.compile(r"No such device|INQUIRY failed|Input/output error|temporarily unavailable|Interrupted system call")
 
 
 def model(found: dict[str, Any]) -> str:
@@ -134,11 +136,29 @@ def is_failing(found: dict[str, Any]) -> bool:
     return not found["smart_status"]["passed"] or any("Temp" not in name for name in failed)
 
 
+def messages(found: dict[str, Any], severity: str) -> list[str]:
+    """Return what smartctl says besides its report: each `error`, or each piece of `information`."""
+    said = found.get("smartctl", {}).get("messages", [])
+    return [one["string"].rstrip(".") for one in said if one.get("severity") == severity]
+
+
+def is_silent(found: dict[str, Any]) -> bool:
+    """Whether a disk gives no verdict because it hangs or is dead, unlike one that sleeps or has no SMART."""
+    if "passed" in found.get("smart_status", {}) or found.get("smartctl", {}).get("exit_status") == ASLEEP:
+        return False
+    if not found or any(map(DEAD.search, messages(found, "error"))):
+        return True
+    device = found.get("device", {})
+    if device.get("protocol") == "ATA":
+        return bool(found.get("smart_support", {}).get("enabled"))
+    # A SATA disk that doesn't identify itself counts as SCSI. Other types without a model are USB bridges.
+    return (device.get("protocol") == "SCSI" or device.get("type") == "nvme") and not model(found)
+
+
 def health(found: dict[str, Any]) -> dict[str, Any]:
     """Return the `state` of a disk (good, failing, asleep or unknown) with its figures, or else the `reason`."""
-    if not found:
+    if is_silent(found):
         return {"state": "unknown", "reason": "The disk does not answer."}
-    status = found.get("smartctl", {})
     if "passed" in found.get("smart_status", {}):
         return {
             "state": "failing" if is_failing(found) else "good",
@@ -147,9 +167,9 @@ def health(found: dict[str, Any]) -> dict[str, Any]:
             "temperature": found.get("temperature", {}).get("current") or None,
             "hours": found.get("power_on_time", {}).get("hours"),
         }
-    if status.get("exit_status") == ASLEEP:
+    if found.get("smartctl", {}).get("exit_status") == ASLEEP:
         return {"state": "asleep", "reason": "The disk is in standby, and is not woken up."}
-    said = [one["string"].rstrip(".") for one in status.get("messages", []) if one.get("severity") == "error"]
+    said = messages(found, "error")
     if said and "smart_support" not in found:
         return {"state": "unknown", "reason": f"smartctl says: {said[0]}."}
     off = found.get("smart_support", {}).get("enabled") is False

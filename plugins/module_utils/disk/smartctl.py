@@ -15,10 +15,13 @@ from threading import Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import attempt
-from ansible_collections.cairn.hci.plugins.module_utils.disk.smart import ASLEEP
+from ansible_collections.cairn.hci.plugins.module_utils.disk.smart import ASLEEP, messages
 
 # The log of errors has what a SAS disk could not correct.
-REPORT = ("--info", "--health", "--attributes", "--log=devstat", "--log=error", f"--nocheck=standby,{ASLEEP}")
+REPORT = ("--info", "--health", "--attributes", "--log=devstat", "--log=error")
+UNLESS_ASLEEP = f"--nocheck=standby,{ASLEEP}"
+# smartctl says this of each SATA disk that fails to tell its power mode (ataPrintMain in ataprint.cpp).
+NO_POWER_MODE = "Device is in SLEEP mode"
 AUTO = "auto"
 
 # A path, and smartctl's type: AUTO, or the way through a RAID controller, such as /dev/bus/0 with megaraid,4.
@@ -62,7 +65,15 @@ def scan(seconds: float) -> list[Device] | None:
 
 def reports(devices: Iterable[Device], seconds: float) -> dict[Device, dict[str, Any]]:
     """Return the report of each disk. Those that sleep may go on sleeping."""
-    questions = {(path, kind): (*REPORT, "--device", kind, path) for path, kind in devices}
+    deadline = time.monotonic() + seconds
+    found = _reports(devices, seconds, UNLESS_ASLEEP)
+    unsure = [one for one, said in found.items() if NO_POWER_MODE in " ".join(messages(said, "information"))]
+    # Another disk may have used up the time.
+    return found | _reports(unsure, max(deadline - time.monotonic(), seconds / 4))
+
+
+def _reports(devices: Iterable[Device], seconds: float, *options: str) -> dict[Device, dict[str, Any]]:
+    questions = {(path, kind): (*REPORT, *options, "--device", kind, path) for path, kind in devices}
     return dict(zip(questions, ask(list(questions.values()), seconds), strict=True))
 
 

@@ -45,6 +45,8 @@ def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[tuple[str, str], An
             listed = [{"name": name, "type": kind.replace("auto", "scsi")} for name, kind in reports]
             return True, json.dumps({"devices": listed})
         report = reports[command[-1], command[-2]]
+        if callable(report):
+            report = report(command)
         if report is None:
             released.wait()
         return False, json.dumps(report or {})
@@ -85,6 +87,47 @@ def test_disks_that_hang_are_reported_and_hide_no_other(server) -> None:
     assert list(found.values()) == [{"silent": 1}] * 20
     # The program can end, so that the timer starts it again.
     assert all(one.daemon for one in threading.enumerate() if one.name.startswith("smartctl"))
+
+
+def refusal(text: str, status: int = 2, severity: str = "error") -> dict[str, Any]:
+    """What smartctl reports if it ends early."""
+    return {"smartctl": {"exit_status": status, "messages": [{"string": text, "severity": severity}]}}
+
+
+def opened(kind: str, protocol: str) -> dict[str, Any]:
+    """What smartctl reports about a device that it has opened, before the device says anything."""
+    return {"device": {"type": kind, "protocol": protocol}}
+
+
+@pytest.mark.parametrize(
+    ("report", "silent"),
+    [
+        (refusal("Smartctl open device: /dev/sda failed: No such device"), True),
+        (refusal("Smartctl open device: /dev/sda failed: INQUIRY failed"), True),
+        (refusal("Smartctl open device: /dev/nvme0 failed: Resource temporarily unavailable"), True),
+        (refusal("Read NVMe Identify Controller failed: Input/output error") | opened("nvme", "NVMe"), True),
+        (refusal("Read NVMe SMART/Health Information failed: Input/output error", 4) | {"model_name": "A"}, True),
+        (opened("scsi", "SCSI"), True),
+        (opened("sat", "ATA") | {"model_name": "A", "smart_support": {"available": True, "enabled": True}}, True),
+        # A controller's volume, a USB bridge that passes nothing on, a BMC's empty drive, and SMART turned off.
+        (refusal("Smartctl open device: /dev/sda failed: MegaRaid controller, try adding '-d megaraid,N'"), False),
+        (opened("sat", "ATA"), False),
+        (opened("scsi", "SCSI") | {"scsi_model_name": "Virtual Floppy"}, False),
+        (opened("sat", "ATA") | {"model_name": "A", "smart_support": {"available": True, "enabled": False}}, False),
+        (refusal("Smartctl open device: /dev/sda failed: Operation not permitted"), False),
+    ],
+)
+def test_a_dead_disk_is_silent_even_if_smartctl_ends_at_once(server, report, silent) -> None:
+    server["/dev/sda", "auto"] = report
+    assert disk_metrics() == ({"sda": {"silent": 1}} if silent else {})
+
+
+@pytest.mark.parametrize(("mode", "found"), [("SLEEP", {"sda": {"failing": 1, "errors": 0}}), ("STANDBY", {})])
+def test_a_disk_that_does_not_tell_its_power_mode_is_not_asleep(server, mode, found) -> None:
+    asleep = refusal(f"Device is in {mode} mode, exit(3)", 3, "information")
+    failing = disk("A", smart_status={"passed": False})
+    server["/dev/sda", "auto"] = lambda command: asleep if "--nocheck=standby,3" in command else failing
+    assert disk_metrics() == found
 
 
 def test_a_part_that_fails_is_reported_and_hides_no_other(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
