@@ -13,6 +13,8 @@ HIDDEN = "secret"
 # What follows the scheme of a URL. A template in it may have spaces.
 URL = re.compile(r"://(?:\{\{[^{}]*\}\}|\S)+")
 LOGIN = re.compile(r"(?<=://)[^/]*@")
+# A login whose password has a space or a slash. Its colon is followed by neither a port nor the rest of a sentence.
+UNESCAPED_LOGIN = re.compile(r"""(?<=://)[^\s/:@\[]+:(?!\d*(?:[\s/?#'",.:;)\]{}]|$))[^@\n]{1,200}@""")
 AFTER_URL = "'\",.:;)]}"  # belongs to the sentence or to the YAML around it
 Model = TypeVar("Model", bound=BaseModel)
 
@@ -30,7 +32,7 @@ def rewritten(value: Any, rewrite: Callable[[str], str]) -> Any:
 
 def hide_logins(text: str) -> str:
     """Return a text whose URLs have neither a login nor a query, which may be a token."""
-    return URL.sub(_hide_login, text) if "://" in text else text
+    return URL.sub(_hide_login, UNESCAPED_LOGIN.sub(f"{HIDDEN}@", text)) if "://" in text else text
 
 
 def _hide_login(found: re.Match[str]) -> str:

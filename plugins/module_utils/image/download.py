@@ -14,7 +14,7 @@ import shutil
 import tempfile
 from collections.abc import Callable
 from contextlib import suppress
-from http.client import HTTPException
+from http.client import HTTPException, InvalidURL
 from typing import Any
 from urllib import request
 from urllib.error import HTTPError
@@ -59,6 +59,10 @@ class Download:
             self.transfer(target, directory)
         except HTTPError as error:
             raise ResourceError(f"{self.name}: the server returned {error.code} {error.reason}.") from error
+        except InvalidURL:  # Its text has the query, or a part of the password.
+            raise ResourceError(
+                f"{self.name} is not a valid URL; write a space as %20, and /, ? or # in a password as %2F, %3F or %23."
+            ) from None
         except (OSError, HTTPException, ValueError) as error:
             raise ResourceError(f"{self.name} can't be downloaded: {error}") from error
         return target

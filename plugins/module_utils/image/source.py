@@ -37,7 +37,9 @@ def is_url(source: str) -> bool:
 
 def named(source: str) -> str:
     """Return a source for messages: a URL loses its login, and its query, which may be a token."""
-    return re.sub(r"(?<=//)[^/]*@|[?#].*", "", source) if re.match(r"\w+://", source) else source
+    # A colon without a port begins a password, which may have a slash.
+    login = r"(?<=://)(?:[^/:@\[]+:(?!\d*[/?#])[^@]*@)?(?:[^/]*@)?"
+    return re.sub(rf"{login}|[?#].*", "", source) if re.match(r"\w+://", source) else source
 
 
 def check_source(where: str, source: str, checksum: str | None) -> None:

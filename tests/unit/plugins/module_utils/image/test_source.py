@@ -78,6 +78,13 @@ def test_no_error_has_the_login_or_the_token_of_a_url(server, tmp_path, page):
     assert "hush" not in str(caught.value)
 
 
+@pytest.mark.parametrize(("login", "page"), [("", "my disk?token=hush"), ("me:hush/hush@", "disk")])
+def test_a_url_with_an_unescaped_character_is_explained_without_its_secrets(server, tmp_path, login, page):
+    with pytest.raises(ResourceError, match=f"^{server}/.*disk is not a valid URL; write a space as %20") as caught:
+        source(f"{server.replace('//', f'//{login}')}/{page}", tmp_path)
+    assert "hush" not in str(caught.value)
+
+
 def test_a_server_that_is_not_there(tmp_path: Path) -> None:
     with pytest.raises(ResourceError, match="can't be downloaded"):
         source("http://127.0.0.1:1/disk", tmp_path)
