@@ -53,7 +53,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.room import Room
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, Schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, settings
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
 
@@ -177,6 +177,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     leases.complete_addresses(inventory, problems, check_mode=options.check_mode)
     storage_vms.check(inventory, problems, problems.hosts())
     among = vm_options.check(inventory, VmNetworks(inventory), problems, problems.hosts())
+    hardware.check(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
     pci.complete_devices(inventory, problems)

@@ -62,7 +62,10 @@ def chipset_note(name: str) -> str:
 def socket_notes(sockets: int) -> Iterator[str]:
     """Name a topology with several sockets."""
     if sockets > 1:
-        yield f"Its {sockets} sockets are not carried over: its vCPUs become the cores of one."
+        yield (
+            f"Its {sockets} sockets are not carried over: its vCPUs become the cores of one, or a socket each while a "
+            "node has Debian 12."
+        )
 
 
 def graphics_notes(model: str) -> Iterator[str]:

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import SYSTEMS
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import DESKTOP_SOCKETS, TOO_MANY_SOCKETS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import numbers_in
 
 Values = Mapping[str, Any]
@@ -40,6 +41,10 @@ def differences(machine: Values, variables: Values, declared: Values) -> list[st
         found += of_inventory(variables, declared)
     if (declared or variables).get("vm_machine") == "pc":
         found.append("It gets the chipset i440FX, because of vm_machine: pc, which disks on IDE need.")
+    # A clock in local time is the sign of Windows that all sources give.
+    large_windows = machine.get("clock") == "localtime" and (machine.get("vcpus") or 0) > DESKTOP_SOCKETS
+    if large_windows and not declared.get("vm_hardware"):
+        found.append(TOO_MANY_SOCKETS)
     if machine.get("tpm"):
         found.append("Its TPM starts empty: suspend BitLocker before the import, or have the recovery key at hand.")
     if machine.get("firmware") == "uefi":

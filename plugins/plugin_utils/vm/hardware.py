@@ -17,8 +17,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+
+DESKTOP_SOCKETS = 2
+TOO_MANY_SOCKETS = (
+    "While a node has Debian 12, a new VM gets a socket for each vCPU, and desktop editions of Windows use only two. "
+    "For such an edition, set vm_hardware: 2, which can't migrate to Debian 13."
+)
 
 
 class Hardware:
@@ -59,3 +66,15 @@ class Hardware:
         version = self.version(vm)
         new = self.certain and vm.name not in self.defined
         return {"metadata": {HARDWARE: str(version)}} if new and version != PLAIN else {}
+
+
+def check(inventory: Inventory, problems: Problems) -> None:
+    """Warn of each new VM with Windows that gets more sockets than it may use, unless the inventory has chosen that."""
+    bad = problems.hosts()
+    windows = [vm for vm in inventory.present() if vm.name not in bad and vm.get("vm_os") == "windows"]
+    large = [vm for vm in windows if vm.get("vm_vcpus") > DESKTOP_SOCKETS and not vm.get("vm_hardware")]
+    if large and inventory.answered():
+        hardware = Hardware(inventory)
+        for vm in large:
+            if not hardware.known(vm.name) and hardware.version(vm) == PORTABLE:
+                problems.warn(vm.name, TOO_MANY_SOCKETS)

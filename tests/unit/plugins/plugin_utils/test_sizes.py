@@ -38,7 +38,7 @@ def warnings(monkeypatch):
 
     monkeypatch.setattr(preflight, "check", watched)
     monkeypatch.setattr(Display(), "warning", lambda _text: None)
-    return lambda: [one for one in seen[0].warnings() if SHORT in one]
+    return lambda words=SHORT: [one for one in seen[0].warnings() if words in one]
 
 
 def exists(world, **facts):
@@ -193,6 +193,24 @@ def test_beside_debian_12_only_a_new_vm_gets_the_hardware_that_migrates_to_13(cl
     cluster.facts["node3"]["version"] = "12"
     cluster.hosts["web1"] |= variables
     assert cluster.plan()["hardware"]["web1"] == version
+
+
+@pytest.mark.parametrize(
+    ("variables", "facts", "warned"),
+    [
+        ({}, {}, True),
+        ({"vm_vcpus": 2}, {}, False),
+        ({"vm_os": "linux"}, {}, False),
+        ({"vm_hardware": 3}, {}, False),
+        ({}, {"vm_hardware": {"web1": 3}}, False),
+        ({}, {"version": "13"}, False),
+    ],
+)
+def test_a_new_windows_that_may_not_use_its_vcpus_is_named(cluster, warnings, variables, facts, warned):
+    exists(cluster, **{"images": {}, "version": "12"} | facts)
+    cluster.hosts["web1"] |= {"vm_os": "windows", "vm_vcpus": 4} | variables
+    cluster.plan()
+    assert len(warnings("Windows use only two")) == warned
 
 
 def test_a_vm_keeps_its_hardware_on_another_node(world):

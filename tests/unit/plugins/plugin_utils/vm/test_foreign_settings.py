@@ -111,6 +111,8 @@ def test_what_is_carried_over(text, name, value):
         (domain().replace("arch=", "machine='pc-i440fx-7.2' arch="), "chipset i440FX"),
         (domain().replace("arch=", "machine='xenfv' arch="), "chipset i440FX"),
         (conf("sockets: 2"), "2 sockets"),
+        (conf("sockets: 2"), "or a socket each while a node has Debian 12"),
+        (conf("ostype: win11", "cores: 4"), "Windows use only two"),
         (conf("vga: qxl2,memory=32"), "graphics card qxl2"),
         (domain(devices="<video><model type='qxl'/></video>"), "graphics card qxl"),
         (conf("ostype: win11", "vmgenid: 1-2"), "generation ID"),
