@@ -11,4 +11,6 @@ bugfixes:
   - vm/import.yml - Another chipset, graphics card, model of interface or number of sockets is named, as is an operating system that isn't recognised.
     The refusal of a file with a VM's settings, such as a ``.vmx``, says what to import instead.
   - preflight - A variable whose value is ``omit`` counts as not set, except for ``ansible_host``.
-  - preflight - A comment that an INI file makes part of a value is refused, and so is a name for the user of a new VM that ``useradd`` would refuse.
+breaking_changes:
+  - preflight - A comment that an INI file makes part of a value is refused; move it to a line of its own. So is a name for the user of a new VM that
+    ``useradd`` would refuse.

@@ -1,6 +1,7 @@
 ---
 minor_changes:
   - vm, domain - Hardware 3 is hardware 2 with a socket for each vCPU. The role gives it to new VMs while a node has Debian 12. Other VMs keep theirs.
+    Desktop editions of Windows use only two sockets, so ``site.yml`` and the import warn of a new Windows with more vCPUs.
   - vm, domain - New domains can't sleep or hibernate.
 bugfixes:
   - >-

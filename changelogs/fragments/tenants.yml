@@ -14,6 +14,7 @@ bugfixes:
   - manager - Other people's changes and runs no longer push a tenant's own out of the history.
   - manager - LDAP groups with ``memberUid`` count for names with capitals.
   - monitoring - The run fails if Grafana can't query Prometheus.
+breaking_changes:
   - >-
     preflight - A VM can't have the address of a BMC, or any address of a node. A new VM gets that of the nodes' name server only if its interface
     lists it in ``dns``; for an existing VM, that is a warning.
