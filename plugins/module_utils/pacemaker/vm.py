@@ -279,9 +279,10 @@ class Vms(Domains):
 
     def arrives(self, domain: Any) -> bool:
         """Whether a domain is the incoming half of a migration, or a half that has just ended."""
+        found = True
         with explained(f"domain {domain.name()}"), unless_gone():
-            return is_arriving(domain)
-        return True
+            found = is_arriving(domain)
+        return found
 
     def definition(self, name: str) -> str | None:
         """Return the XML of a VM that has been a domain of one node until now."""
@@ -538,7 +539,7 @@ class Vms(Domains):
         with self.cluster.ioctx(self.params["pool"]) as ioctx, exclusive(ioctx, "constraints", PATIENCE):
             cib = cli.query()
             there, wanted = our_elements(cib), self.elements(cib, self.turned | dict.fromkeys(stopped, "stopped"))
-            own = cib_owners.owners(cib_owners.concerned(there, wanted), self.touched, self.newer).keys()
+            own = set(cib_owners.owners(cib_owners.concerned(there, wanted), self.touched, self.newer))
             own |= constraints_with(cib, going - stopped)
             staying = {resource_id(name) for name in going & stopped}
             wanted = [pair for pair in wanted if pair[1].get("id") in own] + (hints or [])

@@ -91,7 +91,8 @@ class Change:
         """Return which work only the role can do, if any."""
         inventory, vms, only_sizes = planner.inventory, self.scope.vms, self.scope.resizes
         facts = [node.facts or {} for node in inventory.nodes.values()]
-        uefi = {f"{one['pool']}/{one['name']}" for one in (whole["secure_boot"] or {}).get("images", ())}
+        secure = whole["secure_boot"]["images"] if whole["secure_boot"] else []
+        uefi = {f"{one['pool']}/{one['name']}" for one in secure}
         own_uefi = {path for path in uefi if steps.owner(path.partition("/")[2], vms)}
         pooled = not only_sizes and any(seed.get("addresses") for seed in plan["seeds"])
         holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not self.order.upkeep]
@@ -117,7 +118,8 @@ class Change:
     def narrowed(self, planner: Planner, whole: Plan) -> Plan:
         """Return the plan of the change alone. A VM that doesn't exist yet gets its power in any case."""
         known = {vm for node in planner.inventory.nodes.values() for vm in (node.facts or {}).get("vm_macs") or ()}
-        new = [vm for vm in self.scope.vms if vm not in known and not whole["vms"].get(vm, {}).get("defined_on")]
+        known |= {name for name, vm in whole["vms"].items() if vm["defined_on"]}
+        new = [vm for vm in self.scope.vms if vm not in known]
         plan = steps.narrowed(whole, self.scope.vms, {*self.scope.powered, *new}, self.scope.images)
         if reason := self.why_playbook(planner, whole, plan):
             raise Uncertain(reason)
@@ -207,7 +209,7 @@ class Change:
         planner, whole = self.planned()
         plan = self.narrowed(planner, whole)
         pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
-        absent = {vm for vm in self.scope.vms if whole["vms"].get(vm, {}).get("state") == "absent"}
+        absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
         speaker = self.speakers(plan)[0]
         self.refuse_origins(plan, speaker)

@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.library import step
 from cairn.server.runs.shortcut import Shortcut
 from cairn.server.runs.task import Task
 
-MODULES = ("migration", "vm_backup", "vm_power", "vm_snapshot")
+MODULES = ("migration", "vm_backup", "vm_migration", "vm_power", "vm_snapshot")
 BACKUP_LOOK_SECONDS = 1.0
 
 
