@@ -57,7 +57,7 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: snapshot, title: Name, label: true, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
-      - *lock
+      - &claimed {<<: *lock, help: It makes no difference here. This only waits for other work on the same VM.}
 
   - name: snapshots
     title: List snapshots with their space
@@ -82,7 +82,7 @@ verbs:
     questions:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: snapshot, title: Snapshot, type: snapshot, required: true, own: true}
-      - *lock
+      - *claimed
 
   - name: rollback
     title: Roll back to a snapshot
@@ -97,7 +97,7 @@ verbs:
     questions:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: snapshot, title: Snapshot, type: snapshot, required: true, own: true}
-      - *lock
+      - *claimed
 
   - name: restore
     title: Restore a VM from a backup
@@ -208,7 +208,7 @@ verbs:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: to, title: Folder, required: true, help: "On the manager, or on a node, such as node1:/srv/exports."}
       - {name: format, title: Format, type: choice, choices: [ova, qcow2, raw], default: ova, help: OVA is for VMware and VirtualBox.}
-      - *lock
+      - *claimed
 
   - name: client
     title: Write the configuration of a storage client

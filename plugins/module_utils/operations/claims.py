@@ -121,6 +121,22 @@ def obstacle(own: Entry, others: list[Entry], *, queues: bool) -> Entry | None:
     return holder(own) or next((one for one in older if not holder(one)), None)
 
 
+def is_deadlock(own: Entry, others: list[Entry]) -> bool:
+    """Whether a claim waits, through older ones that wait, for what its own process has. Pure.
+
+    That takes processes that have a claim and ask for a wider one. Only the youngest of the circle gets a yes.
+    """
+    older = [one for one in others if one.waits and (one.since, one.id) < (own.since, own.id)]
+    reached: set[tuple[str, int]] = set()
+    waiting = [own]
+    while waiting:
+        waiter = waiting.pop()
+        holders = {(one.node, one.process) for one in others if not one.waits and one.blocked(waiter)} - reached
+        reached |= holders
+        waiting += [one for one in older if (one.node, one.process) in holders]
+    return (own.node, own.process) in reached
+
+
 class Claim:
     """One attempt to get VMs, and then their possession."""
 
@@ -131,6 +147,7 @@ class Claim:
         self._seen: dict[tuple[str, float], float] = {}
         self._answered = time.monotonic()
         self._ended: list[Entry] = []
+        self._alive: list[Entry] = []
         # A time just before it got the VMs.
         self.granted = entry.since
 
@@ -150,7 +167,8 @@ class Claim:
             return one.is_orphan() or now - self._seen[one.id, one.renewed] > limit
 
         self._ended = [one for one in found if has_ended(one)]
-        return [one for one in found if one not in self._ended]
+        self._alive = [one for one in found if one not in self._ended]
+        return self._alive
 
     def _tidy(self) -> None:
         """Remove the entries of holders that are gone. One that comes back learns that, even after this has ended."""
@@ -201,7 +219,7 @@ class Claim:
                 reason, waited = self.entry.waits, time.monotonic() - begin
                 # Whether an old claim has ended shows in a moment. One that lasts comes from a node with a wrong clock.
                 if not other.is_old() or waited > seconds + LEASE_SECONDS:
-                    self._give_up(other, late=waited >= seconds)
+                    self._give_up(other, late=waited >= seconds or is_deadlock(self.entry, self._alive))
                 waiting(reason)
             time.sleep(LOOK_SECONDS)
 

@@ -101,7 +101,7 @@ class PoweredVms(ClaimsFirst):
         urgent = {vm: operation for vm, operation in vms.items() if operation == Operation.POWER_OFF}
         on = [vm for vm, operation in vms.items() if operation == Operation.START]
         run, step = WISH.get(), self.params.get("step_since")
-        by = self.params.get("by") or (run.by if run else "")
+        by = self.params.get("by") or (run or stamps.Wish()).by
         if step and not on and all(is_covered(operation, vm) for vm, operation in vms.items()):
             return
         try:

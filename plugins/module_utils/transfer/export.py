@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import GRAIN, SPAN, vmdk_parts
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of, to_dict
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -50,7 +50,8 @@ def held_still(finder: VmFinder, vm: FoundVm) -> Iterator[None]:
     try:
         yield
     finally:
-        remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
+        with suppress(Busy):
+            remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
 
 
 def guest_disks(vm: FoundVm) -> dict[str, str]:

@@ -9,7 +9,7 @@ import pytest
 
 from tests.unit.programs import ROOT
 
-from .conftest import PLAYBOOKS, Play
+from .conftest import AWAY, PLAYBOOKS, Play
 
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.
@@ -28,6 +28,19 @@ def first_steps(path: Path) -> str:
 def test_a_playbook_takes_the_lock(name: str) -> None:
     """By importing ask.yml, or with the role preflight."""
     assert re.search(r"lock: .*cluster_lock|cairn\.hci\.preflight", first_steps(ROOT / "playbooks" / name))
+
+
+@pytest.mark.parametrize("name", ["snapshot", "remove_snapshot", "rollback", "export"])
+def test_what_only_claims_its_vm_takes_no_lock(name: str) -> None:
+    assert "need_lock: false" in (ROOT / f"playbooks/vm/{name}.yml").read_text()
+
+
+def test_a_snapshot_beside_another_run_and_a_node_that_is_away(play: Play) -> None:
+    nodes = {"nodes": {"hosts": {"node1": AWAY, "node2": None}}}
+    answers = ("-e", "vms=web1", "-e", "cluster_lock=true")
+    done = play("playbooks/vm/snapshot.yml", nodes, {"holder": {"user": "alice"}}, *answers)
+    assert done.status == 0, done.text
+    assert done.calls[-1][:2] == ["vm_snapshot", "node2"]
 
 
 def test_a_second_run_changes_nothing(play: Play) -> None:

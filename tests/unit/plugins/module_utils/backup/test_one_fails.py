@@ -39,7 +39,6 @@ def cluster(monkeypatch):
         "read_settings": lambda: settings,
         "Cluster": nullcontext,
         "VmFinder": lambda *_cluster: nullcontext(finder),
-        "exclusive": lambda *_lock: nullcontext(),
         "release_forgotten": lambda _connection: [],
         "list_snapshots": lambda _pools, names: step("list", names) or state.there,
         "take": take,

@@ -8,6 +8,7 @@ from typing import Any
 
 import libvirt
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import still
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -22,17 +23,26 @@ class FakeDomain:
         self.freezes, self.frozen, self.thawed, self.paused = freezes, frozen, thawed, False
         self.did: list[str] = []
         self.note: str | None = None
+        self.job = libvirt.VIR_DOMAIN_JOB_NONE
         self.timeout = libvirt.VIR_DOMAIN_AGENT_RESPONSE_TIMEOUT_BLOCK
         methods: dict[str, Callable[..., Any]] = {
             "XMLDesc": lambda: CHANNEL.format(agent),
             "agentSetResponseTimeout": lambda seconds: setattr(self, "timeout", seconds),
             "setMetadata": lambda _kind, text, _prefix, _namespace, _flags: setattr(self, "note", text),
-            "metadata": lambda _kind, _namespace, _flags: self.note,
+            "jobInfo": lambda: [self.job],
             "name": lambda: "web1",
             "fsFreeze": self.freeze,
             "fsThaw": self.thaw,
         }
         vars(self).update(methods)
+
+    def metadata(self, *_place: object) -> str:
+        """Return the note, or fail as libvirt does."""
+        if self.note is None:
+            error = libvirt.libvirtError("")
+            error.err = (libvirt.VIR_ERR_NO_DOMAIN_METADATA, 10, "metadata not found")
+            raise error
+        return self.note
 
     def freeze(self) -> int:
         """Freeze, or fail."""
@@ -138,9 +148,11 @@ def test_a_vm_that_moves_to_a_node_whose_libvirt_is_silent_for_a_moment(units: l
             raise libvirt.libvirtError("it is gone")
 
     there = FakeDomain("connected")
+    left = Left("connected")
+    vars(there)["metadata"] = left.metadata
     answers = [FoundVm("web1", "", ("vms/web1.disk0",), node="node2", domain=domain) for domain in (None, there)]
     finder: Any = SimpleNamespace(nodes={"node1"}, address=str, silent={}, get=lambda _name: answers.pop(0))
-    vm = FoundVm("web1", "", ("vms/web1.disk0",), node="node1", domain=Left("connected"))
+    vm = FoundVm("web1", "", ("vms/web1.disk0",), node="node1", domain=left)
     with still.Stillness(finder, vm) as held:
         pass
     assert (there.did, held.clean, units) == (["thaw"], True, [])
@@ -243,6 +255,14 @@ def test_the_agent_of_a_paused_vm_is_not_asked(units: list[str]) -> None:
     with stillness(domain) as held:
         pass
     assert (domain.did, domain.paused, held.why, units) == ([], True, "the VM is paused", [])
+
+
+def test_a_vm_that_migrates_is_not_touched(units: list[str]) -> None:
+    domain = FakeDomain("disconnected")
+    domain.job = libvirt.VIR_DOMAIN_JOB_UNBOUNDED
+    with pytest.raises(Busy, match="wait for the migration of web1"), stillness(domain):
+        pass
+    assert (domain.did, domain.note, units) == ([], None, [])
 
 
 def test_a_vm_that_has_left_its_node_since_it_was_found() -> None:
