@@ -179,6 +179,8 @@ class Stillness:
                 # It may have moved, or may be off.
                 self.vm = self.finder.get(self.vm.name)
             if self.vm.domain is None:
+                # Whoever shuts a guest down resumes it first.
+                held = False
                 return self.vm.node is None
             try:
                 held = let_go(self.vm.domain, command, self._unit)

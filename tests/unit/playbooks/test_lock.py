@@ -9,7 +9,7 @@ import pytest
 
 from tests.unit.programs import ROOT
 
-from .conftest import AWAY, PLAYBOOKS, Play
+from .conftest import PLAYBOOKS, Play
 
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.
@@ -36,9 +36,9 @@ def test_what_only_claims_its_vm_takes_no_lock(name: str) -> None:
 
 
 def test_a_snapshot_beside_another_run_and_a_node_that_is_away(play: Play) -> None:
-    nodes = {"nodes": {"hosts": {"node1": AWAY, "node2": None}}}
+    nodes = {"nodes": {"hosts": {"node1": None, "node2": None}}}
     answers = ("-e", "vms=web1", "-e", "cluster_lock=true")
-    done = play("playbooks/vm/snapshot.yml", nodes, {"holder": {"user": "alice"}}, *answers)
+    done = play("playbooks/vm/snapshot.yml", nodes, {"holder": {"user": "alice"}, "silent": ["node1"]}, *answers)
     assert done.status == 0, done.text
     assert done.calls[-1][:2] == ["vm_snapshot", "node2"]
 

@@ -1,0 +1,100 @@
+"""The table of pairs is complete: whatever changes a VM has an operation in it, or a reason to have none."""
+
+from __future__ import annotations
+
+import ast
+import importlib
+import itertools
+from functools import cache
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.operations import pairs
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import Claiming
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Meeting, Operation, blocks, covers
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
+
+from tests.unit.programs import ROOT
+
+FOLDER, PACKAGE = ROOT / "plugins/module_utils", "ansible_collections.cairn.hci.plugins.module_utils"
+# The methods of libvirt and librbd that change a guest, its definition or its disks, and our functions that call them.
+CHANGES = frozenset(
+    """suspend resume destroy createXML createWithFlags defineXML undefineFlags migrateToURI3 fsFreeze fsThaw blockCopy
+    attachDeviceFlags detachDeviceFlags updateDeviceFlags blockResize create_snap remove_snap rollback_to_snap flatten
+    deep_copy trash_move trash_restore mirror_image_promote mirror_image_demote cut_power ask_to_stop resume_guest admit
+    let_go release_overdue release_forgotten Stillness remove_snapshots hold_images rename_image discard_image
+    write_definitions await_powers""".split()
+)
+# The files that call them without naming an operation, each with the file that claims the VM for it.
+PARTS = {}
+# The files that call them without any claim, each with the reason.
+UNCLAIMED = {}
+# The folders whose resources concern VMs, and the resources among them that need no claim.
+ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")
+NO_CLAIM = {}
+
+
+@cache
+def trees():
+    return {str(path.relative_to(FOLDER))[:-3]: ast.parse(path.read_bytes()) for path in FOLDER.rglob("*.py")}
+
+
+def changes_vms(tree):
+    called = (node.func for node in ast.walk(tree) if isinstance(node, ast.Call))
+    imported = (name.name for node in tree.body if isinstance(node, ast.ImportFrom) for name in node.names)
+    return "take" in imported or any(getattr(one, "attr", getattr(one, "id", "")) in CHANGES for one in called)
+
+
+def operations(tree):
+    """Return the operations that a file names. A resource that says nothing else makes a change."""
+    names = {ast.unparse(base) for node in tree.body if isinstance(node, ast.ClassDef) for base in node.bases}
+    found = (node for node in ast.walk(tree) if isinstance(node, ast.Attribute))
+    named = {Operation[node.attr] for node in found if getattr(node.value, "id", "") == "Operation"}
+    return named | ({Operation.CHANGE} if names & {"ClaimsChanged", "PartOfVms"} else set())
+
+
+@pytest.mark.slow
+def test_whatever_changes_a_vm_has_an_operation():
+    named = {name: operations(tree) for name, tree in trees().items() if not name.startswith("operations/")}
+    without = {name for name, tree in trees().items() if changes_vms(tree) and not named.get(name)}
+    assert sorted(without - PARTS.keys() - UNCLAIMED.keys()) == [], "claim the VM, or say here why not"
+    assert [owner for owner in PARTS.values() if not named[owner]] == []
+    assert set(Operation) - set().union(*named.values()) == {Operation.FAILOVER}, "Pacemaker does that one"
+
+
+def test_each_resource_of_vms_claims_them():
+    names = [".".join(path.relative_to(FOLDER).with_suffix("").parts) for one in ABOUT_VMS for path in (FOLDER / one).glob("[!_]*.py")]
+    modules = [importlib.import_module(f"{PACKAGE}.{name}") for name in names]
+    classes = {one for module in modules for one in vars(module).values() if getattr(one, "__module__", "") == module.__name__}
+    resources = {one for one in classes if isinstance(one, type) and issubclass(one, Resource)}
+    acting = {one for one in resources if (one.apply, one.apply_all) != (Resource.apply, Resource.apply_all)}
+    assert {one.__name__ for one in acting if not issubclass(one, Claiming)} == NO_CLAIM.keys()
+
+
+def test_the_table_has_each_pair_under_the_right_heading():
+    head, *rows = map(str.split, pairs.TABLE.strip().splitlines())
+    assert head == [one.name[:3] for one in Operation]
+    assert [row[0] for row in rows] == [one.name for one in Operation]
+    assert pairs.PAIRS.keys() == set(itertools.product(Operation, repeat=2))
+
+
+@pytest.mark.parametrize("second", [Operation.POWER_OFF, Operation.FAILOVER])
+def test_a_power_off_and_a_failover_never_wait(second):
+    assert {pairs.meeting(first, second) for first in Operation} == {Meeting.TOGETHER}
+
+
+def test_the_order_only_matters_for_what_ends_a_guest():
+    unequal = {pair for pair in pairs.PAIRS if blocks(*pair) and not blocks(*reversed(pair))}
+    assert {pair for pair in unequal if pair[0] != Operation.POWER_OFF} == {(Operation.STOP, Operation.MIGRATE)}
+
+
+@pytest.mark.parametrize(
+    ("whole", "parts"),
+    [
+        (Operation.ROLLBACK, [Operation.STOP, Operation.SNAPSHOT, Operation.START]),
+        (Operation.RENAME, [Operation.STOP]),
+        (Operation.CLONE, [Operation.SNAPSHOT]),
+        (Operation.START, [Operation.STOP]),
+    ],
+)
+def test_an_operation_never_waits_for_its_own_parts(whole, parts):
+    assert [part for part in parts if not covers(whole, part)] == []
