@@ -30,6 +30,19 @@ def test_a_playbook_takes_the_lock(name: str) -> None:
     assert re.search(r"lock: .*cluster_lock|cairn\.hci\.preflight", first_steps(ROOT / "playbooks" / name))
 
 
+@pytest.mark.parametrize("name", ["snapshot", "remove_snapshot", "rollback", "export"])
+def test_what_only_claims_its_vm_takes_no_lock(name: str) -> None:
+    assert "need_lock: false" in (ROOT / f"playbooks/vm/{name}.yml").read_text()
+
+
+def test_a_snapshot_beside_another_run_and_a_node_that_is_away(play: Play) -> None:
+    nodes = {"nodes": {"hosts": {"node1": None, "node2": None}}}
+    answers = ("-e", "vms=web1", "-e", "cluster_lock=true")
+    done = play("playbooks/vm/snapshot.yml", nodes, {"holder": {"user": "alice"}, "silent": ["node1"]}, *answers)
+    assert done.status == 0, done.text
+    assert done.calls[-1][:2] == ["vm_snapshot", "node2"]
+
+
 def test_a_second_run_changes_nothing(play: Play) -> None:
     done = play("playbooks/drain.yml", NODES, {"holder": {"user": "alice"}}, "-e", "node=node1")
     assert done.status != 0
