@@ -103,6 +103,7 @@ action_groups:
     - vm_disk
     - vm_export
     - vm_info
+    - vm_migration
     - vm_power
     - vm_rename
     - vm_snapshot

@@ -30,6 +30,7 @@
       cairn.hci.settle:
         before: "{{ drain_look.settled }}"
         timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
+        nodes: "{{ drain_names }}"
         empty: "{{ drain_names }}"
 
     # The node comes back, however long it is off, so Ceph must not replace its OSDs.

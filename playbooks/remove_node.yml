@@ -37,6 +37,7 @@
         - name: Wait until the node is empty
           cairn.hci.settle:
             before: "{{ node_look.settled }}"
+            nodes: "{{ node_online }}"
             empty: "{{ node_online }}"
             timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
 

@@ -37,6 +37,7 @@
     - name: Wait until the VMs are back
       cairn.hci.settle:
         before: "{{ undrain_look.settled }}"
+        nodes: "{{ undrain_names }}"
         timeout: "{{ undrain_timeout | default(3600) | int(3600) or 1 }}"
 
     - name: Wait until the OSDs of the node are up

@@ -278,6 +278,7 @@ first:
     paths:
       - playbooks/{,vm/,steps/}*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
+      - plugins/*/{vm_migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
       - tests/lab/harness/migrations.py
   - what: faults between dead and alive

@@ -23,6 +23,7 @@
 
 - name: Wait until every VM runs
   cairn.hci.settle:
+    nodes: ["{{ inventory_hostname }}"]
     timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"
   register: rolling_look
@@ -40,6 +41,7 @@
   cairn.hci.settle:
     before: "{{ rolling_look.settled }}"
     live: true
+    nodes: ["{{ inventory_hostname }}"]
     empty: ["{{ inventory_hostname }}"]
     timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"

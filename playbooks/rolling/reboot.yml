@@ -1,4 +1,20 @@
 ---
+# Pacemaker starts no VM on a drained node, but somebody may have started one that belongs to this node alone.
+- name: Check that the node is still empty
+  # Check mode has moved nothing, and an upgrade also reboots storage VMs with this file.
+  when: not ansible_check_mode and upgrade_system | default(inventory_hostname) == inventory_hostname
+  block:
+    - name: Get the VMs of the node
+      cairn.hci.health_info:
+        node: true
+      register: rolling_glance
+
+    - name: Fail if the node has got a VM
+      cairn.hci.verb:
+        checks: [still_empty]
+        answers:
+          may_stay: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+
 - name: Reboot the node
   block:
     - name: Reboot the node

@@ -37,6 +37,7 @@
   cairn.hci.settle:
     before: "{{ rolling_look.settled }}"
     live: true
+    nodes: ["{{ inventory_hostname }}"]
     timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
   delegate_to: "{{ speaker }}"
 

@@ -1,5 +1,5 @@
 ---
-# Imported by the other playbooks. Takes the cluster's lock, gets the state of each node, and runs the check that `_verb` names. The
+# Imported by the other playbooks. Takes the cluster's lock (`need_lock`), gets the state of each node, and runs the check that `_verb` names. The
 # result `_asked` has the nodes that are `answering`, the `speakers` (they can run commands for the whole cluster), and the first `speaker`.
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: whole.yml
@@ -10,7 +10,7 @@
   tasks:
     - name: Get the state of the node
       cairn.hci.node_info:
-        lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"
+        lock: "{{ need_lock | default(true) and cluster_lock | default(true) | string | default(true, true) | bool }}"
         images: "{{ need_images | default(false) }}"
       register: ask_node
       # If the importing playbook needs a node that doesn't answer, it reports it.
@@ -18,7 +18,7 @@
 
     - name: Lock the nodes that --limit leaves out
       cairn.hci.node_info:
-        lock: "{{ cluster_lock | default(true) | string | default(true, true) | bool }}"
+        lock: "{{ need_lock | default(true) and cluster_lock | default(true) | string | default(true, true) | bool }}"
       delegate_to: "{{ ask_other }}"
       delegate_facts: true
       loop: "{{ groups['nodes'] | difference(ansible_play_hosts_all) }}"

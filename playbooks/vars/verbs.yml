@@ -25,13 +25,14 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: to, title: Node, type: node, help: Pacemaker chooses one by default., instead: another node}
       - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
-      - &lock
-        name: cluster_lock
-        title: Respect the cluster's lock
-        type: bool
-        default: true
-        help: Only turn this off if the machine that holds the lock is gone.
-        advanced: true
+      - <<: &lock
+          name: cluster_lock
+          title: Respect the cluster's lock
+          type: bool
+          default: true
+          help: Only turn this off if the machine that holds the lock is gone.
+          advanced: true
+        help: It makes no difference here. This only waits for other work on the same VM.
 
   - name: cancel_migration
     title: Cancel the migration of VMs

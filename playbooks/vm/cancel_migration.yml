@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: cancel_migration
-    cluster_lock: false # The run that migrates has the lock.
+    cluster_lock: false # A drain that migrates has the lock.
 
 - name: Cancel migrations
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"

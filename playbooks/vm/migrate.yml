@@ -4,6 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: migrate
+    need_lock: false # Each copy claims its VM.
 
 - name: Migrate VMs
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"

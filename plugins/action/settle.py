@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import time
 
+from ansible.module_utils.common.validation import check_type_list
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import progress
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
@@ -18,7 +20,7 @@ LOOK = 2.0
 
 
 class ActionModule(PollingAction):
-    """Call the module until Pacemaker is idle and no VM migrates."""
+    """Call the module until Pacemaker is idle and no VM migrates, or until the given VMs or nodes are done."""
 
     module = "cairn.hci.settle"
 
@@ -26,7 +28,8 @@ class ActionModule(PollingAction):
         """Return the final location of all VMs. Fail with a sentence for each that is not in the expected state."""
         result: Object = super().run(tmp, task_vars)
         before: Object = dict(self._task.args.get("before") or {})
-        self.watch = progress.Watch(time.monotonic(), before.get("vms"))
+        names = (check_type_list(self._task.args.get(key) or []) for key in ("vms", "nodes", "empty"))
+        self.watch = progress.Watch(time.monotonic(), before.get("vms"), Scope(*names))
         self.shown: list[str] = []
         timeout = float(self._task.args.get("timeout", 3600))
         while True:
@@ -57,7 +60,7 @@ class ActionModule(PollingAction):
         if settled is None:
             problems.append(Problem("pacemaker", text=str(answer.get("msg") or answer.get("module_stderr"))))
         elif idle:
-            problems += self.misplaced(settled)
+            problems += self.watch.misplaced(settled, stopped=bool(self._task.args.get("stopped")))
         elif not self.watch.abandoned:
             seconds = time.monotonic() - self.watch.start
             problems.append(Problem("busy", text=f"Pacemaker is still busy after {seconds:.0f} s; see 'crm_mon -1'."))
@@ -66,22 +69,3 @@ class ActionModule(PollingAction):
         done: Object = {"changed": False, "moved": self.shown, "settled": settled and settled | {"idle": idle}}
         done["about"] = self.watch.about
         return done | {"warnings": warnings} | (failure(Refusal(problems)) if problems else {})
-
-    def misplaced(self, settled: Object) -> list[Problem]:
-        """Return a problem for each VM that runs where it should not, or should run and does not."""
-        options, places = self._task.args, progress.places(settled["vms"], {})
-        wrong = set(places.values()) - {"stopped"} if options.get("stopped") else set(options.get("empty") or ())
-        found = [
-            Problem("misplaced", about=name, text=f"{name} still runs on {where}.")
-            for name, where in places.items()
-            if where in wrong
-        ]
-        before = options.get("before") or {}
-        missing = {} if options.get("stopped") else settled["missing"]
-        off = [Problem("off", about=name, text=text) for name, text in missing.items() if self.expected(name, before)]
-        return found + off
-
-    @staticmethod
-    def expected(name: str, before: Object) -> bool:
-        """Return whether a VM should be running: it was before the change, or that is not known."""
-        return "vms" not in before or before["vms"].get(name, {}).get("role") == "Started"

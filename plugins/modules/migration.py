@@ -42,16 +42,21 @@ options:
   cancel_on_exit:
     description:
       - Whether to cancel the migrations if the playbook ends before they do, for example by Ctrl-C.
-      - This needs the cluster's lock, which the playbooks of this collection take.
+      - With this, the module also waits for a VM that is on its way to another node, instead of cancelling that.
     type: bool
     default: false
     version_added: 1.1.0
+  run:
+    description: Identifies this run of Ansible, for O(cancel_on_exit). Set by the action plugin.
+    type: str
+    version_added: 1.2.0
   timeout:
     description: Seconds to wait for Pacemaker to have a quorum.
     type: int
     default: 30
 seealso:
   - module: cairn.hci.settle
+  - module: cairn.hci.vm_migration
 """
 
 EXAMPLES = r"""
@@ -88,7 +93,11 @@ OPTIONS = {
     "to": {"type": "str"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
-COMMON = {"timeout": {"type": "int", "default": 30}, "cancel_on_exit": {"type": "bool", "default": False}}
+COMMON = {
+    "timeout": {"type": "int", "default": 30},
+    "cancel_on_exit": {"type": "bool", "default": False},
+    "run": {"type": "str"},
+}
 
 
 def main() -> None:

@@ -22,7 +22,7 @@ extends_documentation_fragment: cairn.hci._attributes.info
 options:
   timeout:
     description:
-      - Maximum time to wait, in seconds. It starts again while a VM is being copied.
+      - Maximum time to wait, in seconds. It starts again while a VM is being copied, or waits for another operation.
       - With V(0), the module only returns the current state.
     type: int
     default: 3600
@@ -43,6 +43,22 @@ options:
     elements: str
     default: []
     version_added: 1.1.0
+  vms:
+    description:
+      - Only wait for these VMs, and only report them. Other VMs may start, stop and migrate meanwhile.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
+  nodes:
+    description:
+      - Only wait for the drain of these nodes, or for the return of their VMs, and only report these VMs.
+      - Other people's migrations are only waited for if they concern a node in O(empty), and may fail.
+      - Without O(before), all VMs that should be running are still expected to.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   live:
     description:
       - Whether to fail if Pacemaker has restarted a VM that it was moving.
@@ -74,9 +90,9 @@ RETURN = r"""
 settled:
   description:
     - C(vms) contains the state and location of each VM. C(idle) is true if Pacemaker has no pending
-      actions, and no VM migrates.
-    - C(migrations) contains the VMs that wait for their migration or are being copied. C(offline) lists the nodes that
-      are not online.
+      actions, and no VM migrates; with O(vms) or O(nodes), if those are done.
+    - C(migrations) contains the VMs that wait for their migration or are being copied. One that waits for another
+      operation says so in C(waits). C(offline) lists the nodes that are not online.
     - C(missing) contains a sentence for each VM that should be running and is not. C(failures) contains
       one for each failure since O(before).
   returned: success
@@ -112,6 +128,8 @@ OPTIONS = {
     "before": {"type": "dict", "default": {}},
     "stopped": {"type": "bool", "default": False},
     "empty": {"type": "list", "elements": "str", "default": []},
+    "vms": {"type": "list", "elements": "str", "default": []},
+    "nodes": {"type": "list", "elements": "str", "default": []},
     "live": {"type": "bool", "default": False},
 }
 

@@ -75,10 +75,25 @@ def keep_lock(execute: Callable[[str], int | None], run: Object) -> None:
 
     `execute` runs a shell command on the node, and returns its exit status; None if the node doesn't answer.
     """
+    _outlive(lambda: _hold(execute, run), lambda: execute(lock.release(run)))
+
+
+def at_end(last: Callable[[], object], run: Object) -> None:
+    """Do something when the run ends, however that happens; in a process of its own."""
+
+    def await_end() -> None:
+        while RUN.exists() and _is_alive(run["process"]):
+            time.sleep(lock.LOOK)
+
+    _outlive(await_end, last)
+
+
+def _outlive(meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
+    """Leave a process that does one thing until the run has ended, and then another."""
     if os.fork():
         return
     try:
-        # A signal to this run or its terminal must not end this process, which has yet to release the lock.
+        # A signal to this run or its terminal must not end this process, which has yet to do the last thing.
         os.setsid()
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, signal.SIG_DFL)
@@ -86,10 +101,10 @@ def keep_lock(execute: Callable[[str], int | None], run: Object) -> None:
         gc.freeze()
         Display().verbosity = Display().log_verbosity = 0
         with suppress(Ended):
-            _hold(execute, run)
+            meanwhile()
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
         signal.alarm(PATIENCE)
-        execute(lock.release(run))
+        last()
     finally:
         os._exit(0)
 

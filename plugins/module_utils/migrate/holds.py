@@ -49,7 +49,8 @@ def rest_after(earlier: Rest | None, cib: ET.Element) -> Rest:
 
 def fingerprint(cib: ET.Element) -> str:
     """Return a digest of the configuration without its requests, and without the time that `refresh` sets. Pure."""
-    parts = (one for one in cib.iterfind("configuration/*/*") if not one.get("id", "").startswith(moves.MOVED))
+    asking = (moves.MOVED, moves.ASKED)
+    parts = (one for one in cib.iterfind("configuration/*/*") if not one.get("id", "").startswith(asking))
     found = [(one.tag, one.attrib) for part in parts for one in part.iter() if one.get("name") != "last-lrm-refresh"]
     return hashlib.sha256(repr(found).encode()).hexdigest()
 

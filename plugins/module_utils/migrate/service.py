@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import migrations_path
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.mover import Mover
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, ownership, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -66,9 +66,14 @@ def has_work(node: str) -> bool:
     return bool(cli.ask_pacemaker("cibadmin", "--query", "--xpath", "|".join(paths), expected=(0, underway.NO_SUCH)))
 
 
-def run_has_ended() -> bool:
-    """Whether the run to which the requests belong has released its lock. If it is only cut off, they go on."""
-    return underway.OWNER.exists() and underway.lock_holder() == ""
+def withdraw_abandoned(view: View, ended: set[str]) -> bool:
+    """Cancel what a run that has ended has asked for, on all nodes. Return whether there was something."""
+    waiting = view.open.keys() - cib_migrations.binding(view.cib)
+    asking = {view.owner(name) for name in waiting} | set(cib_migrations.drain_owners(view.cib).values())
+    for owner in sorted(asking & ended):
+        cli.patch(view.cib, cib_migrations.abandoned(view.cib, owner))
+        return True
+    return False
 
 
 class Service:
@@ -84,16 +89,13 @@ class Service:
     def events(self) -> tuple[object, ...]:
         """Return something that changes when it is time for a look."""
         ended = [name for name, one in self.mover.transfers.items() if one.done.is_set()]
-        return changed_at(BELL), changed_at(CONFIGURATION), ended, run_has_ended()
+        return changed_at(BELL), changed_at(CONFIGURATION), ended, ownership.ended()
 
     def look(self) -> None:
         """Take one step. A node that may be fenced must not complete a copy: its VM may start on a third one."""
         try:
-            ended = run_has_ended()
             own = self.busy or bool(self.mover.transfers or journal.waiting_copies())
-            self.busy = (own or has_work(self.mover.node)) and self.step(ended)
-            if ended:
-                underway.OWNER.unlink(missing_ok=True)
+            self.busy = (own or has_work(self.mover.node)) and self.step()
             self.answered, self.complaint = time.monotonic(), ""
         except (ResourceError, ET.ParseError) as error:
             if self.busy and str(error) != self.complaint:
@@ -102,14 +104,13 @@ class Service:
             if time.monotonic() - self.answered > CUT_OFF:
                 self.mover.cancel_all(f"Pacemaker does not answer on {self.mover.node}")
 
-    def step(self, ended: bool) -> bool:
+    def step(self) -> bool:
         """Return whether there is more to watch."""
         view = View(cli.query(), cli.monitor())
         self.answered = time.monotonic()
         if not view.quorum:
             self.mover.cancel_all(f"{self.mover.node} has lost the quorum")
-        if ended:
-            self.mover.withdraw_requests(view)
+        if withdraw_abandoned(view, ownership.ended()):
             return True
         # Without a quorum, no VM can leave; but a held one must not keep its node from shutting down.
         may_act = cli.is_ready(view.cib) or view.nodes.get(self.mover.node, {}).get("shutdown")

@@ -84,6 +84,7 @@ class Transfer:
         self.pace = self._pace(0)
         # Why the guest has stayed; the first reason counts.
         self.why = ""
+        self.waits = ""
         self.done = Event()
         self._domain: Any = None
         self._target: Any = None

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Set
+from collections.abc import Mapping, Set
 from functools import cached_property
 from xml.etree.ElementTree import Element
 
@@ -25,6 +25,7 @@ class View:
         self.cib, self.shown = cib, shown
         self.nodes, self.vms, self.held = cli.nodes(shown), moves.vms(cli.resources(shown)), cli.held_vms(shown)
         self.requests, self.overrides = cib_migrations.requests(cib), cib_migrations.overrides(cib)
+        self.owners = cib_migrations.owners(cib)
         self.dc = next((one.get("name") for one in shown.iterfind("summary/current_dc")), None)
         self.time, self.quorum = time.monotonic(), cib.get("have-quorum") == "1"
         self.places = {name: moves.running_on(vm) for name, vm in self.vms.items()}
@@ -40,6 +41,10 @@ class View:
     def idle(self) -> bool:
         """Whether Pacemaker has nothing to do."""
         return cli.is_idle(self.shown)
+
+    def owner(self, name: str) -> str:
+        """Return the owner of a VM's request; empty if it has none."""
+        return self.owners.get(name, "")
 
     def room(self, node: str) -> dict[str, int]:
         """Return the free capacity of a node."""
@@ -72,18 +77,32 @@ class View:
             return f"{to} is {moves.why_unusable(self.nodes.get(to, {}))}"
         if self.nodes[to].get("shutdown"):
             return f"{to} is shutting down"
+        return f"{to} no longer has room for it" if self.lacks_room(name, to) else ""
+
+    def lacks_room(self, name: str, to: str) -> bool:
+        """Whether other VMs have taken the room on a VM's target."""
         # Pacemaker counts a held VM on its target, but gives the room of other targets to the VMs of a lost node.
         makes_room = any(home == to for home, _to in self.open.values())
-        if name not in self.held and not makes_room and not moves.fits(self.size(name), self.room(to)):
-            return f"{to} no longer has room for it"
-        return ""
+        return name not in self.held and not makes_room and not moves.fits(self.size(name), self.room(to))
 
-    def turns(self, copying: Set[str]) -> list[str]:
-        """Return the VMs whose copy may begin beside those that are `copying`, on all nodes."""
+    def stranded(self, node: str) -> dict[str, str]:
+        """Return the VMs that the standby of a draining node would shut down, each with why it can't leave."""
+        here = [name for name, home in self.places.items() if home == node and not self.should_stop(name)]
+        if not (here := moves.existing(self.cib, here)):
+            return {}
+        after = moves.vms(cli.resources(cli.simulate(cib_migrations.binding_for_simulation(self.cib))))
+        taking = [name for name, state in self.nodes.items() if moves.takes_vms(state)]
+        return {vm: moves.why_not(self.cib, after, vm, taking) for vm in here if not moves.running_on(after[vm])}
+
+    def turns(self, copying: Set[str], postponed: Mapping[str, float]) -> list[str]:
+        """Return the VMs whose copy may begin beside those that are `copying`, on all nodes.
+
+        Those that were `postponed` come last, in the order of these times.
+        """
         limit, busy = int(sleep.cluster_property(self.cib, "migration-limit", "-1")), Counter[str]()
         coming: dict[str, Counter[str]] = {to: Counter() for _home, to in self.open.values()}
         found, crowded = [], []
-        for name in sorted(self.open, key=lambda name: name not in copying):
+        for name in sorted(self.open, key=lambda name: (name not in copying, postponed.get(name, 0.0))):
             home, to = self.open[name]
             if name not in copying:
                 if 0 < limit <= max(busy[home], busy[to]) or self.vms[name]["role"] != "Started":

@@ -14,9 +14,14 @@ import fcntl
 import json
 import os
 import time
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from shlex import quote
+from threading import Event, Thread
 
+from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # In memory, so that no lock outlives a reboot.
@@ -72,6 +77,30 @@ def try_lock(run: Object) -> tuple[Object | None, float]:
         file.truncate()
         json.dump(run, file)
     return None, renewed
+
+
+@contextmanager
+def held_here(what: str, user: str = "root") -> Iterator[Object | None]:
+    """Hold this node's lock, which every playbook needs, for a program on the node. Yield who has it instead."""
+    own: Object = {"id": uuid.uuid4().hex, "playbook": what, "user": user}
+    own |= {"host": os.uname().nodename, "process": os.getpid(), "since": time.time()}
+    if other := try_lock(own)[0]:
+        yield other
+        return
+    done = Event()
+
+    def renew() -> None:
+        while not done.wait(RENEW_SECONDS):
+            try_lock(own)
+
+    thread = Thread(target=renew, daemon=True)
+    thread.start()
+    try:
+        yield None
+    finally:
+        done.set()
+        thread.join()
+        command.run("sh", "-c", release(own), expected=(0, 1))
 
 
 def hold(run: Object) -> str:

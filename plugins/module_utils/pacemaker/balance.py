@@ -142,7 +142,7 @@ def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> 
     """Return the VMs that would not run without each node, or domain to survive. Pacemaker is asked if in doubt."""
     failover = Failover(nodes, groups, [group.node for group in groups])
     running = {name for group in groups for name in group.names}
-    ours = ("cairn-", moves.MOVED, moves.DRAINED)
+    ours = ("cairn-", moves.MOVED, moves.ASKED, moves.DRAINED)
     known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
     losses = {node.name: frozenset([node.name]) for node in nodes} | domains_to_survive(nodes)
     tight = [lost for lost, names in losses.items() if not (known and failover.is_ample(names))]

@@ -33,6 +33,8 @@ WITNESS = "cairn-witness"
 STANDBY, DRAINING = "standby", "cairn-draining"
 # The last kind is left over from a power failure, see agent/power.py, and has long expired.
 CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-", "cairn-connection-")
+# Prefixes of the IDs of constraints that last only while a node is drained or a VM moves; see moves.py.
+MOVE_CONSTRAINTS = ("drained-", "moved-", "asked-")
 VM_CONSTRAINTS = tuple(
     f"cairn-{kind}-" for kind in ("nodes", "prefer", "apart", "domain", "together", "order", "cpu", "place")
 )
@@ -125,6 +127,9 @@ def merge(cib: Element, wanted: Wanted, ours: Iterable[str]) -> Element:
     if configuration is None:
         raise ResourceError("The CIB has no configuration; see 'cibadmin --query' on the node.")
     lost = set(ours) - {element.get("id", "") for _section, element in wanted}
+    # The CIB is invalid with a location for a resource that is gone, such as the record of a drain.
+    dangling = [one.get("id", "") for one in configuration.iterfind("constraints/*") if one.get("rsc") in lost]
+    lost.update(identity for identity in dangling if identity.startswith(MOVE_CONSTRAINTS))
     for section in configuration:
         if section.tag != "nodes":
             for element in [child for child in section if child.get("id") in lost]:

@@ -5,6 +5,8 @@
 
 * A *request* is a location constraint that is too weak to move its VM. If the source is lost, it still sends the VM to
   the node that may have it already. It becomes binding when the guest runs there, and Pacemaker then follows.
+* The *owner* of a request is the run or call that has made it. A second constraint, with the score 0, records that.
+  An owner only cancels its own requests, and a failure only ends those of the same owner.
 * A *hold* is a move that Pacemaker has begun by itself. The agent declines it, and on-fail=block makes Pacemaker leave
   the VM alone for exactly as long as its node lives.
 * An *override* ends a hold without a gap in Pacemaker's knowledge: it makes the declined move expire at once.
@@ -16,6 +18,7 @@ Private to the collection.
 from __future__ import annotations
 
 import copy
+import hashlib
 import time
 from collections.abc import Collection, Iterator, Mapping
 from xml.etree.ElementTree import Element, SubElement
@@ -44,6 +47,8 @@ SEARCH = {"is-managed": "false"}
 SOURCE = "cairn-source"
 # Seconds of an override that nobody removes: the template's failure-timeout, by when the declined move has expired.
 LEASE = 600
+# How the owners begin that move VMs for a node's sake: a drain, and the return after it.
+FOR_NODES = "nodes."
 
 
 def has_service(cib: Element) -> bool:
@@ -57,21 +62,54 @@ def requests(cib: Element) -> dict[str, str]:
     return {vm: node for _id, vm, node in moves.pulls(cib, moves.MOVED)}
 
 
+def owner_named(run: str, *, for_nodes: bool = False) -> str:
+    """Return the owner that stands for the ID of a run. It can be part of an ID in the CIB, and a file's name."""
+    return f"{FOR_NODES if for_nodes else 'vms.'}{hashlib.sha256(run.encode()).hexdigest()[:12]}"
+
+
+def is_for_nodes(owner: str) -> bool:
+    """Whether an owner wants a node empty, or its VMs back."""
+    return owner.startswith(FOR_NODES)
+
+
+def is_by_name(owner: str) -> bool:
+    """Whether an owner wants certain VMs to move."""
+    return bool(owner) and not is_for_nodes(owner)
+
+
+def owners(cib: Element) -> dict[str, str]:
+    """Return the owner of each request. That of a held VM has none, nor has one of an older release."""
+    asked = requests(cib)
+    return {
+        vm: identity.removeprefix(moves.ASKED).partition("-")[0]
+        for identity, vm, node in moves.pulls(cib, moves.ASKED)
+        if asked.get(vm) == node
+    }
+
+
 def binding(cib: Element) -> set[str]:
     """Return the VMs that have reached their target, which Pacemaker may not know yet."""
     found = cib.iterfind(f"configuration/constraints/rsc_location[@score='{ALWAYS}']")
     return {one.get("id", "").removeprefix(moves.MOVED) for one in found if one.get("id", "").startswith(moves.MOVED)}
 
 
-def requested(cib: Element, targets: Mapping[str, str], score: int | str | None = None) -> Element:
-    """Return a CIB in which these VMs should migrate."""
+def requested(cib: Element, targets: Mapping[str, str], score: int | str | None = None, owner: str = "") -> Element:
+    """Return a CIB in which these VMs should migrate, unless they have been removed."""
     score = score or (WISH if has_service(cib) else moves.PULL)
-    return merge(cib, [("constraints", moves.pull(moves.MOVED + vm, vm, to, score)) for vm, to in targets.items()], ())
+    there = {vm: targets[vm] for vm in moves.existing(cib, targets)}
+    wanted = [moves.pull(moves.MOVED + vm, vm, to, score) for vm, to in there.items()]
+    former = []
+    if owner and has_service(cib):
+        wanted += [moves.pull(f"{moves.ASKED}{owner}-{vm}", vm, to, 0) for vm, to in there.items()]
+        former = [identity for identity, vm, _node in moves.pulls(cib, moves.ASKED) if vm in there]
+    return merge(cib, [("constraints", one) for one in wanted], former)
 
 
 def withdrawn(cib: Element, vms: Collection[str], drains: Collection[str] = ()) -> Element:
     """Return a CIB without the requests of these VMs, and in which the nodes `drains` are not draining."""
-    made = merge(cib, [], [moves.MOVED + vm for vm in vms])
+    kept = owners(cib).keys() - set(vms)
+    records = [identity for identity, vm, _node in moves.pulls(cib, moves.ASKED) if vm not in kept]
+    made = merge(cib, [], [*(moves.MOVED + vm for vm in vms), *records])
     for node in drains:
         moves.set_attribute(made, node, DRAINING, None)
     return made
@@ -81,6 +119,23 @@ def draining(cib: Element) -> set[str]:
     """Return the nodes that go into standby when their VMs have left."""
     found = cib.iterfind(f"configuration/nodes/node/instance_attributes/nvpair[@name='{DRAINING}']/../..")
     return {one.get("uname", "") for one in found}
+
+
+def drain_owners(cib: Element) -> dict[str, str]:
+    """Return the owner of each drain; empty for one of an older release."""
+    found = {node: moves.attributes(cib, node)[DRAINING] for node in draining(cib)}
+    return {node: owner if is_for_nodes(owner) else "" for node, owner in found.items()}
+
+
+def drains_of(cib: Element, owner: str) -> set[str]:
+    """Return the nodes that an owner drains."""
+    return {node for node, own in drain_owners(cib).items() if own == owner}
+
+
+def abandoned(cib: Element, owner: str) -> Element:
+    """Return a CIB without the requests and drains of an owner, except where it is too late for that."""
+    own = {vm for vm, found in owners(cib).items() if found == owner}
+    return withdrawn(cib, own - binding(cib), drains_of(cib, owner))
 
 
 def declined(cib: Element, node: str | None = None) -> Iterator[tuple[Element, Element]]:

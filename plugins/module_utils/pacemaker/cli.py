@@ -13,16 +13,18 @@ from __future__ import annotations
 import os
 import re
 import tempfile
+from collections.abc import Callable
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils import basics
-from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run, wait
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, WITNESS, resource_id, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
 SECONDS = 60
 # The time of a simulation grows with VMs times nodes; see `make bench-scheduler`.
 SIMULATION_SECONDS = 1800
+AMEND_ATTEMPTS = 3
 SETTINGS = str(basics.SETTINGS)
 
 
@@ -75,6 +77,19 @@ def patch(before: ET.Element, after: ET.Element) -> None:
             with open(names[2], "w", encoding="utf-8") as file:
                 file.write(difference)
             ask_pacemaker("cibadmin", "--patch", "--xml-file", names[2])
+
+
+def amend(change: Callable[[ET.Element], ET.Element]) -> None:
+    """Change the CIB as it is now. If somebody else's change makes that fail, such as a VM's removal, begin again."""
+    for attempts_left in reversed(range(AMEND_ATTEMPTS)):
+        before = query()
+        try:
+            patch(before, change(before))
+        except CommandFailed:
+            if not attempts_left:
+                raise
+        else:
+            return
 
 
 def monitor() -> ET.Element:

@@ -24,9 +24,9 @@ def drained(cib: Element, names: Set[str], running: Mapping[str, Object]) -> Ele
     wanted = [
         ("constraints", moves.pull(f"{moves.DRAINED}{name}-{vm}", vm, name))
         for name in sorted(names)
-        for vm, now in sorted(running.items())
+        for vm in moves.existing(cib, sorted(running))
         # A VM that another node will take back belongs to that node.
-        if moves.running_on(now) == name and vm not in guests
+        if moves.running_on(running[vm]) == name and vm not in guests
     ]
     made = merge(cib, wanted, ())
     for name in names:
@@ -44,16 +44,17 @@ def undrained(cib: Element, names: Set[str], *, forget: bool) -> Element:
     return made
 
 
-def by_requests(before: Element, after: Element, nodes: Set[str], targets: Mapping[str, str]) -> Element:
+def by_requests(before: Element, after: Element, nodes: Set[str], targets: Mapping[str, str], owner: str) -> Element:
     """Return a CIB in which the service makes the moves that `after` would leave to Pacemaker.
 
-    The availability of `nodes` changes, and the VMs go to `targets`.
+    The availability of `nodes` changes, and the VMs go to `targets`. A request that exists keeps its owner.
     """
-    made = cib_migrations.requested(cib_migrations.with_returns(after, nodes, 0), targets)
+    new = dict(sorted(targets.items() - cib_migrations.requests(after).items()))
+    made = cib_migrations.requested(cib_migrations.with_returns(after, nodes, 0), new, owner=owner)
     for name in nodes:
         if in_standby(after, name) and not in_standby(before, name) and targets:
             moves.set_attribute(made, name, STANDBY, None)
-            moves.set_attribute(made, name, DRAINING, "true")
+            moves.set_attribute(made, name, DRAINING, owner)
     return made
 
 
@@ -112,10 +113,13 @@ def vm_blockers(
     """Yield a sentence for each VM that would stop or restart; `after` is where Pacemaker would run them."""
     taking = [other for other, state in nodes.items() if other != name and moves.takes_vms(state)]
     closed = moves.closed_nodes(cib)
-    for vm, now in sorted(running.items()):
-        then = after.get(vm)
+    for vm in moves.existing(cib, sorted(running)):
+        now, then = running[vm], after.get(vm)
+        # Somebody else is shutting it down.
+        if "Stopped" in (now["target_role"], (then or now)["target_role"]):
+            continue
         to = None if then is None else moves.running_on(then)
-        lost, leaves = to in (None, name), moves.running_on(now) == name and now["target_role"] != "Stopped"
+        lost, leaves = to in (None, name), moves.running_on(now) == name
         if leaves and lost:
             yield f"{vm} can't leave {name}: {moves.why_not(cib, after, vm, taking)}."
         elif leaves and to in closed.get(vm, set()):

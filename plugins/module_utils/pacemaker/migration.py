@@ -8,13 +8,23 @@ Private to the collection.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Container
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import silent_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    cib_migrations,
+    cli,
+    moves,
+    ownership,
+    progress,
+    underway,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     Object,
@@ -22,7 +32,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     create,
     remove,
+    tell,
 )
+
+# Seconds that Pacemaker may be busy while an earlier migration is waited for.
+BUSY_SECONDS = 3600
+TIDY_SECONDS = 10
 
 
 class Migrations(Resource):
@@ -41,8 +56,37 @@ class Migrations(Resource):
         self.failing: dict[str, str] = {}
 
     def open(self) -> None:
-        """Wait until the cluster is ready."""
+        """Wait until the cluster is ready. A run also lets earlier migrations of its VMs end."""
         cli.wait_ready(self.params["timeout"])
+        if self.params.get("run") and not self.check_mode:
+            while earlier := self.in_the_way():
+                self.await_earlier(earlier)
+            # The service is about to remove the request of a VM that has just arrived, and would take a new one for it.
+            names = {one["name"] for one in self.wanted}
+            wait(lambda: not names & cib_migrations.binding(cli.query()), TIDY_SECONDS, pause=underway.LOOK_SECONDS)
+
+    def in_the_way(self) -> dict[str, str]:
+        """Return the VMs that are on their way to another node than the wanted one, with that node."""
+        cib, wanted = cli.query(), {one["name"]: one["to"] for one in self.wanted if one["state"] == "present"}
+        asked = {vm: to for vm, to in cib_migrations.requests(cib).items() if wanted.get(vm) not in (None, to)}
+        if not (asked and cib_migrations.has_service(cib)):
+            return {}
+        moving = Scope(vms=asked).migrations(underway.look(None))
+        return {vm: to for vm, to in asked.items() if vm in moving}
+
+    def await_earlier(self, earlier: dict[str, str]) -> None:
+        """Wait for other migrations, however they end. Raise ResourceError if they never will."""
+
+        def each(_lines: list[str]) -> None:
+            if cib_migrations.owner_named(self.params["run"]) in ownership.ended():
+                raise ResourceError("Nothing was moved, because the run has ended.")
+            for vm, to in earlier.items():
+                tell(f"{vm}: waits for its earlier migration to {to}")
+
+        watch = progress.Watch(time.monotonic(), scope=Scope(vms=earlier))
+        underway.follow(watch, time.time(), self.params.get("busy_seconds", BUSY_SECONDS), each)
+        if watch.abandoned:
+            raise ResourceError("\n".join(watch.abandoned), code="stuck")
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs that are drawn to a node; before a change, predict where the others would go."""
@@ -144,12 +188,20 @@ class Migrations(Resource):
             raise ResourceError(f"{name} can't leave {now}: {moves.why_not(self.cib, self.after, name, others)}.")
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
-        """Write all requests in one patch. A VM whose request is removed stays where it is, and its drain ends."""
-        cib = cli.query()
+        """Write all requests in one patch. A VM whose request is removed stays, and the drain that made it ends."""
         targets = {item["name"]: item["to"] for _current, item, _changes in work if item["state"] == "present"}
-        # It is too late for those, and Pacemaker would restart a VM if it lost the request while it follows.
-        gone = {item["name"] for _current, item, _changes in work} - targets.keys() - cib_migrations.binding(cib)
-        drains = {self.home(name) or "" for name in gone}
-        if self.params.get("cancel_on_exit") and targets:
-            underway.cancel_on_exit()
-        cli.patch(cib, cib_migrations.withdrawn(cib_migrations.requested(cib, targets), gone, drains))
+        absent = {item["name"] for _current, item, _changes in work} - targets.keys()
+        owner = self.owner() if targets else ""
+
+        def changed(cib: ET.Element) -> ET.Element:
+            # It is too late for those, and Pacemaker would restart a VM if it lost the request while it follows.
+            gone, owners = absent - cib_migrations.binding(cib), cib_migrations.owners(cib)
+            drains = {node for name in gone for node in cib_migrations.drains_of(cib, owners.get(name, ""))}
+            homes = drains & {self.home(name) or "" for name in gone}
+            return cib_migrations.withdrawn(cib_migrations.requested(cib, targets, owner=owner), gone, homes)
+
+        cli.amend(changed)
+
+    def owner(self) -> str:
+        """Return the owner of the new requests."""
+        return cib_migrations.owner_named(run) if (run := self.params.get("run")) else ownership.unique()

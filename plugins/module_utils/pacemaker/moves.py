@@ -11,12 +11,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from xml.etree.ElementTree import Element, SubElement
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, ident, resource_id, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
+    MOVE_CONSTRAINTS,
+    VM,
+    ident,
+    resource_id,
+    vm_of,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import STICKINESS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
-# Prefixes of the IDs of constraints that last only while a node is drained or a VM moves.
-DRAINED, MOVED = "drained-", "moved-"
+DRAINED, MOVED, ASKED = MOVE_CONSTRAINTS
 # More than the stickiness and vm_prefer, less than vm_apart and vm_together. Nothing outweighs a forbidden node.
 PULL = STICKINESS + STICKINESS // 2
 
@@ -127,6 +132,12 @@ def room(cib: Element, node: str, running: Mapping[str, Object]) -> dict[str, in
 def resource_of(cib: Element, vm: str) -> Element | None:
     """Return the resource of a VM."""
     return cib.find(f"configuration/resources/primitive[@id='{resource_id(vm)}']")
+
+
+def existing(cib: Element, names: Iterable[str]) -> list[str]:
+    """Return those VMs that have a resource. crm_mon may still show one that somebody has just removed."""
+    there = {one.get("id") for one in cib.iterfind("configuration/resources/primitive")}
+    return [name for name in names if resource_id(name) in there]
 
 
 def fits(needed: Mapping[str, int], left: Mapping[str, int]) -> bool:

@@ -26,8 +26,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cli,
     drain,
     moves,
+    ownership,
     sleep,
-    underway,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
@@ -95,14 +95,16 @@ class ClusterNodes(Resource):
         """Return the VMs whose requests end when these nodes are no longer drained."""
         drained = {name for name in nodes if drain.availability(self.cib, name) == "drained"}
         own = {vm for vm, now in self.running.items() if moves.running_on(now) in drained}
-        return own - cib_migrations.binding(self.cib)
+        by_name = {vm for vm, one in cib_migrations.owners(self.cib).items() if cib_migrations.is_by_name(one)}
+        return own - by_name - cib_migrations.binding(self.cib)
 
     def ask_returns(self, back: set[str]) -> dict[str, str]:
         """Return the VMs that Pacemaker would move if these nodes took back their own, unless they move already."""
         cib = cib_migrations.withdrawn(drain.undrained(self.cib, back, forget=False), self.leaving_vms(back))
         made = cib_migrations.with_returns(cib_migrations.binding_for_simulation(cib), back, moves.PULL)
         found = drain.relocations(self.running, moves.vms(cli.resources(cli.simulate(made))))
-        return dict(sorted(found.items() - cib_migrations.requests(cib).items()))
+        moving = cib_migrations.requests(cib)
+        return {vm: to for vm, to in sorted(found.items()) if moving.get(vm) in (None, *self.running[vm]["nodes"])}
 
     def entry(self, name: str) -> Object:
         """Describe one node."""
@@ -136,7 +138,11 @@ class ClusterNodes(Resource):
         for name in self.leaving:
             found[name] += drain.vm_blockers(name, self.cib, state, self.running, after)
             if not self.params["leave_domains"]:
-                found[name] += drain.domain_blockers(name, self.domains(name))
+                domains = self.domains(name)
+                # Pacemaker may have started a new VM during the simulation.
+                for vm in moves.existing(cli.query(), domains) if domains else ():
+                    del domains[vm]
+                found[name] += drain.domain_blockers(name, domains)
         moving = drain.departures(self.leaving, self.running, after)
         found[min(self.leaving)] += silent_nodes({to for _home, to in moving.values()}).values()
         if not any(found.values()):
@@ -223,22 +229,26 @@ class ClusterNodes(Resource):
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Change all nodes in one patch, after which the VMs move. Then forget those that are absent."""
         gone = {wanted["name"] for _current, wanted, _changes in work if wanted["state"] == "absent"}
-        before = made = cli.query()
+        owner = ownership.of_lock() if self.params.get("cancel_on_exit") and self.targets else ""
+        cli.amend(lambda cib: self.changed(cib, work, gone, owner or ownership.unique(for_nodes=True)))
+        for name in sorted(gone):
+            cli.ask_pacemaker("crm_node", "--force", "--remove", name)
+
+    def changed(
+        self, before: ET.Element, work: list[tuple[Object | None, Object, list[Change]]], gone: set[str], owner: str
+    ) -> ET.Element:
+        """Return a CIB with the changes of all nodes."""
         new: dict[str, set[str]] = {state: set() for state in ("active", "returning", "drained")}
         for _current, wanted, changes in work:
             if any(change.field == "availability" for change in changes):
                 new[wanted["availability"]].add(wanted["name"])
-        made = drain.drained(made, new["drained"], self.running)
+        made = drain.drained(before, new["drained"], self.running)
         made = drain.undrained(made, new["active"] | gone, forget=True)
         made = drain.undrained(made, new["returning"], forget=False)
         if cib_migrations.has_service(before):
             made = cib_migrations.withdrawn(made, self.leaving_vms(new["active"] | new["returning"]))
-            made = drain.by_requests(before, made, new["drained"] | new["returning"], self.targets)
-        if self.params.get("cancel_on_exit") and self.targets:
-            underway.cancel_on_exit()
+            made = drain.by_requests(before, made, new["drained"] | new["returning"], self.targets, owner)
         for _current, wanted, _changes in work:
             for key, value in (wanted["attributes"] or {}).items():
                 moves.set_attribute(made, wanted["name"], key, None if value in (None, "") else str(value))
-        cli.patch(before, made)
-        for name in sorted(gone):
-            cli.ask_pacemaker("crm_node", "--force", "--remove", name)
+        return made

@@ -14,11 +14,14 @@ from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import PENDING, has_service
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
+from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # Pacemaker keeps the last failure of a resource on a node and, separately, its last migration, failed or not.
 HISTORY = re.compile(rf"{VM}(.+)_(last_failure|migrate_to|migrate_from)_0")
+OPERATION = re.compile(rf"{VM}(\S+?)_(?:migrate_to|migrate_from|reload-agent|[a-z]+)_\d+ ")
 MIGRATIONS = {"migrate_to", "migrate_from"}
 # How the keys of failures begin that the service reports: the VM stays, or restarts because the inventory allows it.
 STAYS, RESTARTS = "stays ", "restarts "
@@ -90,7 +93,8 @@ def failure_sentence(vm: str, failure: Object) -> str:
 def progress_line(vm: str, one: Object) -> str:
     """Describe a migration. Each pass after the first sends what the guest has changed meanwhile."""
     if not one.get("total"):
-        return f"{vm}: migrating from {one['node']} to {one['to'] or 'another node'}, {one['state']}"
+        state = f"waits for {one['waits']}" if one.get("waits") else one["state"]
+        return f"{vm}: migrating from {one['node']} to {one['to'] or 'another node'}, {state}"
     percent = 100 * (one["total"] - one["remaining"]) // one["total"]
     parts = [f"{percent} % of {one['total'] // MIB} MiB", f"{one['rate'] / MIB:.0f} MiB/s"]
     if one["passes"] > 1:
@@ -121,53 +125,99 @@ def missing_vms(vms: Mapping[str, Object], failed: Mapping[str, str]) -> dict[st
     }
 
 
+def vm_of_failure(failure: str) -> str:
+    """Return the VM in a key of `failures_since` or `migration_failures`."""
+    if failure.startswith((STAYS, RESTARTS)):
+        return failure.split()[1]
+    found = OPERATION.match(failure)
+    return found[1] if found else ""
+
+
 class Watch:
     """Follows the answers of `underway.look`: what to tell, whether to wait on, and what has gone wrong."""
 
-    def __init__(self, now: float, before: Mapping[str, Object] | None = None) -> None:
+    def __init__(self, now: float, before: Mapping[str, Object] | None = None, scope: Scope | None = None) -> None:
         """`now` is a monotonic time, and `before` has the VMs as they were before the change."""
         self.start = self.copied = self.told = self.noticed = now
+        self.before, self.scope = before, scope or Scope()
+        self.scope.notice(before or {})
         self.places = None if before is None else places(before, {})
         self.failures: dict[str, str] = {}
         self.idle = 0
         self.migrations: dict[str, Object] = {}
         self.abandoned: list[str] = []
-        self.passing: list[str] = []  # those of the last lines that only say how far a copy is
+        self.passing: list[str] = []  # those of the last lines that only say how far a copy is, or what it waits for
         self.about: dict[str, str] = {}  # the VM of each line about a move
 
     def see(self, state: Object, now: float) -> list[str]:
         """Take the next answer, and return lines about what has changed."""
-        self.idle = self.idle + 1 if state["idle"] else 0
-        found = {key: text for key, text in (state["failures"] | self.lost(state)).items() if key not in self.failures}
+        lost, earlier, self.migrations = self.lost(state), self.migrations, self.scope.migrations(state)
+        found = {key: text for key, text in (self.own_failures(state) | lost).items() if key not in self.failures}
         self.failures |= found
-        self.migrations = state["migrations"]
+        failed = any(key.startswith(STAYS) for key in self.failures)
+        self.idle = self.idle + 1 if self.scope.is_over(state, self.expected(state), failed=failed) else 0
         # Pacemaker shows a VM as stopped while it finds out where that runs.
-        known = {name: vm for name, vm in state["vms"].items() if name not in self.migrations or vm["nodes"]}
+        known = {name: vm for name, vm in state["vms"].items() if name not in state["migrations"] or vm["nodes"]}
         before = places(known, {}) if self.places is None else self.places
         self.places = {name: where for name, where in before.items() if name in state["vms"]} | places(known, before)
         self.check_services(now)
-        self.passing = self.copies(now)
-        moved = moved_lines(before, self.places, now - self.start)
+        # Other people's copies take turns with these.
+        if any(one["state"] == "copying" or one.get("waits") for one in state["migrations"].values()):
+            self.copied = now
+        self.passing = self.copies(now, earlier)
+        moved = moved_lines(before, {vm: at for vm, at in self.places.items() if vm in self.scope}, now - self.start)
         self.about |= moved
         return [*moved, *found.values(), *self.passing]
+
+    def own_failures(self, state: Object) -> dict[str, str]:
+        """Return the failures that concern this run. That of a VM which is on its way again was somebody else's."""
+
+        def concerns(key: str) -> bool:
+            vm = vm_of_failure(key)
+            if self.scope.whole or not key.startswith((STAYS, RESTARTS)):
+                return vm in self.scope
+            return self.scope.owns(vm, state["failed"][vm]) and not (vm in self.scope.named and vm in self.migrations)
+
+        return {key: text for key, text in state["failures"].items() if concerns(key)}
+
+    def expected(self, state: Object) -> set[str]:
+        """Return the VMs that should run, unless somebody stops them: those that ran before, if that is known."""
+        if self.before is None:
+            return self.scope.named or set(state["vms"])
+        return {name for name, vm in self.before.items() if vm["role"] == "Started" and name in self.scope}
+
+    def misplaced(self, state: Object, *, stopped: bool = False) -> list[Problem]:
+        """Return a problem for each VM that runs where it should not, or should run and does not."""
+        found = places(state["vms"], {})
+        wrong = set(found.values()) - {"stopped"} if stopped else self.scope.empty
+        missing = set() if stopped else self.expected(state)
+        return [
+            *(
+                Problem("misplaced", about=vm, text=f"{vm} still runs on {at}.")
+                for vm, at in found.items()
+                if at in wrong
+            ),
+            *(Problem("off", about=vm, text=text) for vm, text in state["missing"].items() if vm in missing),
+        ]
 
     def lost(self, state: Object) -> dict[str, str]:
         """Return the failures of migrations whose source is gone, and so can't report them."""
         return {
             f"{STAYS}{vm} lost": f"{vm} did not migrate to {one['to']}: {one['node']} was lost."
             for vm, one in self.migrations.items()
-            if one["node"] in state["offline"] and one["state"] in ("waiting", "copying")
+            if one["node"] in state["offline"] and one["state"] in ("waiting", "copying") and self.scope.owns(vm, one)
         }
 
-    def copies(self, now: float) -> list[str]:
-        """Return the progress of all copies, if that is due."""
-        if any(one["state"] == "copying" for one in self.migrations.values()):
-            self.copied = now
-        lines = [progress_line(vm, one) for vm, one in sorted(self.migrations.items()) if one.get("total")]
-        if not lines or now - self.told < TELL:
-            return []
-        self.told = now
-        return lines
+    def copies(self, now: float, earlier: Mapping[str, Object]) -> list[str]:
+        """Return the progress of all copies if that is due, and at once what a migration has begun to wait for."""
+        shown = {vm: one for vm, one in sorted(self.migrations.items()) if one.get("total") or one.get("waits")}
+        if shown and now - self.told >= TELL:
+            self.told = now
+        else:
+            shown = {
+                vm: one for vm, one in shown.items() if one.get("waits") not in (None, earlier.get(vm, {}).get("waits"))
+            }
+        return [progress_line(vm, one) for vm, one in shown.items()]
 
     def check_services(self, now: float) -> None:
         """Give up on nodes that don't react to their requests, or whose libvirt hangs."""
@@ -184,7 +234,7 @@ class Watch:
         ]
 
     def waited(self, now: float) -> float:
-        """Return the seconds since a VM was last copied. A copy has the time that it needs."""
+        """Return the seconds since a VM was last copied. A copy, and what it waits for, may take its time."""
         return now - self.copied
 
     def is_over(self) -> bool:

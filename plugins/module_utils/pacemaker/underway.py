@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The live migrations that are under way: what the nodes report about them, and the run to which they belong.
+"""The live migrations that are under way, and what the nodes report about them.
 
 A report is a private attribute of its node. So it reaches all nodes, but is not in the CIB and starts no transition.
 
@@ -10,21 +10,17 @@ Private to the collection.
 
 from __future__ import annotations
 
-import fcntl
 import json
 import time
-from collections.abc import Callable
-from contextlib import suppress
-from pathlib import Path
+from collections.abc import Callable, Collection
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, progress
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ATTRIBUTE = "cairn-migrations"
-# The ID of the lock whose release cancels the requests.
-OWNER = Path("/run/cairn/migrations.owner")
+LOOK_SECONDS = 1.0
 # Seconds after which the report of a node with work to do is out of date.
 FRESH = 30.0
 # The exit codes of cibadmin and of attrd_updater for something that doesn't exist.
@@ -32,7 +28,7 @@ NO_SUCH, NO_ATTRIBUTE = 105, 78
 
 
 def publish(report: Object) -> None:
-    """Report the VMs that are `moving` from this node, those that are `resting` after a failure, and its `failures`."""
+    """Report the VMs that are `moving` from this node, `postponed` or `resting` after a failure, and its `failures`."""
     text = json.dumps({"time": time.time(), **report}, separators=(",", ":"))
     cli.ask_pacemaker("attrd_updater", "--name", ATTRIBUTE, "--private", "--update", text)
 
@@ -57,10 +53,14 @@ def describe(cib: ET.Element, shown: ET.Element, reported: dict[str, Object]) ->
     for vm, to in (dict.fromkeys(held.keys() - resting) | cib_migrations.requests(cib)).items():
         node = moves.running_on(vms[vm]) if vm in vms else None
         found[vm] = {"node": node, "to": to, "state": "waiting" if node in fresh or node in (None, to) else "unnoticed"}
+        if put_off := reported.get(node or "", {}).get("postponed", {}).get(vm):
+            found[vm]["waits"] = put_off["waits"]
     for vm, meta in cib_migrations.overrides(cib).items():
         found[vm] = {"node": meta[cib_migrations.SOURCE], "to": found.get(vm, {}).get("to"), "state": "ending"}
     for node in fresh:
         found |= {vm: {"node": node, **one} for vm, one in reported[node]["moving"].items()}
+    for vm, owner in cib_migrations.owners(cib).items():
+        found[vm]["owner"] = owner
     draining = sorted(cib_migrations.draining(cib) & online)
     return {"migrations": found, "failures": failures, "resting": sorted(resting - found.keys()), "draining": draining}
 
@@ -83,8 +83,16 @@ def look(since: float | None) -> Object:
     found = describe(cib, shown, reports()) if cib_migrations.has_service(cib) else {}
     if since is not None:
         failures |= progress.migration_failures(found.get("failures", {}), since)
+    quiet = cli.is_ready(cib) and cli.is_idle(shown)
     return {
-        "idle": cli.is_ready(cib) and not (found.get("migrations") or found.get("draining")) and cli.is_idle(shown),
+        "idle": quiet and not (found.get("migrations") or found.get("draining")),
+        "quiet": quiet,
+        "ready": cli.is_ready(cib),
+        "service": cib_migrations.has_service(cib),
+        "draining": found.get("draining", []),
+        "failed": {
+            vm: one for vm, one in found.get("failures", {}).items() if since is not None and one["time"] >= since
+        },
         "time": time.time(),
         "vms": vms,
         "migrations": found.get("migrations", {}),
@@ -94,33 +102,30 @@ def look(since: float | None) -> Object:
     }
 
 
-def await_migrations(since: float, seconds: float, say: Callable[[str], None] = lambda _line: None) -> list[str]:
-    """Wait until nothing moves, and return what has gone wrong with migrations since a time.
+def follow(watch: progress.Watch, since: float, seconds: float, each: Callable[[list[str]], None]) -> Object:
+    """Look until a watch is over, and return the last state. `each` gets the new lines after every look.
 
     Raise ResourceError if Pacemaker is busy for `seconds` in which nothing is copied.
     """
-    watch = progress.Watch(time.monotonic())
     while True:
-        for line in watch.see(look(since), time.monotonic()):
-            say(line)
+        state = look(since)
+        each(watch.see(state, time.monotonic()))
         if watch.is_over():
-            return watch.problems(live=True)
+            return state
         if watch.waited(time.monotonic()) > seconds:
-            raise ResourceError(f"Pacemaker is still busy after {seconds:g} s; see 'crm_mon -1'.")
-        time.sleep(1)
+            raise ResourceError(f"Pacemaker is still busy after {seconds:g} s; see 'crm_mon -1'.", code="busy")
+        time.sleep(LOOK_SECONDS)
 
 
-def lock_holder() -> str | None:
-    """Return the ID of the run that has this node's lock; empty if the lock was released, None if that is unknown."""
-    with suppress(OSError, ValueError), lock.FILE.open(encoding="utf-8") as file:
-        # The file is empty for a moment whenever it is written.
-        fcntl.flock(file, fcntl.LOCK_SH)
-        return str(json.loads(file.read() or "{}").get("id", ""))
-    return None
+def await_migrations(
+    since: float, seconds: float, say: Callable[[str], None] = lambda _line: None, vms: Collection[str] = ()
+) -> list[str]:
+    """Wait until nothing moves, or none of `vms`, and return what has gone wrong with migrations since a time."""
 
+    def each(lines: list[str]) -> None:
+        for line in lines:
+            say(line)
 
-def cancel_on_exit() -> None:
-    """Have this node's service cancel the requests when the run that has the lock ends, however it ends."""
-    if holder := lock_holder():
-        OWNER.parent.mkdir(exist_ok=True)
-        OWNER.write_text(holder, encoding="utf-8")
+    watch = progress.Watch(time.monotonic(), scope=Scope(vms=vms))
+    follow(watch, since, seconds, each)
+    return watch.problems(live=True)

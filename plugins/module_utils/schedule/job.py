@@ -19,6 +19,7 @@ from xml.etree.ElementTree import Element
 from ansible_collections.cairn.hci.plugins.module_utils.command import run, say, succeeds
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import move, need, switch
@@ -73,8 +74,8 @@ def watch_sleepers(cib: Element, shown: Element, now: datetime) -> None:
 def look_after_itself(name: str, own: sleep.Sleeper) -> None:
     """Shut this node down if it has been emptied, or return it to service if it is back."""
     if own.stage == sleep.EMPTY:
-        with move.unless_locked() as free:
-            if free:
+        with lock.held_here(move.SCHEDULE) as other:
+            if not other:
                 switch.fall_asleep(name)
     elif own.stage in (*sleep.OUT, sleep.LATE):
         switch.set_stage(name, sleep.WOKEN, own.why or "It was switched on.")

@@ -14,15 +14,13 @@ import json
 import os
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
 from datetime import datetime, timedelta
-from threading import Event, Thread
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.command import run, say
+from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
@@ -35,6 +33,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import need
 from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import run_agent, set_stage
 
+# What others are told when this has the lock.
+SCHEDULE = "the schedule (ha_sleep, ha_balance)"
 # The cluster's property with the time when the last balance began.
 BALANCED = "cairn-balanced"
 # Seconds to measure the load, until a node that was needed is considered again, and that Pacemaker may be busy.
@@ -54,30 +54,6 @@ class ComputeNodes(ClusterNodes):
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Ceph doesn't need them, and this node may have no key to ask it."""
         return iter(())
-
-
-@contextmanager
-def unless_locked() -> Iterator[bool]:
-    """Hold this node's lock, which every playbook needs. Yield false if somebody else has it."""
-    own: Object = {"id": f"schedule-{os.getpid()}", "playbook": "the schedule (ha_sleep, ha_balance)", "user": "root"}
-    own |= {"host": os.uname().nodename, "process": os.getpid(), "since": time.time()}
-    if lock.try_lock(own)[0]:
-        yield False
-        return
-    done = Event()
-
-    def renew() -> None:
-        while not done.wait(lock.RENEW_SECONDS):
-            lock.try_lock(own)
-
-    thread = Thread(target=renew, daemon=True)
-    thread.start()
-    try:
-        yield True
-    finally:
-        done.set()
-        thread.join()
-        run("sh", "-c", lock.release(own), expected=(0, 1))
 
 
 def set_property(name: str, value: object) -> None:
@@ -129,7 +105,7 @@ def migrate_batches(batches: list[list[Object]]) -> None:
             raise ResourceError(why)
         say("Migrating " + ", ".join(f"{one['name']} to {one['to']}" for one in batch))
         converge(Migrations(OPTIONS), [one | {"state": "present"} for one in batch], check_mode=False)
-        if problems := underway.await_migrations(since, LONGEST, say):
+        if problems := underway.await_migrations(since, LONGEST, say, [one["name"] for one in batch]):
             set_property(sleep.HALTED, problems[0])
             raise ResourceError(problems[0])
 
@@ -197,8 +173,8 @@ def move_vms() -> None:
     if why := next(unrest(cli.query(), cli.monitor()), None):
         say(f"No VM moves now. {why}")
         return
-    with unless_locked() as free:
-        if not free:
+    with lock.held_here(SCHEDULE) as other:
+        if other:
             return
         underway.await_migrations(time.time(), LONGEST, say)
         cib, now = cli.query(), datetime.now().astimezone()

@@ -49,7 +49,7 @@ def move_guest(guests: Guests, agent: Agent, to: str) -> str:
     begin = time.time()
     apply(Migrations, [{"name": name, "to": to, "state": "present"}])
     try:
-        problems = underway.await_migrations(begin, PATIENCE)
+        problems = underway.await_migrations(begin, PATIENCE, vms=[name])
     finally:
         apply(Migrations, [{"name": name, "to": None, "state": "absent"}])
     seconds = time.time() - begin

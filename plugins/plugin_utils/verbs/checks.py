@@ -33,6 +33,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "rolling": cluster.rolling,
     "keep_ceph_release": cluster.keep_ceph_release,
     "reboot": cluster.reboot,
+    "still_empty": cluster.still_empty,
     "upgrade": cluster.upgrade,
     "plan_upgrade": cluster.plan_upgrade,
     "upgrade_reboot": cluster.upgrade_reboot,

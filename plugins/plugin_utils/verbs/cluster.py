@@ -72,6 +72,15 @@ def reboot(run: Run) -> Object:
     return {"rebooting": names}
 
 
+def still_empty(run: Run) -> None:
+    """Check that a node has got no VM since its drain. With `may_stay`, only Pacemaker's VMs count."""
+    node, domains = run.text("inventory_hostname"), run.result("rolling_glance")["node"]["domains"]
+    running = [one["name"] for one in domains if one["active"] and (one["transient"] or not run.flag("may_stay"))]
+    if names := ", ".join(vm for vm in running if vm not in run.group("storage_vms") and not vm.startswith(PROOF)):
+        text = f"{node} was not rebooted, because {names} started there after the drain; stop that and run this again."
+        run.refuse("not_empty", text, node)
+
+
 def upgrade(run: Run) -> None:
     """Check that the cluster can be upgraded node by node."""
     for code, lacks, need in (

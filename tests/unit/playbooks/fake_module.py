@@ -108,7 +108,7 @@ class World:
     def health_info(self, node: bool = False, domains: bool = False, cluster: Any = None, **_options: Any) -> Object:
         if self.host in self.state.get("silent", []):
             return {"failed": True, "msg": "No route to host"}
-        found: Object = {"node": {"cpus": 2, "memory": 1024, "domains": []}} if node else {}
+        found: Object = {"node": {"cpus": 2, "memory": 1024, "domains": self.state.get("own", [])}} if node else {}
         found |= {"rules": self.state.get("rules", {}).get(self.host, {})} if _options.get("rules") else {}
         return found | ({"domains": []} if domains else {}) | (self.state["cluster"] if cluster else {})
 

@@ -35,3 +35,11 @@ def test_a_second_run_changes_nothing(play: Play) -> None:
     assert done.status != 0
     assert "Another run has the lock. Nothing was changed." in done.text
     assert {call[0] for call in done.calls} == {"node_info"}
+
+
+@pytest.mark.slow
+def test_a_migration_takes_no_lock_and_only_waits_for_its_vms(play: Play) -> None:
+    done = play("playbooks/vm/migrate.yml", NODES, {}, "-e", "vms=web1,db1", "-e", "cluster_lock=true")
+    assert done.status == 0, done.text
+    assert {call[2]["lock"] for call in done.calls if call[0] == "node_info"} == {False}
+    assert [call[2].get("vms") for call in done.calls if call[0] == "settle"] == [None, ["web1", "db1"]]

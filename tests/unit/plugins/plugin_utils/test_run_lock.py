@@ -58,6 +58,14 @@ def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pyt
         assert main.wait(10) == -signal.SIGTERM
 
 
+def test_something_is_done_when_a_run_is_killed(tmp_path: Path) -> None:
+    with subprocess.Popen(["sleep", "60"]) as main:
+        run_lock.at_end((tmp_path / "ended").touch, {"process": main.pid})
+        assert not wait((tmp_path / "ended").exists, 0.3, pause=0.05)
+        main.kill()
+        assert wait((tmp_path / "ended").exists, 10, pause=0.05)
+
+
 def test_a_run_goes_on_while_another_one_tries_to_start(file: Path) -> None:
     with subprocess.Popen(["sleep", "60"]) as main:
         run = run_lock.describe_run({}) | {"process": main.pid}

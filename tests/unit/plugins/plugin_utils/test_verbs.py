@@ -57,6 +57,11 @@ def rebooting(system: str, quorum: list[str]) -> Object:
     return {"upgrade_system": system, "rolling_osds": {"ceph": {"quorum": quorum, "monitors": NODES}}}
 
 
+def drained(vm: str, **more: bool) -> Object:
+    domain = {"name": vm, "active": True, "transient": False} | more
+    return {"inventory_hostname": "node2", "rolling_glance": {"node": {"domains": [domain]}}}
+
+
 def result(checks: str, given: Object) -> Object:
     """Run checks on three nodes with the VM web1. `given` has variables, and what is special about some hosts."""
     groups = {"nodes": NODES, "vms": ["web1"]} | given.get("groups", {})
@@ -343,6 +348,11 @@ SUPPORT = {"support_hours": 24, "support_seconds": 30, "support_mib": 1}
     ("cluster_start", {"node1": SILENT, "node2": {"ha": {"nodes": {"node1": 1, "node2": 2}}}}, "no_majority"),
     ("cluster_start", only_node2({}), {"monitor": "node2", "answering": ["node2"]}),
     ("cluster_start", only_node2(OFF), "no_majority: power on node1, node3 and run this again without --limit."),
+    ("still_empty", drained("store2") | STORAGE_VM, {}),
+    ("still_empty", drained("web1", active=False), {}),
+    ("still_empty", drained("web1"), "not_empty: node2 was not rebooted, because web1 started there"),
+    ("still_empty", drained("web1") | {"may_stay": True}, {}),
+    ("still_empty", drained("web1", transient=True) | {"may_stay": True}, "not_empty: web1"),
     ("upgrade_reboot", rebooting("node1", NODES), {}),
     ("upgrade_reboot", rebooting("node3", NODES[:2]), {}),
     ("upgrade_reboot", rebooting("node1", NODES[:2]), "needed_monitor: node1 was not rebooted"),

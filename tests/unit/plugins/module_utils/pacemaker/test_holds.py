@@ -10,7 +10,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import holds, service
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, merge
 
 from .simulator import simulated, tool
 
@@ -82,10 +82,22 @@ def test_a_vm_whose_source_is_lost_starts_on_its_target(cluster):
     assert cluster.loss("node1")["web1"][2] == "node3"
 
 
+def test_a_vm_can_be_removed_while_it_migrates_or_its_node_is_drained(cluster):
+    made = drain.drained(cluster.cib, {"node3"}, {"db1": {"role": "Started", "nodes": ["node3"]}})
+    made = cib_migrations.requested(made, {"db1": "node2"}, owner="vms.1")
+    cluster.cib = merge(made, [], ["vm-db1"])
+    cluster.place({})
+    assert cluster.valid() == ""
+    cluster.cib = drain.drained(cluster.cib, {"node3"}, {"db1": {"role": "Started", "nodes": ["node3"]}})
+    cluster.cib = cib_migrations.requested(cluster.cib, {"db1": "node2"}, owner="vms.1")
+    assert cluster.valid() == ""
+
+
 def test_a_drain_leaves_nothing_to_pacemaker(cluster):
     running = {"web1": {"role": "Started", "nodes": ["node1"]}}
     standby = drain.drained(cluster.cib, {"node1"}, running)
-    cluster.cib = drain.by_requests(cluster.cib, standby, {"node1"}, {"web1": "node2"})
+    cluster.cib = drain.by_requests(cluster.cib, standby, {"node1"}, {"web1": "node2"}, "nodes.1")
+    assert (cluster.valid(), cib_migrations.owners(cluster.cib)) == ("", {"web1": "nodes.1"})
     assert (cluster.decide(), drain.availability(cluster.cib, "node1")) == ({}, "drained")
     cluster.cib = cib_migrations.binding_for_simulation(cluster.cib)
     assert cluster.decide() == MIGRATES
