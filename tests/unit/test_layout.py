@@ -30,7 +30,7 @@ LAYERS = (
     {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
     {"module_utils/selftest", "module_utils/transfer"},
     # The programs of the nodes, and those that the manager runs there.
-    {"module_utils/agent", "module_utils/watch"},
+    {"module_utils/agent", "module_utils/command_line", "module_utils/watch"},
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )

@@ -14,6 +14,10 @@
     name: cairn.hci.cairn
     tasks_from: library
 
+- name: Install the command cairn
+  cairn.hci.config_file:
+    files: "{{ libvirt_command_files }}"
+
 # First, because with the next task's settings, the daemon can't start without them. It may start at any time, by its sockets.
 - name: Issue and install the certificates
   ansible.builtin.import_tasks: certificates.yml

@@ -21,6 +21,15 @@ libvirt_files:
   - path: /etc/ceph/ceph.{{ cairn_guest_client }}.keyring
     secret: "[{{ cairn_guest_client }}]\n\tkey = {{ libvirt_key_value }}\n"
 
+# Here, because every node has libvirt, with or without Pacemaker. The manager, which has its own command, is never a node.
+libvirt_command_files:
+  - {path: /usr/local/lib/cairn/command.json, content: "{{ libvirt_command_settings | to_json(sort_keys=true) }}\n"}
+  - {path: /usr/local/bin/cairn, content: "{{ 'command_line.main' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+libvirt_command_settings:
+  nodes: "{{ cairn_plan.addresses | sort }}"
+  monitors: "{{ cairn_plan.monitors | map(attribute='name') | sort }}"
+  storage_vms: "{{ dict(cairn_plan.storage_vms | zip(cairn_plan.storage_vms.values() | map(attribute='node'))) }}"
+
 # The profile of each guest includes this file. Debian 12 has only one, which may have the administrator's rules, too.
 libvirt_apparmor_additions:
   "12": /etc/apparmor.d/local/abstractions/libvirt-qemu

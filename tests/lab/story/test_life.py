@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 
 import pytest
@@ -91,6 +92,18 @@ def test_it_returns_to_a_snapshot(cairn, machines):
     write(machines, "tuesday")
     finish(cairn, cairn.start("rollback", {"vm": VM, "snapshot": "monday"}))
     assert note(machines) == "monday"
+
+
+def test_the_command_of_another_node_sees_it(host, machines):
+    home = machines.where()[VM]
+    node = host(max(set(machines.nodes) - {home}))
+    status = json.loads(node.check_output("cairn status --json"))
+    assert status["quorum"]
+    assert [(one["state"], one["node"]) for one in status["vms"] if one["name"] == VM] == [("running", home)]
+    assert "monday" in node.check_output(f"cairn run snapshots --vms {VM}")
+    assert node.check_output(f"cairn vm start {VM}") == f"{VM}: running on {home}"
+    assert node.check_output(f"cairn vm migrate {VM} --to {home}") == f"{VM}: on {home}"
+    assert "inventory" in node.run_expect([3], f"cairn vm remove {VM}").stderr
 
 
 def test_it_returns_to_a_backup(cairn, machines, site):
