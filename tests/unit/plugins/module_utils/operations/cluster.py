@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from contextlib import suppress
 from random import Random
 from types import SimpleNamespace as Names
 
@@ -17,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
 from tests.unit.roles.fencing.kernel import Kernel
 
 from .guests import RUNNING, Guest, here, let_run, nothing
-from .surroundings import Event, Image, Record
+from .surroundings import Event, Image
 
 FIRST_SNAPSHOT = "good"
 
@@ -109,7 +108,12 @@ class Vm:
 
     def shown(self):
         nodes, target = [self.home.name] if self.home else [], "Stopped" if self.off else "Started"
-        return {"role": "Started" if nodes else "Stopped", "nodes": nodes, "pending": self.pending, "target_role": target}
+        return {
+            "role": "Started" if nodes else "Stopped",
+            "nodes": nodes,
+            "pending": self.pending,
+            "target_role": target,
+        }
 
     def wake(self):
         if self.driver is None or not self.driver.alive:
@@ -177,7 +181,10 @@ class Vm:
     def serve(self, node, record, *, begun=False):
         """Start the service; systemd starts it again after a kill, and it follows what it had begun."""
         self.transfer = Names(cancel=nothing)
-        process, ended = self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun)), Event()
+        process, ended = (
+            self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun)),
+            Event(),
+        )
         process.watchers.append(ended)
 
         def restart():

@@ -15,10 +15,9 @@ from contextlib import closing
 from functools import partial
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import power_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import keep_schedule
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -27,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import still
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import power_of
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import held_still
 
 from . import surroundings
@@ -151,7 +151,10 @@ def play(cluster, kinds, faults, victim=None):
             if kind in POWERS:
                 said[vm.name] = process
             if number in victims:
-                process.fault, process.steps = FAULTS[faults[victims.index(number)]], random.randint(1, 70 if kind == "rollback" else 35)
+                process.fault, process.steps = (
+                    FAULTS[faults[victims.index(number)]],
+                    random.randint(1, 70 if kind == "rollback" else 35),
+                )
         kernel.sleep(random.choice((cluster.draw(0.3, 1), cluster.draw(0.3, 4))))
     come_to_rest(cluster)
     for vm in cluster.vms.values():

@@ -18,11 +18,46 @@ from tests.unit.programs import ROOT
 FOLDER, PACKAGE = ROOT / "plugins/module_utils", "ansible_collections.cairn.hci.plugins.module_utils"
 # The methods of libvirt and librbd that change a guest, its definition or its disks, and our functions that call them.
 CHANGES = frozenset(
-    """suspend resume destroy createXML createWithFlags defineXML undefineFlags migrateToURI3 fsFreeze fsThaw blockCopy
-    attachDeviceFlags detachDeviceFlags updateDeviceFlags blockResize create_snap remove_snap rollback_to_snap flatten
-    deep_copy trash_move trash_restore mirror_image_promote mirror_image_demote cut_power ask_to_stop resume_guest admit
-    let_go release_overdue release_forgotten Stillness remove_snapshots hold_images rename_image discard_image
-    write_definitions await_powers""".split()
+    [
+        "suspend",
+        "resume",
+        "destroy",
+        "createXML",
+        "createWithFlags",
+        "defineXML",
+        "undefineFlags",
+        "migrateToURI3",
+        "fsFreeze",
+        "fsThaw",
+        "blockCopy",
+        "attachDeviceFlags",
+        "detachDeviceFlags",
+        "updateDeviceFlags",
+        "blockResize",
+        "create_snap",
+        "remove_snap",
+        "rollback_to_snap",
+        "flatten",
+        "deep_copy",
+        "trash_move",
+        "trash_restore",
+        "mirror_image_promote",
+        "mirror_image_demote",
+        "cut_power",
+        "ask_to_stop",
+        "resume_guest",
+        "admit",
+        "let_go",
+        "release_overdue",
+        "release_forgotten",
+        "Stillness",
+        "remove_snapshots",
+        "hold_images",
+        "rename_image",
+        "discard_image",
+        "write_definitions",
+        "await_powers",
+    ]
 )
 # The files that call them without naming an operation, each with the file that claims the VM for it.
 PARTS = {}
@@ -62,9 +97,15 @@ def test_whatever_changes_a_vm_has_an_operation():
 
 
 def test_each_resource_of_vms_claims_them():
-    names = [".".join(path.relative_to(FOLDER).with_suffix("").parts) for one in ABOUT_VMS for path in (FOLDER / one).glob("[!_]*.py")]
+    names = [
+        ".".join(path.relative_to(FOLDER).with_suffix("").parts)
+        for one in ABOUT_VMS
+        for path in (FOLDER / one).glob("[!_]*.py")
+    ]
     modules = [importlib.import_module(f"{PACKAGE}.{name}") for name in names]
-    classes = {one for module in modules for one in vars(module).values() if getattr(one, "__module__", "") == module.__name__}
+    classes = {
+        one for module in modules for one in vars(module).values() if getattr(one, "__module__", "") == module.__name__
+    }
     resources = {one for one in classes if isinstance(one, type) and issubclass(one, Resource)}
     acting = {one for one in resources if (one.apply, one.apply_all) != (Resource.apply, Resource.apply_all)}
     assert {one.__name__ for one in acting if not issubclass(one, Claiming)} == NO_CLAIM.keys()
