@@ -8,9 +8,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from cairn.server.cluster.outlook import room
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free
-from cairn.server.cluster.outlook.losses import estimate, simulate
+from cairn.server.cluster.outlook.losses import Losses, estimate, simulate
 from cairn.server.cluster.outlook.places import Places
 from cairn.server.cluster.outlook.room import Room
 from cairn.server.cluster.picture.problems import problems
@@ -50,6 +51,16 @@ def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
     healthy.cib(away("node1"))
     assert simulate(healthy.pacemaker, "node3").off == ["web1", "web2"]
     assert estimate(Room(healthy.pacemaker), "node3") == simulate(healthy.pacemaker, "node3")
+
+
+def test_the_estimates_for_all_nodes_read_the_cib_once(healthy: Recording, monkeypatch: pytest.MonkeyPatch) -> None:
+    read, amounts, losses = [], room.amounts, Losses(lambda _changed: None)
+    monkeypatch.setattr(room, "amounts", lambda element: read.append(element) or amounts(element))
+    status = healthy.pacemaker
+    assert [losses.get(status, node).off for node in status.nodes] == [[], [], []]
+    assert len(read) == len(set(read)) > len(status.nodes)
+    healthy.cib(away("node1"))
+    assert losses.get(healthy.pacemaker, "node3").off == ["web1", "web2"]
 
 
 def test_the_estimate_is_like_pacemaker(healthy: Recording) -> None:

@@ -27,6 +27,7 @@ class Losses:
         self.known: dict[str, Loss] = {}
         self.status: Status | None = None
         self.news = asyncio.Event()
+        self._room: Room | None = None
 
     def learn(self, status: Status | None) -> None:
         """Take a new state of Pacemaker, if it matters."""
@@ -56,7 +57,14 @@ class Losses:
 
     def get(self, status: Status, node: str) -> Loss:
         """Return the newest answer, or an estimate while there is none."""
-        return self.known.get(node) or estimate(Room(status), node)
+        return self.known.get(node) or estimate(self.room(status), node)
+
+    def room(self, status: Status) -> Room:
+        """Return the room of a state. A page asks for each node, and the CIB is read once for all."""
+        room = self._room
+        if room is None or room.status is not status:
+            room = self._room = Room(status)
+        return room
 
 
 def simulate(status: Status, node: str) -> Loss:
@@ -78,8 +86,7 @@ def estimate(room: Room, node: str) -> Loss:
     there = room.free if pacemaker.keeps_quorum(room.status.cib, node) else {}
     left = {name: NodeRoom(name, one.memory, one.vcpus) for name, one in there.items() if name != node}
     restarts, off = {}, []
-    needs = [room.vms[vm] for vm, place in room.places.items() if place == node and vm in room.vms]
-    for vm in sorted(needs, key=lambda one: (-one.memory, -one.vcpus, one.name)):
+    for vm in sorted(room.guests.get(node, []), key=lambda one: (-one.memory, -one.vcpus, one.name)):
         able = [one for one in left.values() if one.holds(vm) and (vm.among is None or one.name in vm.among)]
         if able:
             target = max(able, key=lambda one: one.memory)
@@ -92,6 +99,5 @@ def estimate(room: Room, node: str) -> Loss:
 
 def summary(room: Room, node: str, restarts: dict[str, str], off: list[str]) -> Loss:
     """Return the answer, with the memory that VMs have now and could have then."""
-    wanted = sum(room.vms[vm].memory for vm in room.places if vm in room.vms)
     there = sum(one.memory for name, one in room.nodes.items() if name != node)
-    return Loss(node=node, restarts=restarts, off=off, wanted=wanted, there=there)
+    return Loss(node=node, restarts=restarts, off=off, wanted=room.wanted, there=there)

@@ -51,6 +51,20 @@ class Room:
         return {vm: node for vm, node in found if node}
 
     @cached_property
+    def guests(self) -> dict[str, list[VmNeeds]]:
+        """The VMs that run on each node."""
+        found: dict[str, list[VmNeeds]] = {}
+        for vm, node in self.places.items():
+            if vm in self.vms:
+                found.setdefault(node, []).append(self.vms[vm])
+        return found
+
+    @cached_property
+    def wanted(self) -> int:
+        """The memory of all VMs that run."""
+        return sum(vm.memory for vms in self.guests.values() for vm in vms)
+
+    @cached_property
     def free(self) -> dict[str, NodeRoom]:
         """What each node that can take VMs now has left."""
         left = {name: NodeRoom(name, node.memory, node.vcpus) for name, node in self.nodes.items()}
