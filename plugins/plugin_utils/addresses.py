@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
+from functools import lru_cache
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -70,8 +71,13 @@ def storage_interface(node: Machine) -> ip.Interface:
                 "network_storage.cidr is missing; set it to the storage network, such as 10.10.0.0/24.",
             )
         )
-    cidr = ip.network(network["cidr"], "network_storage.cidr")
-    given = node.get("network_storage_address") or node.storage
+    return _in_storage_network(network["cidr"], node.get("network_storage_address") or node.storage)
+
+
+@lru_cache(maxsize=512)
+def _in_storage_network(network: str, given: str | None) -> ip.Interface:
+    """An address with the prefix of the storage network. Many checks ask for that of each node."""
+    cidr = ip.network(network, "network_storage.cidr")
     if given:
         return ip.place_in(cidr, given, "network_storage_address")
     raise ResourceError(

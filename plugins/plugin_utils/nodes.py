@@ -9,7 +9,6 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import combinations
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import check_space
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
@@ -122,7 +121,7 @@ def check_links(node: Machine, facts: Object) -> Iterator[str]:
 
 def leeway(inventory: Inventory, facts: Object) -> int:
     """The seconds by which the clock of a joining node may be off: it is about to get its time from the others."""
-    return CLOCKS if cluster_exists(inventory) and "chrony" in facts["missing_packages"] else 0
+    return CLOCKS if "chrony" in facts["missing_packages"] and cluster_exists(inventory) else 0
 
 
 def check_clocks(inventory: Inventory, problems: Problems) -> None:
@@ -133,10 +132,10 @@ def check_clocks(inventory: Inventory, problems: Problems) -> None:
         for node in inventory.nodes.values()
         if node.facts and node.facts.get("clock_offset") is not None
     ]
-    worst = max(combinations(clocks, 2), key=lambda pair: abs(pair[0][1] - pair[1][1]), default=None)
-    if worst is None:
+    if len(clocks) < 2:
         return
-    (one, offset, error), (other, other_offset, other_error) = worst
+    worst = (extreme(clocks, key=lambda clock: clock[1]) for extreme in (min, max))
+    (one, offset, error), (other, other_offset, other_error) = sorted(worst, key=clocks.index)
     apart = abs(offset - other_offset)
     if apart - error - other_error > limit:
         problems.add(

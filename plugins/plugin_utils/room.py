@@ -209,7 +209,8 @@ class Room:
     def advised(self, reserves: dict[str, int], problems: Problems) -> Placement | None:
         """Place the VMs in ordinary memory beside these reserves, and in huge pages of each size."""
         reserves = {name: reserves[name] + sum(huge_pages(node).values()) for name, node in self.nodes.items()}
-        ordinary = [replace(vm, memory=vm.memory - self.paged.get(vm.name, 0)) for vm in self.needs]
+        paged = self.paged
+        ordinary = [replace(vm, memory=vm.memory - paged[vm.name]) if vm.name in paged else vm for vm in self.needs]
         found = self.fit(self.rooms(reserves), ordinary, problems)
         if found is None:
             return None

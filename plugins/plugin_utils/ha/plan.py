@@ -185,8 +185,13 @@ def limited(seconds: int) -> Object:
 
 def cipher(name: str, inventory: Inventory) -> str:
     """The cipher suite of a node's BMC, as found by another node; ipmitool needs 14 s to find it."""
-    reports = (node.ha.get("bmc") or {} for node in inventory.nodes.values())
-    return str(next((bmc["cipher"] for bmc in reports if bmc.get("name") == name and bmc.get("cipher")), CIPHER))
+    return str(inventory.once(_ciphers).get(name, CIPHER))
+
+
+def _ciphers(inventory: Inventory) -> dict[str | None, object]:
+    """The cipher suite of each BMC, from the first node that has found one."""
+    reports = (node.ha.get("bmc") or {} for node in reversed(inventory.nodes.values()))
+    return {bmc.get("name"): bmc["cipher"] for bmc in reports if bmc.get("cipher")}
 
 
 def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from functools import cache, cached_property
+from functools import cache
 from itertools import islice
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
@@ -39,33 +39,32 @@ class Inseparable:
     vms: list[VmNeeds]
     able: frozenset[str] = frozenset()
 
-    @cached_property
-    def names(self) -> set[str]:
-        """The names of the VMs."""
-        return {vm.name for vm in self.vms}
-
-    @cached_property
-    def whole(self) -> VmNeeds:
-        """Their total needs."""
-        memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
-        return VmNeeds(min(self.names), memory, vcpus)
+    def __post_init__(self) -> None:
+        """Note the `names` of the VMs, and their total needs as `whole`."""
+        self.names, self.whole = {vm.name for vm in self.vms}, self.vms[0]
+        if len(self.vms) > 1:
+            memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
+            self.whole = VmNeeds(min(self.names), memory, vcpus)
 
 
 def inseparable(vms: list[VmNeeds], bonds: list[Affinity], names: list[str]) -> list[Inseparable]:
     """Group the VMs that must run together, each group with the nodes that can run all of it."""
-    groups = {vm.name: {vm.name} for vm in vms}
+    there, groups = {vm.name for vm in vms}, dict[str, set[str]]()
     for bond in bonds:
         if not bond.apart:
-            together = set().union(*(groups[name] for name in bond.vms if name in groups))
+            together = set().union(*(groups.get(name, {name}) for name in bond.vms & there))
             groups |= dict.fromkeys(together, together)
-    first = {id(group): min(group) for group in {id(group): group for group in groups.values()}.values()}
-    members: dict[str, list[VmNeeds]] = {vm.name: [] for vm in vms if first[id(groups[vm.name])] == vm.name}
+    least = {id(group): min(group) for group in {id(group): group for group in groups.values()}.values()}
+    first = {name: least[id(group)] for name, group in groups.items()}
+    members: dict[str, list[VmNeeds]] = {vm.name: [] for vm in vms if first.get(vm.name, vm.name) == vm.name}
     for vm in vms:
-        members[first[id(groups[vm.name])]].append(vm)
-    # Most VMs can run on the same nodes, and share one set of them.
-    limits = {name: frozenset(vm.among for vm in unit if vm.among) for name, unit in members.items()}
-    able = {limit: frozenset(names).intersection(*limit) for limit in set(limits.values())}
-    return [Inseparable(unit, able[limits[name]]) for name, unit in members.items()]
+        members[first.get(vm.name, vm.name)].append(vm)
+
+    @cache  # Most VMs can run on the same nodes, and share one set of them.
+    def able(*limits: frozenset[str] | None) -> frozenset[str]:
+        return frozenset(names).intersection(*filter(None, limits))
+
+    return [Inseparable(unit, able(*[vm.among for vm in unit])) for unit in members.values()]
 
 
 def _bound(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[tuple[Affinity, list[Inseparable]]]:
