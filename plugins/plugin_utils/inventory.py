@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import copy
 import re
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
@@ -88,6 +89,7 @@ CLUSTER_WIDE = (
     "preflight_allow_few_nodes",
     "preflight_max_clock_skew",
 )
+MOST_HOSTS = {"nodes": 256, "vms": 20_000}
 T = TypeVar("T")
 NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*", re.IGNORECASE)
 _VM_NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
@@ -151,7 +153,8 @@ class Inventory:
     names of this and the second cluster, `away` the VMs that belong to that one now. `limited`: this run leaves out
     some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
     dot in the disk's name that may stay. `spare_macs` are those of `vm.macs`, once they are needed.
-    `leases` is the plan for addresses from pools.
+    `leases` is the plan for addresses from pools. `others` are the VMs that an excerpt of the inventory leaves out; see
+    `vm.footprint`.
     """
 
     nodes: dict[str, Machine]
@@ -173,6 +176,7 @@ class Inventory:
     dotted_disks: set[str] = field(default_factory=set)
     spare_macs: dict[tuple[str, str], str] | None = None
     leases: LeasePlan | None = None
+    others: dict[str, Machine] = field(default_factory=dict)
     _results: dict[tuple[Hashable, ...], Any] = field(default_factory=dict, init=False, compare=False)
 
     def once(self, find: Callable[..., T], *arguments: Hashable) -> T:
@@ -181,6 +185,14 @@ class Inventory:
         if key not in self._results:
             self._results[key] = find(self, *arguments)
         found: T = self._results[key]
+        return found
+
+    def with_others(self) -> Inventory:
+        """The inventory as it is now, with `others` among its VMs: for what all VMs take of the cluster together."""
+        if not self.others:
+            return self
+        found = copy.copy(self)
+        found.vms, found.others = self.others | self.vms, {}
         return found
 
     def cluster(self, variable: str) -> Any:
@@ -297,7 +309,8 @@ def answers(inventory: Inventory) -> list[Object]:
 
 def cluster_exists(inventory: Inventory) -> bool:
     """Whether there is a cluster. Nodes that were only prepared for one can still change."""
-    return any(facts["ceph"]["mon_store"] or facts["ceph"].get("external") for facts in answers(inventory))
+    reports = (node.facts["ceph"] for node in inventory.nodes.values() if node.facts)
+    return any(report["mon_store"] or report.get("external") for report in reports)
 
 
 def known(inventory: Inventory, kind: str) -> Object:

@@ -115,6 +115,8 @@ def complete_nodes(inventory: Inventory) -> None:
     ours = {name: inventory.vms[name] for name in inventory.storage_vms if name in inventory.vms}
     gone |= {name for name, vm in ours.items() if vm.get("vm_node") in inventory.leaving}
     inventory.vms = {name: vm for name, vm in inventory.vms.items() if name not in gone}
+    if away:
+        inventory.others = {name: vm for name, vm in inventory.others.items() if not set() < _homes(vm) <= away}
     for vm in inventory.vms.values():
         vm.vars["vm_start_after"] = [name for name in vm.get("vm_start_after") if name not in gone]
     inventory.storage_vms = [name for name in inventory.storage_vms if name not in gone]

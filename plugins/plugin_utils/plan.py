@@ -290,7 +290,7 @@ def build(
         "certificates": _certificates(nodes) + manager.certificates(inventory),
         "vm_pool": first_pool(inventory),
         "ssh_keys": inventory.ssh_keys,
-        "ha": plan_ha(inventory, nodes, where),
+        "ha": plan_ha(inventory.with_others(), nodes, where),
         "backup": backup.plan(inventory),
         "services": services.plan(inventory),
         "mirror": mirror.plan(inventory),

@@ -195,7 +195,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         # A disk without room must not keep anybody from repairing or adding storage.
         other_work = inventory.leaving or options.repairing or options.upgrading
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
-    room = Room(inventory, among, devices)
+    room = Room(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, devices)
     where = room.settle(problems)
     if where is None or problems:
         return None

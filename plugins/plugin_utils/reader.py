@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, ip, vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import FROM_POOL
 from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, leaves, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import MOST_HOSTS, Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.literals import Finding, Literals
 from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.quick_hostvars import quick
@@ -43,7 +43,6 @@ LOGIN = (
     ("ansible_ssh_private_key_file", "ansible_private_key_file"),
 )
 _LOGIN_NAMES = {name for names in LOGIN for name in names}
-MOST_HOSTS = {"nodes": 256, "vms": 20_000}
 # The roles whose arguments Ansible validates on each node.
 NODE_ROLES = ("base", "network", "ceph", "libvirt", "ha", "backup", "mirror", "vm", "monitoring", "services", "verify")
 

@@ -246,6 +246,7 @@ class Leases:
 
 def complete_addresses(inventory: Inventory, problems: Problems, *, check_mode: bool = False) -> None:
     """Give the VMs their addresses from pools, as if the inventory declared them; except for VMs with problems."""
-    bad, leases = problems.hosts(), Leases(inventory, problems, check_mode=check_mode)
-    leases.assign([vm for vm in inventory.present() if vm.name not in bad])
+    bad, leases = problems.hosts(), Leases(inventory.with_others(), problems, check_mode=check_mode)
+    vms = (leases.inventory if leases.pools or leases.before else inventory).present()
+    leases.assign([vm for vm in vms if vm.name not in bad])
     inventory.leases = leases.plan()

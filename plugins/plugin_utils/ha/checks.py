@@ -226,7 +226,7 @@ def affinities(inventory: Inventory) -> list[Affinity]:
     for variable in ("vm_apart", "vm_together"):
         sharing: dict[str, list[Machine]] = {}
         for vm in inventory.present():
-            for label in vm.get(variable) if protected(vm, inventory) else ():
+            for label in vm.get(variable) if vm.get(variable) and protected(vm, inventory) else ():
                 sharing.setdefault(label, []).append(vm)
         for label, vms in sharing.items():
             if len(vms) > 1 and any(vm.get("vm_affinity_strict") for vm in vms):
@@ -345,6 +345,6 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
         problems.extend("", check_majority(inventory))
         problems.extend("", check_voters(inventory))
         problems.extend("", check_newcomers(inventory))
-        problems.extend("", check_growth(inventory))
+        problems.extend("", check_growth(inventory.with_others()))
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

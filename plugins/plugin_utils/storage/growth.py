@@ -79,7 +79,8 @@ def check(inventory: Inventory, devices: dict[str, list[Object]], report: Callab
     if seen is None and cluster_exists(inventory):
         return
     planned = PoolPlan(inventory, devices).rooms() if inventory.cluster("ceph_overcommit") else {}
-    for pool, added in growth(inventory).items():
+    # Only that limit adds up the disks of all VMs.
+    for pool, added in growth(inventory.with_others() if inventory.cluster("ceph_overcommit") else inventory).items():
         room = (seen or {}).get(pool + DATA) or (seen or {}).get(pool) or {"bytes": planned.get(pool)}
         for sentence in _refusals(inventory, pool, added.total(), room):
             for vm in added:

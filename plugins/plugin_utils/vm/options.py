@@ -167,6 +167,14 @@ def nodes_with_networks(vm: Machine, inventory: Inventory, problems: Problems) -
     return nodes
 
 
+def nodes_of_others(inventory: Inventory, problems: Problems) -> dict[str, frozenset[str]]:
+    """The nodes that can run each VM that an excerpt leaves out."""
+    present = [vm for vm in inventory.others.values() if vm.get("vm_state") == "present"]
+    alike = {id(vm.vars): vm for vm in present}
+    nodes = {key: nodes_with_networks(vm, inventory, problems) for key, vm in alike.items()}
+    return {vm.name: found for vm in present if (found := nodes[id(vm.vars)])}
+
+
 def _able(
     inventory: Inventory, nics: tuple[tuple[str, str], ...], by: str, chosen: tuple[str, ...], limits: bool
 ) -> tuple[frozenset[str], list[str]]:

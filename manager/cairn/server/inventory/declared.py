@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -15,8 +15,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import writte
 
 from cairn.errors import Missing
 from cairn.models import Edit, Setting
-from cairn.server.inventory.files.layout import Layout
+from cairn.server.inventory.files.layout import Layout, Place
 from cairn.server.inventory.findings import Finding
+from cairn.server.inventory.outline import Outline, narrowed, updated
 from cairn.server.inventory.secrets import Secrets
 from cairn.server.texts import HIDDEN
 
@@ -42,6 +43,7 @@ class Declared:
     users: list[dict[str, Any]] | None = field(default=None, repr=False)
     manager_groups: list[str] = field(default_factory=list, repr=False)
     shown: Callable[[dict[str, Any]], dict[str, Any]] = field(default=dict, repr=False)  # of a group's variables
+    outline: Outline | None = field(default=None, repr=False)  # None if each change needs the whole inventory
 
     @property
     def monitored(self) -> dict[str, str]:
@@ -74,15 +76,52 @@ class Declared:
     def is_power(self, edit: Edit) -> bool:
         """Whether an edit only starts, stops or pauses a VM."""
         states, there = self.specs.get("vm_power", {}).get("choices", []), self.given.get(edit.host, set())
-        seen = "vm_power" not in there or "vm_power" in self.layout.settings(edit.host, self.order[edit.host])
-        return edit.host in self.vms and edit.is_power() and edit.settings["vm_power"] in states and seen
+        if not (edit.host in self.vms and edit.is_power() and edit.settings["vm_power"] in states):
+            return False
+        return "vm_power" not in there or "vm_power" in self.places(edit.host)
 
-    def with_power(self, edits: Iterable[Edit], layout: Layout) -> Declared:
+    def layout_of(self, hosts: Collection[str]) -> Layout:
+        """Return a layout that may lack all other hosts, which saves parsing them."""
+        return narrowed(self.layout, self.outline.shortened(hosts)) if self.outline else self.layout
+
+    def places(self, host: str) -> dict[str, tuple[Place, int]]:
+        """Return where each variable of a host or group is set."""
+        return self.layout_of([host]).settings(host, self.order.get(host, []))
+
+    def with_power(self, edits: Iterable[Edit], layout: Layout, outline: Outline | None) -> Declared:
         """Return the same with other states of some VMs."""
-        power = {edit.host: edit.settings for edit in edits}
-        vms = {name: variables | power.get(name, {}) for name, variables in self.vms.items()}
-        given = self.given | {name: {*self.given[name], "vm_power"} for name in power}
-        return replace(self, vms=vms, given=given, layout=layout)
+        wanted = {edit.host: self.vms[edit.host] | edit.settings for edit in edits}
+        vms = {name: variables for name, variables in wanted.items() if variables != self.vms[name]}
+        given = updated(self.given, {name: {*self.given[name], "vm_power"} for name in vms}, vms)
+        return replace(self, vms=self.vms | vms, given=given, layout=layout, outline=outline)
+
+    def with_vms(self, names: Collection[str], excerpt: Declared, outline: Outline) -> Declared:
+        """Return the same with some VMs as an excerpt has them, or lacks them. The others are shared, not copied."""
+        order = updated(self.order, excerpt.order, names)
+        groups = self.groups
+        if order is not self.order:
+            moved = {name for name in names if self.order.get(name) != order.get(name)}
+            touched = {group for name in moved for one in (self.order, order) for group in one.get(name, [])}
+            groups = groups | {
+                group: [host for host in groups.get(group, []) if host not in moved]
+                + [host for host in excerpt.groups.get(group, []) if host in moved]
+                for group in touched
+            }
+        vms, given = updated(self.vms, excerpt.vms, names), updated(self.given, excerpt.given, names)
+        return replace(excerpt, vms=vms, nodes=self.nodes, groups=groups, given=given, order=order, outline=outline)
+
+    def sharing(self, other: Declared) -> Declared:
+        """Return the same without a copy of the hosts that another commit declares alike."""
+
+        def shared(own: dict[str, Any], known: Mapping[str, Any]) -> dict[str, Any]:
+            return {name: known[name] if known.get(name) == value else value for name, value in own.items()}
+
+        vms, nodes = shared(self.vms, other.vms), shared(self.nodes, other.nodes)
+        given, order = shared(self.given, other.given), shared(self.order, other.order)
+        outline = self.outline
+        if outline and other.outline:
+            outline = replace(outline, vms=shared(outline.vms, other.outline.vms))
+        return replace(self, vms=vms, nodes=nodes, given=given, order=order, outline=outline)
 
     @cached_property
     def networks(self) -> dict[str, dict[str, Any]]:
@@ -109,7 +148,7 @@ class Declared:
 
     def settings(self, host: str) -> list[Setting]:
         """Return the variables of a VM, node or group, where each is set, and whether it can be edited."""
-        places = {new_name(name): at for name, at in self.layout.settings(host, self.order.get(host, [])).items()}
+        places = {new_name(name): at for name, at in self.places(host).items()}
         found = []
         for name, value in self.variables(host).items():
             place, line = places.get(name, (None, 0))

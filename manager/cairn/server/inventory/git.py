@@ -74,7 +74,7 @@ class Git:
         self.path = path
         self._head = ""
         self._moved: list[tuple[int, int] | None] = []
-        self.files = lru_cache(maxsize=64)(self._list)
+        self.files = lru_cache(maxsize=16)(self._list)
         self._read = lru_cache(maxsize=256)(lambda name: self.run("cat-file", "blob", name))
 
     def run(self, *arguments: str, data: bytes = b"", more: Mapping[str, str] | None = None) -> bytes:

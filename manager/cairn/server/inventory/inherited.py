@@ -63,5 +63,5 @@ def _ask(inventory: Inventory, commit: str, group: str) -> Inherited:
 
 def set_by_groups(declared: Declared, host: str) -> dict[str, str]:
     """Return the variables that a host's groups set, even if it overrides them, each with its group."""
-    places = declared.layout.settings("", declared.order.get(host, []))
+    places = declared.layout_of([]).settings("", declared.order.get(host, []))
     return {new_name(name): place.group for name, (place, _line) in places.items()}

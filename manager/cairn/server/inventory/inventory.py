@@ -5,14 +5,16 @@ from __future__ import annotations
 import dataclasses
 import threading
 from collections import OrderedDict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import MOST_HOSTS
 from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import with_new_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.footprint import packed
 
 from cairn.errors import Conflict, Refused
 from cairn.limits import FILE_BYTES, flaw, too_large
@@ -21,11 +23,13 @@ from cairn.server.data import open_data
 from cairn.server.inventory.declared import Declared, understand
 from cairn.server.inventory.diff import diff
 from cairn.server.inventory.files.edits import Editor
+from cairn.server.inventory.files.entries import Cut, differing
 from cairn.server.inventory.files.layout import Layout
 from cairn.server.inventory.findings import added, check_lines, check_read, findings_in
 from cairn.server.inventory.git import Git, GitError
 from cairn.server.inventory.history import History, Record
 from cairn.server.inventory.networks.words import foretell, network_title
+from cairn.server.inventory.outline import Excerpt, Outline, footprints_in, narrowed, outline, texts, updated
 from cairn.server.inventory.pushes import compare
 from cairn.server.inventory.reader import Reader
 from cairn.server.inventory.revert import merge, opposite
@@ -115,6 +119,18 @@ def check_sizes(files: Mapping[str, str | None]) -> None:
             raise Refused(f"With this change, {too_large(name)}")
 
 
+def edited(before: Declared, edits: Sequence[Edit]) -> tuple[dict[str, str | None], list[Effect], Outline | None]:
+    """Return the files that edits change, and the editor's warnings. If an excerpt was enough, also their outline."""
+    if before.outline and before.outline.allows(edits):
+        short = before.outline.for_editor(edits)
+        editor = Editor(dataclasses.replace(before, layout=narrowed(before.layout, short)))
+        written = editor.apply(edits)
+        if known := before.outline.after(short, written):
+            return texts({name: known.files[name] for name in written}), editor.warnings, known
+    editor = Editor(before)
+    return editor.apply(edits), editor.warnings, None
+
+
 class Inventory:
     """Reads, edits and commits. People push to the same repository."""
 
@@ -163,8 +179,25 @@ class Inventory:
         check_lines(self.declared(commit).findings)
         return self._trees.get(self.git.commit(commit))
 
+    def excerpt(self, commit: str, vms: Collection[str]) -> Excerpt | None:
+        """Return what the plan of some VMs needs of a commit, which takes no checkout; None if it needs the `tree`."""
+        declared = self.declared(commit)
+        if (known := declared.outline) is None:
+            return None
+        shown = known.needed(vms)
+        return Excerpt(
+            tree=str(self._trees.get(known.root)),
+            files=known.excerpt(shown, declared.layout),
+            others=packed(item for item in known.vms.items() if item[0] not in shown),
+            whole=texts(known.files),
+            inventory=self.settings.inventory,
+            more=[str(self.settings.connection)] if self.settings.connection else [],
+        )
+
     def declared(self, commit: str | None = None) -> Declared:
         """Return what a commit declares; the newest one by default."""
+        if commit and (found := self._recall(commit)):
+            return found
         name = self.git.commit(commit) if commit else self.head()
         if found := self._recall(name):
             return found
@@ -190,7 +223,7 @@ class Inventory:
                 self._known.popitem(last=False)
         return declared
 
-    def _layout(self, commit: str, files: Mapping[str, str | None]) -> Layout:
+    def _layout(self, commit: str, files: Mapping[str, Cut | str | None]) -> Layout:
         """Return where a commit has its variables, with `files` in place of its own."""
         there = self.git.files(commit)
         names = {name for name, blob in there.items() if blob.is_file} | files.keys()
@@ -198,7 +231,7 @@ class Inventory:
         @cache  # An edit asks for the same file many times.
         def read(name: str) -> str:
             new = files.get(name)
-            return self.git.read(there[name]).decode(errors="surrogateescape") if new is None else new
+            return self.git.read(there[name]).decode(errors="surrogateescape") if new is None else str(new)
 
         gone = {name for name, text in files.items() if text is None}
         outside = dict.fromkeys(self._trees.others(), "is not in git, because it is large or has a private key")
@@ -212,7 +245,29 @@ class Inventory:
         except Refused as error:
             answer = {"errors": [{"text": one.text} for one in error.problems]}
         answer = {"hosts": {}, "groups": {}} | answer
-        return understand(answer, commit, self._layout(commit, files), self.reader.specs(), findings_in(answer))
+        found = understand(answer, commit, self._layout(commit, files), self.reader.specs(), findings_in(answer))
+        if known := outline(answer, commit, files, found.layout):
+            found = dataclasses.replace(found, outline=known, layout=self._layout(commit, known.files))
+        with self._lock:
+            latest = next(reversed(self._known.values()), None)
+        return found.sharing(latest) if latest else found
+
+    def _read_vms(self, before: Declared, edits: Sequence[Edit], known: Outline) -> Declared | None:
+        """Return what is declared after edits of VMs, with the files of `known`; None unless an excerpt can tell."""
+        names, layout = {edit.host for edit in edits}, self._layout(known.root, known.files)
+        shown, needed = set[str](), known.needed(names) | names
+        while not needed <= shown:  # An edit may tie a VM to others.
+            shown |= needed
+            answer = self.reader.read(self._trees.get(known.root), known.excerpt(shown, layout))
+            if "footprints" not in answer:
+                return None
+            known = dataclasses.replace(known, vms=updated(known.vms, footprints_in(answer), names))
+            needed = known.needed(names)
+        expected = shown - {edit.host for edit in edits if edit.remove}
+        if answer["problems"] or answer["footprints"].keys() != expected or len(known.vms) > MOST_HOSTS["vms"]:
+            return None
+        own = answer | {"hosts": {name: host for name, host in answer["hosts"].items() if name in names}}
+        return before.with_vms(names, understand(own, before.commit, layout, before.specs, []), known)
 
     # -- edits
 
@@ -221,13 +276,16 @@ class Inventory:
         edits = [understood(edit) for edit in edits]
         before = self.declared(base)
         check_read(before.findings)
-        editor = Editor(before)
-        files = editor.apply(edits)
+        files, warnings, known = edited(before, edits)
+        check_sizes(files)
+        after = None
         if files and all(before.is_power(edit) for edit in edits):  # A stop shouldn't wait for Ansible.
-            check_sizes(files)
-            after = before.with_power(edits, self._layout(before.commit, files))
-            return Draft(edits, files, before, after, self.secrets, editor.warnings)
-        return dataclasses.replace(self.draft_files(edits, files, base), warnings=editor.warnings)
+            layout = self._layout(known.root, known.files) if known else self._layout(before.commit, files)
+            after = before.with_power(edits, layout, known)
+        elif files and known:
+            after = self._read_vms(before, edits, known)
+        after = after or self.draft_files(edits, files, before.commit).after
+        return Draft(edits, files, before, after, self.secrets, warnings)
 
     def draft_files(self, edits: Sequence[Edit], files: Mapping[str, str | None], base: str | None = None) -> Draft:
         """Return new texts of files as a draft. Raise Refused if the inventory could then not be read."""
@@ -256,7 +314,7 @@ class Inventory:
             draft = self.draft(edits)
         except Refused as error:
             return "", error.problems
-        return self._compare(draft.before.layout, draft.after.layout, draft.files), draft.problems
+        return self._compare(draft.before, draft.after, draft.files), draft.problems
 
     def commit(self, edits: Sequence[Edit], title: str, user: User, base: str) -> str:
         """Commit edits beside the main branch, and return the commit."""
@@ -289,12 +347,17 @@ class Inventory:
         """Return the difference between two commits, without secrets."""
         before, after = self.git.files(old), self.git.files(new)
         names = {name for name in before.keys() | after.keys() if before.get(name) != after.get(name)}
-        return self._compare(self.declared(old).layout, self.declared(new).layout, names)
+        return self._compare(self.declared(old), self.declared(new), names)
 
-    def _compare(self, old: Layout, new: Layout, names: Iterable[str]) -> str:
+    def _compare(self, old: Declared, new: Declared, names: Iterable[str]) -> str:
         lines: list[str] = []
+        cuts = [one.outline.cuts if one.outline else {} for one in (old, new)]
         for name in sorted(names):
-            before, after = (layout.read(name) if name in layout.names else None for layout in (old, new))
+            before, after = (
+                differing(cuts[0][name], cuts[1][name])
+                if all(name in one for one in cuts)
+                else (one.layout.read(name) if name in one.layout.names else None for one in (old, new))
+            )
             lines += diff(name, before, after, self.secrets)
         return "\n".join(lines)
 

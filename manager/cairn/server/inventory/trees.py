@@ -7,6 +7,7 @@ import shutil
 import tempfile
 import threading
 import time
+from contextlib import suppress
 from pathlib import Path
 
 from cairn.server.inventory.git import Git
@@ -30,11 +31,11 @@ class Trees:
             self._clean_up()
             new = Path(tempfile.mkdtemp(dir=self.folder, prefix="new-"))
             self.git.check_out(commit, new)
-            self._add_others(new)
             try:
                 new.rename(tree)
             except OSError:  # Somebody else was faster.
                 shutil.rmtree(new)
+        self._add_others(tree)  # Each time, because a checkout also serves the excerpts of later commits.
         os.utime(tree)
         return tree
 
@@ -53,7 +54,8 @@ class Trees:
             place = tree / name
             if not os.path.lexists(place):
                 place.parent.mkdir(parents=True, exist_ok=True)
-                place.symlink_to(self.home / "files" / name)
+                with suppress(FileExistsError):  # Somebody else was faster.
+                    place.symlink_to(self.home / "files" / name)
 
     def _clean_up(self) -> None:
         """Remove what nobody has used for a week."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -37,13 +38,19 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.quick_hostvars import Qu
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.vars_files import SYNTAX, in_file
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.footprint import footprints
 from jinja2 import Environment, TemplateError, meta
 
 from cairn.limits import FILE_BYTES, BeyondLimit, check_yaml
+from cairn.server.inventory.files.text import TEMPLATE
 from cairn.values import for_json
 
 # A shorter secret is only recognized as a whole, because it is part of many words.
 LONG = 6
+# With these, a template can depend on other hosts. So can any lookup but those of a file and of the environment.
+REACHING = re.compile(
+    r"""hostvars|\b(groups|vars)\b|play_(hosts|batch)|\b(lookup|query|q)\b(?!\(['"](ansible\.builtin\.)?(file|env)['"])"""
+)
 
 
 class Findings(Problems):
@@ -68,6 +75,7 @@ class Loader(DataLoader):
     def __init__(self) -> None:
         super().__init__()
         self.secrets: set[str] = set()
+        self.entangled = False  # a host's variables may depend on those of any other
 
     def load_from_file(self, file_name: str, cache: str = "all", **options: Any) -> Any:
         """Return the content of a file."""
@@ -78,8 +86,11 @@ class Loader(DataLoader):
             found = super().load_from_file(file_name, cache=cache, **(options | {"unsafe": True}))
         except AnsibleVaultError:
             raise AnsibleError(f"{file_name} is encrypted with another password than manager_vault_password.") from None
+        texts = list(strings(found))
         with suppress(AnsibleError):  # Without the password, nobody can read them.
-            self.secrets |= {str(text) for text in strings(found) if whole or isinstance(text, EncryptedString)}
+            self.secrets |= {str(text) for text in texts if whole or isinstance(text, EncryptedString)}
+        readable = (*self.secrets, *(text for text in texts if isinstance(text, str)))
+        self.entangled = self.entangled or any(TEMPLATE.search(text) and REACHING.search(text) for text in readable)
         return found
 
 
@@ -180,7 +191,7 @@ def load(sources: Sequence[str], loader: Loader) -> tuple[InventoryManager, Host
 @preflight.without_collector()
 def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[str, Any]:
     """Return what an inventory declares, and what preflight says about it before it asks the nodes."""
-    lay_out(question, root)
+    lay_out(question["tree"], question["files"], root)
     loader = with_vault()
     found, hostvars = load([str(root / question["inventory"])], loader)
     groups = found.get_groups_dict()
@@ -195,9 +206,12 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
     hosts = {
         name: {"values": for_json(dict(describe(one))), "groups": order(found, name)} for name, one in machines.items()
     }
+    sources = list(filter(None, found._inventory.processed_sources))
+    outline = {"footprints": footprints(inventory, str(root)), "sources": sources}
     preflight.check(inventory, options, problems)
     said = {"hosts": hosts, "problems": problems.listed(), "warnings": problems.warnings()}
-    return {"groups": groups, "manager": of_manager(found, inventory.managers), **hide(said, loader.secrets)}
+    known = {"groups": groups, "manager": of_manager(found, inventory.managers), **hide(said, loader.secrets)}
+    return known if loader.entangled else known | outline
 
 
 def of_manager(found: InventoryManager, managers: Mapping[str, Any]) -> dict[str, Any]:
@@ -226,13 +240,17 @@ def hide(value: Any, secrets: set[str]) -> Any:
     return value
 
 
-def lay_out(question: Mapping[str, Any], root: Path) -> None:
-    """Copy the inventory, with `files` in place of those of the tree."""
-    shutil.copytree(question["tree"], root, symlinks=True, copy_function=os.link)
-    for name, text in question["files"].items():
-        path = root / name
-        path.unlink(missing_ok=True)
+def lay_out(tree: str, files: Mapping[str, str | None], root: Path) -> None:
+    """Copy the inventory, with `files` in place of those of the tree. None leaves out a file or a folder."""
+    replaced = {os.path.join(tree, name) for name in files}
+
+    def ignore(folder: str, names: list[str]) -> list[str]:
+        return [name for name in names if f"{folder}/{name}" in replaced]
+
+    shutil.copytree(tree, root, symlinks=True, ignore=ignore, copy_function=os.link, dirs_exist_ok=True)
+    for name, text in files.items():
         if text is not None:
+            path = root / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8", errors="surrogateescape", newline="")
 

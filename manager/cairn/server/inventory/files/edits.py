@@ -200,7 +200,7 @@ class Editor:
     def _members(self, group: str) -> Place:
         """Return where the new hosts of a group go: where most of its others are."""
         if places := self.layout.members.get(group):
-            return max(reversed(places), key=lambda place: len(self.layout.keys(place)))
+            return max(reversed(places), key=lambda one: len(self.layout.keys(one)) + self.layout.left_out.get(one, 0))
         having = [file for file in self.ini_hosts if group in ini.groups(self.layout.read(file))]
         outside = [file for file in self.layout.outside if is_source(file, self.layout.inventory)]
         files = [*having, *self.yaml_sources, *self.ini_hosts, *self.layout.sources(), *outside, self.layout.inventory]

@@ -33,6 +33,30 @@ class Place:
     group: str = ""  # whose variables they are, if not a host's
 
 
+class Listed:
+    """The hosts and groups in an inventory's own files."""
+
+    def __init__(self) -> None:
+        self.hosts: dict[str, list[Place]] = defaultdict(list)
+        self.members: dict[str, list[Place]] = defaultdict(list)
+        self.variables: dict[str, list[Place]] = defaultdict(list)
+        self.groups: set[str] = set()
+
+    def add_group(self, document: Document, group: Place, node: yaml.Node) -> None:
+        """Note a group with its hosts and children."""
+        file, path, name = group.file, group.path, str(group.path[-1])
+        self.groups.add(name)
+        for part, found in (("hosts", self.members), ("vars", self.variables)):
+            if document.entries(node, part):
+                found[name].append(Place(file, (*path, part), name))
+        for _other, hosts in document.entries(node, "hosts"):
+            for host, _other in pairs(hosts):
+                self.hosts[name_of(host)].append(Place(file, (*path, "hosts", name_of(host))))
+        for _other, children in document.entries(node, "children"):
+            for child, value in pairs(children):
+                self.add_group(document, Place(file, (*path, "children", name_of(child))), value)
+
+
 @dataclass
 class Layout:
     """The files of an inventory. `read` returns the text of one."""
@@ -41,17 +65,27 @@ class Layout:
     read: Callable[[str], str]
     inventory: str
     outside: Mapping[str, str] = field(default_factory=dict)  # the files that aren't in git, with what they are
-    hosts: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
-    members: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
-    variables: dict[str, list[Place]] = field(default_factory=lambda: defaultdict(list))
-    groups: set[str] = field(default_factory=set)
+    left_out: Mapping[Place, int] = field(default_factory=dict)  # how many of a group's hosts an excerpt lacks
 
-    def __post_init__(self) -> None:
-        """Find hosts and groups in the inventory's own files."""
+    @cached_property
+    def _listed(self) -> Listed:
+        """Parse the inventory's own files, which takes long if they are large."""
+        found = Listed()
         for file in self.sources():
             if document := self.document(file):
                 for key, value in pairs(document.root):
-                    self._add_group(document, Place(file, (name_of(key),)), value)
+                    found.add_group(document, Place(file, (name_of(key),)), value)
+        return found
+
+    @property
+    def hosts(self) -> dict[str, list[Place]]:
+        """The entries of each host."""
+        return self._listed.hosts
+
+    @property
+    def members(self) -> dict[str, list[Place]]:
+        """Where each group lists its hosts."""
+        return self._listed.members
 
     def sources(self) -> list[str]:
         """Return the inventory's file, or those in its folder."""
@@ -76,19 +110,6 @@ class Layout:
         except CannotEdit:
             return None
 
-    def _add_group(self, document: Document, group: Place, node: yaml.Node) -> None:
-        file, path, name = group.file, group.path, str(group.path[-1])
-        self.groups.add(name)
-        for part, found in (("hosts", self.members), ("vars", self.variables)):
-            if document.entries(node, part):
-                found[name].append(Place(file, (*path, part), name))
-        for _other, hosts in document.entries(node, "hosts"):
-            for host, _other in pairs(hosts):
-                self.hosts[name_of(host)].append(Place(file, (*path, "hosts", name_of(host))))
-        for _other, children in document.entries(node, "children"):
-            for child, value in pairs(children):
-                self._add_group(document, Place(file, (*path, "children", name_of(child))), value)
-
     @cached_property
     def _folders(self) -> dict[str, list[str]]:
         """The files in each folder and below it, without hidden ones."""
@@ -108,8 +129,8 @@ class Layout:
 
     def own(self, host: str) -> list[Place]:
         """Return all places that may set variables for a host or a group alone, the most important one last."""
-        if (host in self.groups or self.files("group_vars", host)) and host not in self.hosts:
-            return [*self.variables.get(host, []), *self.files("group_vars", host)]
+        if (host in self._listed.groups or self.files("group_vars", host)) and host not in self.hosts:
+            return [*self._listed.variables.get(host, []), *self.files("group_vars", host)]
         return [*self.hosts.get(host, []), *self.files("host_vars", host)]
 
     def values(self, place: Place) -> dict[str, Any]:
@@ -142,7 +163,7 @@ class Layout:
 
     def settings(self, host: str, groups: list[str]) -> dict[str, tuple[Place, int]]:
         """Return where each variable of a host is set. Ansible has sorted its groups."""
-        places = [place for group in groups for place in self.variables.get(group, [])]
+        places = [place for group in groups for place in self._listed.variables.get(group, [])]
         places += [place for group in groups for place in self.files("group_vars", group)]
         places += [*self.range_of(host), *self.own(host)]
         return {name: (place, line) for place in places for name, line in self.keys(place).items()}
