@@ -64,6 +64,7 @@ filter:
   - snapshot_table
   - started_before_key
   - status_table
+  - trash_table
   - unanswered
   - upgrade_order
   - usage_table

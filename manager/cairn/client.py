@@ -73,6 +73,7 @@ from cairn.models import (
     Shell,
     State,
     Storage,
+    StoredImage,
     Token,
     Updates,
     Upload,
@@ -150,6 +151,22 @@ class Cairn:
     def occupants(self) -> list[Occupant]:
         """Return the VMs and images that fill the pools, the fullest first."""
         return self._get(list[Occupant], "storage/occupants")
+
+    def stored_images(self) -> list[StoredImage]:
+        """Return the detached disks, the base images and CDs, and the trash."""
+        return self._get(list[StoredImage], "storage/images")
+
+    def move_to_trash(self, image: StoredImage) -> Run:
+        """Move a detached disk or an unused image to the trash."""
+        return self.start("move_to_trash", {"pool": image.pool, "image": image.name, "id": image.id})
+
+    def restore_from_trash(self, image: StoredImage) -> Run:
+        """Return an image from the trash to its pool."""
+        return self.start("restore_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
+
+    def delete_from_trash(self, image: StoredImage) -> Run:
+        """Delete exactly this image in the trash, for good."""
+        return self.start("delete_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
 
     def vms(self) -> list[Vm]:
         """Return all VMs."""

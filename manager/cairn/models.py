@@ -537,6 +537,32 @@ class Occupant(BaseModel):
     pools: list[str] = []
     size: int = 0
     used: int | None = None  # None until it is measured
+    detached_from: str = ""  # the VM that is still there, if this is one of its former disks
+
+
+class StoredImage(BaseModel):
+    """An image in Ceph that is no disk of a VM now: a detached disk, a base image or CD, or one in the trash."""
+
+    pool: str
+    name: str  # in Ceph
+    id: str = ""  # the trash may have several with one name; empty until Ceph has said
+    kind: Literal["disk", "image"] = "disk"
+    owner: str = ""  # the VM that a disk is named after, or the name of an image in vm_images
+    size: int = 0
+    trashed: datetime | None = None  # since when it is in the trash, which nothing empties by itself
+    kept_until: datetime | None = None  # it can't be deleted from the trash before
+    clones: list[str] = []  # the images that need it, also those in the trash
+    drives: list[str] = []  # the VMs that have it as a CD
+
+    @property
+    def path(self) -> str:
+        """Its pool and name, as Ceph writes them."""
+        return f"{self.pool}/{self.name}"
+
+    @property
+    def needed_by(self) -> list[str]:
+        """What keeps it in its pool."""
+        return [*self.drives, *self.clones]
 
 
 class Capacity(BaseModel):

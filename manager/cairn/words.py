@@ -66,6 +66,13 @@ def names(items: Sequence[str], most: int = 3) -> str:
     return " and ".join([part for part in (", ".join(items[:-1]), items[-1]) if part])
 
 
+def fate(image: str, needed_by: Sequence[str]) -> str:
+    """Say what becomes of an image in Ceph when it leaves the inventory."""
+    if needed_by:
+        return f"{image} stays in the pool, because it is needed by {names(needed_by)}."
+    return f"{image} goes to the trash. Restore it there before you revert this."
+
+
 def hint(name: str, known: Iterable[str], alike: float = 0.7) -> str:
     """End a sentence about an unknown name with the one that was probably meant; empty if none is alike."""
     # That two names begin with vm_ doesn't make them alike.

@@ -210,6 +210,55 @@ verbs:
       - {name: format, title: Format, type: choice, choices: [ova, qcow2, raw], default: ova, help: OVA is for VMware and VirtualBox.}
       - *lock
 
+  - name: trash
+    title: List the trash and detached disks
+    playbook: trash.yml
+    help: Shows the images in the trash with their IDs, and those that no VM has as a disk or CD. Changes nothing.
+    page: vms/trash
+    role: look
+    done: "Trash: listed"
+    changes: false
+
+  - name: move_to_trash
+    title: Move a detached disk or unused image to the trash
+    playbook: move_to_trash.yml
+    help: It keeps its data and takes its space until you delete it there. One that a VM or a clone needs is refused.
+    page: vms/trash
+    role: change
+    done: "{image}: moved to the trash"
+    changes: false
+    questions:
+      - &image {name: image, title: Image, required: true, help: "Its name in Ceph, such as web1.disk1."}
+      - &pool {name: pool, title: Pool, default: vms}
+      - {name: id, title: ID, help: Another image with this name is then left alone., advanced: true}
+
+  - name: restore_from_trash
+    title: Restore an image from the trash
+    playbook: restore_from_trash.yml
+    help: It returns to its pool under its name. No VM changes.
+    page: vms/trash
+    role: change
+    done: "{image}: restored from the trash"
+    changes: false
+    questions:
+      - *image
+      - *pool
+      - {name: id, title: ID, help: The newest of that name by default.}
+
+  - name: delete_from_trash
+    title: Delete an image in the trash
+    playbook: delete_from_trash.yml
+    help: Its data and its snapshots are gone for good.
+    page: vms/trash
+    role: change
+    danger: true
+    done: "{image}: deleted from the trash"
+    changes: false
+    questions:
+      - *image
+      - *pool
+      - {name: id, title: ID, required: true, help: As the list of the trash shows it.}
+
   - name: client
     title: Write the configuration of a storage client
     playbook: client.yml

@@ -76,6 +76,21 @@ def snapshot_table(vms: list[Object]) -> list[str]:
     return [*table(("VM", "SNAPSHOT", "TAKEN (UTC)", "HOLDS", "REASON"), rows), total] if rows else ["No snapshots."]
 
 
+def trash_table(unused: Object) -> list[str]:
+    """Return the lines of a table of the trash and of detached images, from the result of rbd_trash_info."""
+
+    def minute(one: Object, key: str) -> str:
+        return str(one.get(key) or "-")[:16].replace("T", " ")
+
+    rows = [
+        (one["pool"], one["name"], one["id"], human(one["size"]), minute(one, "at"), minute(one, "kept_until"))
+        for one in (*unused["trash"], *unused["detached"])
+    ]
+    titles = ("POOL", "IMAGE", "ID", "SIZE", "IN THE TRASH SINCE (UTC)", "KEPT UNTIL")
+    lines = table(titles, rows) if rows else ["The trash is empty, and each image belongs to a VM."]
+    return [*lines, *(f"{node} does not answer; its VMs may have some of these." for node in unused["silent"])]
+
+
 def balance_table(balance: Object) -> list[str]:
     """Return the migrations that balance_info plans, and the usage of the nodes before and after them."""
     before, after = balance["before"], balance["after"]
@@ -111,6 +126,7 @@ class FilterModule:
         return {
             "status_table": status_table,
             "snapshot_table": snapshot_table,
+            "trash_table": trash_table,
             "balance_table": balance_table,
             "cluster_problems": cluster_problems,
             "ending": ending,

@@ -34,6 +34,7 @@ PAGES = [
     "/nodes/node1/journal",
     "/newcomers/192.0.2.14",
     "/storage",
+    "/storage/confirm?verb=restore_from_trash&image=vms/ci9.disk0&identity=4d2290aa13fe",
     "/networks",
     "/networks/new/security-group",
     "/history",

@@ -19,10 +19,10 @@ from cairn.cli.names import complete
 from cairn.cli.show import err, say
 from cairn.client import Cairn
 from cairn.errors import Refused
-from cairn.models import Image, ImportChoices, Run, RunState, Upload
-from cairn.words import name_from
+from cairn.models import Image, ImportChoices, Run, RunState, StoredImage, Upload
+from cairn.words import fate, name_from
 
-PATIENCE = 60  # seconds for the manager to add an imported VM to the inventory
+PATIENCE = 60  # seconds for the manager to add an imported VM to the inventory, or to take an image out of its pool
 
 app = typer.Typer(help="Images and CDs for VMs.", no_args_is_help=True)
 Source = Annotated[str, typer.Argument(metavar="SOURCE", help="A file on this machine, a URL, or the ID of an upload.")]
@@ -74,9 +74,23 @@ def add(source: Source, *, name: Name = "", checksum: Checksum = "", yes: Yes = 
 
 @command(app, "remove")
 def remove(image: ImageName, *, yes: Yes = False, wait: Wait = True) -> Run:
-    """Take an image out of the inventory."""
+    """Take an image out of the inventory, and move it to the trash unless clones or drives need it."""
     cairn = connect()
-    return consent(cairn, cairn.remove_image(image), yes=yes, wait=wait)
+
+    def versions() -> list[StoredImage]:
+        return [one for one in cairn.stored_images() if (one.kind, one.owner, one.trashed) == ("image", image, None)]
+
+    change = cairn.remove_image(image)
+    for one in versions():
+        say(fate(one.name, one.needed_by), "yellow" if one.needed_by else "")
+    run = consent(cairn, change, yes=yes, wait=wait)
+    end = time.monotonic() + PATIENCE
+    while wait and run.state == RunState.DONE and (left := [one for one in versions() if not one.needed_by]):
+        if time.monotonic() > end:
+            say(f"{left[0].path} is still in its pool; 'cairn trash add {left[0].path}' says why.", "yellow")
+            break
+        time.sleep(1)
+    return run
 
 
 @command(app, "uploads")

@@ -74,7 +74,13 @@ def occupants(found: list[Occupant]) -> Table:
     kinds = {"vm": "VM", "image": "image", "left": "disks without a VM"}
     used = ["not measured" if one.used is None else words.size(one.used) for one in found]
     rows = [
-        (one.name, kinds[one.kind], text, words.size(one.size), " ".join(one.pools))
+        (
+            one.name,
+            "detached disk" if one.detached_from else kinds[one.kind],
+            text,
+            words.size(one.size),
+            " ".join(one.pools),
+        )
         for one, text in zip(found, used, strict=True)
     ]
     return table("Name,Kind,>Used,>Size,Pools", rows)

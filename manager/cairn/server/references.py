@@ -1,4 +1,4 @@
-"""Check the VMs, nodes and snapshots that a verb is given. A playbook would take seconds, and leave a failed run."""
+"""Check the VMs, nodes, snapshots and images that a verb is given. A run would take seconds, and then fail."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from typing import Any
 
 from cairn.errors import Refused
 from cairn.models import Problem, Verb
+from cairn.server.cluster.picture.unused import is_declared
+from cairn.server.guests.images import is_current
 from cairn.server.manager import Manager
 from cairn.server.runs.catalogue import words
 from cairn.words import names
@@ -19,6 +21,18 @@ def check_nodes(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
         if node and node not in (nodes := list(parts.inventory.declared().nodes)):
             text = f"There is no node {node}; the cluster has {names(nodes, 8)}."
             raise Refused(Problem(text=text, field=question.name))
+
+
+def check_image(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
+    """Refuse to take an image away that the inventory needs, which no node knows. site.yml would make a new one."""
+    if verb.name != "move_to_trash":
+        return
+    image = answers["image"]
+    if is_declared(parts.inventory.declared().vms, image):
+        text = f"{image} belongs to {image.rpartition('.')[0]} in the inventory; detach it, or remove the VM."
+        raise Refused(Problem(text=text, field="image"))
+    if is_current(parts, image):
+        raise Refused(Problem(text=f"{image} is in vm_images; remove the image there instead.", field="image"))
 
 
 def check_vms(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:

@@ -125,6 +125,13 @@ class PlayedCluster(DemoCluster):
         """Move VMs."""
         self._update(names, lambda vm: {"node": to or self._roomiest(vm.node)})
 
+    def trash(self, verb: str, number: str) -> None:
+        """Move an image to the trash, restore it, or delete it."""
+        trashed = datetime.now(UTC) if verb == "move_to_trash" else None
+        there = [one for one in self.unused if one.id != number or verb != "delete_from_trash"]
+        self.unused = [one.model_copy(update={"trashed": trashed}) if one.id == number else one for one in there]
+        self.change()
+
     def return_node(self, name: str) -> None:
         """End the maintenance of a node."""
         self._node(name, NodeState.ONLINE)

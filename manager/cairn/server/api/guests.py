@@ -45,7 +45,7 @@ def add_image(new: NewImage, parts: Parts, user: Admin) -> Change:
 
 @router.post("/images/{image}/remove", status_code=201)
 def remove_image(image: str, parts: Parts, user: Admin) -> Change:
-    """Propose to take an image out of the inventory."""
+    """Propose to take an image out of the inventory. It then goes to the trash, unless clones or drives need it."""
     return parts.changes.propose(images.removal(parts, image), user)
 
 

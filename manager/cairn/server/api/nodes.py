@@ -6,7 +6,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query
 
-from cairn.models import Hardware, Incident, Journal, JournalSearch, Occupant, Role, Updates
+from cairn.models import Hardware, Incident, Journal, JournalSearch, Occupant, Role, StoredImage, Updates
 from cairn.server.access import CurrentUser, check_role
 from cairn.server.access.scope import incidents_for
 from cairn.server.api.common import Limit, NodeName
@@ -44,3 +44,12 @@ def incidents(parts: Parts, user: CurrentUser, limit: Limit = 100) -> list[Incid
 def occupants(parts: Parts) -> list[Occupant]:
     """Return the VMs and images that fill the pools, the fullest first."""
     return parts.cluster.occupants()
+
+
+@router.get("/storage/images")
+def stored_images(parts: Parts) -> list[StoredImage]:
+    """Return the detached disks, the base images and CDs, and the trash.
+
+    The verbs move_to_trash, restore_from_trash and delete_from_trash take the pool, name and ID of one.
+    """
+    return parts.cluster.stored_images()

@@ -12,7 +12,7 @@ from cairn.models import Order, Power, Run, User, Verb
 from cairn.server.access import CurrentUser, check_power, check_run, run_for, runs_for, started_by, verbs_for
 from cairn.server.api.common import Limit, media
 from cairn.server.manager import Parts
-from cairn.server.references import check_nodes
+from cairn.server.references import check_image, check_nodes
 
 router = APIRouter(tags=["runs"])
 
@@ -41,6 +41,7 @@ def start(order: Order, parts: Parts, user: CurrentUser) -> Run:
     answers = parts.catalogue.answers(order.verb, order.answers)
     check_run(parts, user, parts.catalogue.verb(order.verb), answers)
     check_nodes(parts, parts.catalogue.verb(order.verb), answers)
+    check_image(parts, parts.catalogue.verb(order.verb), answers)
     return started_by(user, parts.runs.start(order.verb, order.answers, user, check=order.check))
 
 

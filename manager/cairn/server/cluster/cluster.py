@@ -27,6 +27,7 @@ from cairn.models import (
     Problem,
     Saved,
     State,
+    StoredImage,
     Updates,
     Vm,
     VmState,
@@ -48,6 +49,7 @@ from cairn.server.cluster.picture.ledger import Ledger
 from cairn.server.cluster.picture.occupants import occupants
 from cairn.server.cluster.picture.problems import health, problems
 from cairn.server.cluster.picture.started import Started
+from cairn.server.cluster.picture.unused import stored_images
 from cairn.server.cluster.prometheus import Prometheus
 from cairn.server.cluster.queries import FULL
 from cairn.server.cluster.receivers import Receivers
@@ -253,6 +255,11 @@ class Cluster:
         """Return what fills the pools."""
         self._complete.wait(PATIENCE)
         return occupants(self._watch.known, self._state.vms)
+
+    def stored_images(self) -> list[StoredImage]:
+        """Return the detached disks, the base images and CDs, and the trash."""
+        self._complete.wait(PATIENCE)
+        return stored_images(self._watch.known, self._state.vms)
 
     def _node(self, name: str) -> Node:
         """Return a node that can be asked."""

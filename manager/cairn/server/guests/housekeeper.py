@@ -12,6 +12,7 @@ from cairn.models import UNDER_WAY, Role, Run, RunState, Upload, UploadState
 from cairn.server.background import Background
 from cairn.server.declaration import declare
 from cairn.server.guests import images, imports
+from cairn.server.guests.removed import RemovedImages
 
 if TYPE_CHECKING:
     from cairn.server.manager import Manager
@@ -37,10 +38,11 @@ def discard(parts: Manager, identity: str) -> None:
 
 
 class Housekeeper(Background):
-    """Adds imported VMs to the inventory, and deletes the uploads that nothing needs any more."""
+    """Adds imported VMs to the inventory, and takes away the uploads and images that nothing needs any more."""
 
     def __init__(self, parts: Manager) -> None:
         self.parts = parts
+        self.removed = RemovedImages(parts)
 
     async def _work(self) -> None:
         while True:
@@ -52,12 +54,13 @@ class Housekeeper(Background):
                 await asyncio.sleep(60)
 
     def look(self) -> None:
-        """Look at each upload once."""
+        """Look at each upload and each removed image once."""
         for upload in self.parts.uploads.list():
             # Without its record, nobody knows whether the cluster has it.
             damaged = upload.state == UploadState.FAILED and upload.path
             if upload.state != UploadState.ARRIVING and not damaged and self._is_over(upload):
                 self.parts.uploads.remove(upload.id)
+        self.removed.look()
 
     def _is_over(self, upload: Upload) -> bool:
         runs = imports.runs_of(self.parts, upload)

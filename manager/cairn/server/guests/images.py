@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_versions
 
 from cairn.errors import Missing, Refused
-from cairn.models import Edit, Image, Problem
+from cairn.models import Edit, Image, Problem, StoredImage
 from cairn.server.inventory.inherited import inherited
 from cairn.server.uploads import DISKS
 from cairn.words import names, size
@@ -53,6 +53,21 @@ def is_stored(parts: Manager, name: str, checksum: str) -> bool | None:
         return None
     start = checksum.lower().removeprefix("sha256:")[:8]
     return any(version.startswith(start) for version in base_versions(name, there))
+
+
+def versions(parts: Manager, name: str) -> list[StoredImage]:
+    """Return what the pools have of an image."""
+    there = parts.cluster.stored_images()
+    return [one for one in there if (one.kind, one.owner, one.trashed) == ("image", name, None)]
+
+
+def is_current(parts: Manager, stored: str) -> bool:
+    """Whether the inventory declares the base image with this name in Ceph; without a checksum, any version of it."""
+    return any(
+        version.startswith(str(image.get("checksum") or "").lower().removeprefix("sha256:")[:8])
+        for name, image in entries(parts).items()
+        for version in base_versions(name, [f"pool/{stored}"])
+    )
 
 
 def users(declared: Declared, name: str) -> list[str]:

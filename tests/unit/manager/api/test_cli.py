@@ -81,6 +81,19 @@ def test_a_file_becomes_an_image_or_a_vm(cairn: Run, tmp_path: Path, monkeypatch
     assert cairn("image", "remove", "old_box", "--yes")[0] == cairn("image", "discard", upload)[0] == 0
 
 
+def test_the_trash(cairn: Run) -> None:
+    assert re.search(r"vms/ci9.disk0 +5e3a1f6b8b45 +ci9 +40 GiB", cairn("trash", "list")[1])
+    assert "db1.disk0 and" in cairn("trash", "unused")[1]
+    assert "is not in the trash" in cairn("trash", "delete", "old1.disk0")[2]
+    assert "one of 5e3a1f6b8b45, 4d2290aa13fe" in cairn("trash", "delete", "ci9.disk0", "--yes")[2]
+    for words, number in (
+        (("add", "vms/old1.disk0"), "1f07a2c4d9e1"),
+        (("restore", "ci9.disk0", "--id", "4d2290aa13fe"), "4d2290aa13fe"),
+        (("delete", "ci9.disk0", "--id", "5e3a1f6b8b45", "--yes"), "5e3a1f6b8b45"),
+    ):
+        assert json.loads(cairn("trash", *words, "--json")[1])["answers"]["id"] == number
+
+
 def test_what_a_vm_can_be_restored_from(cairn: Run) -> None:
     _code, output, _errors = cairn("vm", "show", "web1")
     assert re.search(r"^before-upgrade .* manual +Debian 13\s*$", output, re.MULTILINE)

@@ -19,6 +19,7 @@ from cairn.models import (
     Saved,
     State,
     Step,
+    StoredImage,
     User,
     Window,
 )
@@ -28,7 +29,7 @@ from cairn.server.runs.catalogue import hosts_in
 
 from . import story
 from .receivers import DemoReceivers
-from .servers import DemoServers
+from .servers import DemoServers, unused
 from .state import GIB, NOW, SAVED, saved, state
 
 
@@ -50,6 +51,7 @@ class DemoCluster(_Part, DemoServers):
         self.receivers = DemoReceivers()
         self.definitions: dict[str, Any] = {}
         self.images = frozenset({"vms/base.debian-13.0badcafe"})
+        self.unused = unused()
         self._news = asyncio.Event()
 
     def state(self, *, watching: bool = True) -> State:
@@ -94,6 +96,9 @@ class DemoCluster(_Part, DemoServers):
 
     def stored(self) -> frozenset[str]:
         return self.images
+
+    def stored_images(self) -> list[StoredImage]:
+        return self.unused
 
     def has_remains(self, vm: str) -> bool:
         return vm == "old1"

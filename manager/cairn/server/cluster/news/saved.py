@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import Any, TypeVar
@@ -27,6 +27,8 @@ class Archive:
     snapshots: Mapping[str, list[tuple[str, Snapshot]]] = field(default_factory=dict)
     copies: Mapping[str, str] = field(default_factory=dict)  # images that another cluster has copied here -> its name
     records: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # of backups, by VM
+    details: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # id, size and parent, by image
+    trash: Sequence[Mapping[str, Any]] = ()  # as rbd_trash_info returns it, each with its parent
 
     def learn(self, news: Mapping[str, Any]) -> Archive:
         """Return what is known after some news; the same if they are about something else."""
@@ -34,7 +36,12 @@ class Archive:
         if "disks" in news:
             disks = frozenset(news["disks"])
             there = {image: known for image, known in found.snapshots.items() if image in disks}
-            found = replace(found, disks=disks, snapshots=there)
+            details = {image: known for image, known in found.details.items() if image in disks}
+            found = replace(found, disks=disks, snapshots=there, details=details)
+        if "details" in news:
+            found = replace(found, details={**found.details, **news["details"]})
+        if "trash" in news:
+            found = replace(found, trash=news["trash"])
         if "snapshots" in news:
             fresh = {image: list(read_snapshots(image, texts)) for image, texts in news["snapshots"].items()}
             found = replace(found, snapshots={**found.snapshots, **fresh})

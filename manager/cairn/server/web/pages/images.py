@@ -16,7 +16,7 @@ from cairn.server.web.fields import Field
 from cairn.server.web.live import part
 from cairn.server.web.proposals import Answers, propose
 from cairn.server.web.view import Look, View
-from cairn.words import name_from
+from cairn.words import fate, name_from
 
 NAME = Field("name", "text", "Name", "As New VM offers it. It can't be changed later.")
 URL = Field("url", "text", "URL", "A node downloads it from there.")
@@ -151,7 +151,10 @@ def ask_removal(view: Look, name: str) -> Response:
     """Show what the removal of an image means."""
     view.check(Role.CHANGE)
     images.entry(view.parts, name)
-    remarks = ["New VMs can't use it any more. Its data stays in the pool, because disks may be clones of it."]
+    remarks = [
+        "New VMs can't use it any more.",
+        *(fate(one.name, one.needed_by) for one in images.versions(view.parts, name)),
+    ]
     return _form(view, f"Remove the image {name}", [], {}, at_once=True, remarks=remarks)
 
 

@@ -8,12 +8,16 @@ from typing import Any
 from fastapi import APIRouter
 from fastapi.responses import Response
 
-from cairn.errors import Unavailable
+from cairn.errors import Missing, Unavailable
+from cairn.models import Role
 from cairn.server.access import verbs_for
+from cairn.server.guests import images
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
 
-MOST = 15  # occupants, unless somebody wants all
+MOST = 15  # rows of a table, unless somebody wants all
+# The verbs for one image, and whether that is in the trash.
+VERBS = {"move_to_trash": False, "restore_from_trash": True, "delete_from_trash": True}
 router = APIRouter()
 
 
@@ -21,6 +25,41 @@ router = APIRouter()
 def storage(view: Look, show: str = "") -> Response:
     """Show the storage."""
     return view.page("pages/storage.html", show="all" if show == "all" else "")
+
+
+@router.get("/storage/confirm")
+def confirm(view: Look, verb: str = "", image: str = "", identity: str = "") -> Response:
+    """Ask for consent to what a verb does to exactly one image, which is given as pool/name."""
+    view.check(Role.CHANGE)
+    there = view.parts.cluster.stored_images()
+    found = [one for one in there if (one.path, one.id, bool(one.trashed)) == (image, identity, VERBS.get(verb))]
+    if not found:
+        raise Missing("This image is not there any more; look at the storage again.")
+    context = {
+        "back": "/storage",
+        "verb": verb,
+        "image": found[0],
+        "taken": image in (view.parts.cluster.stored() or ()),
+    }
+    if view.request.headers.get("hx-request"):
+        return view.page("drawers/stored.html", **context)
+    return view.page("pages/storage.html", show="", drawer="drawers/stored.html", **context)
+
+
+@part("unused", every=2)
+def unused(view: View, show: str = "") -> dict[str, Any]:
+    """Show the detached disks, the images and CDs, and the trash."""
+    there = view.parts.cluster.stored_images()
+    bases = [one for one in there if one.kind == "image" and not one.trashed]
+    return {
+        "detached": [one for one in there if one.kind == "disk" and not one.trashed],
+        "bases": bases,
+        "current": {one.name for one in bases if images.is_current(view.parts, one.name)},
+        "named": {one.name: one.vms for one in images.images(view.parts)},
+        "trash": [one for one in there if one.trashed],
+        "vms": {vm.name for vm in view.state.vms},
+        "most": None if show else MOST,
+    }
 
 
 @part("storage")

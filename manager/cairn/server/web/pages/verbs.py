@@ -10,7 +10,7 @@ from fastapi.responses import RedirectResponse, Response
 from cairn.errors import Refused
 from cairn.models import Problem, Question, Verb
 from cairn.server.access import check_run, verbs_for
-from cairn.server.references import check_nodes, check_vms
+from cairn.server.references import check_image, check_nodes, check_vms
 from cairn.server.runs.catalogue import words
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import drawer
@@ -20,7 +20,8 @@ from cairn.server.web.view import Look, View
 SUBJECTS = {"node": "One node", "disk": "Disks", "cluster": "The whole cluster", "vm": "VMs"}
 KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choice", "vm": "choice", "secret": "secret"}
 # A VM's page has buttons for its power. Clones and restored VMs are new VMs, which belong into the inventory.
-BETTER = ("power", "clone", "restore")
+# The page of the storage has the trash.
+BETTER = ("power", "clone", "restore", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash")
 router = APIRouter()
 
 
@@ -83,6 +84,7 @@ def _check(view: View, verb: Verb, given: dict[str, str]) -> None:
     check_run(view.parts, view.user, verb, answers)
     check_nodes(view.parts, verb, answers)
     check_vms(view.parts, verb, answers)
+    check_image(view.parts, verb, answers)
 
 
 def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:

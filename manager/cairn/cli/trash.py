@@ -1,0 +1,94 @@
+"""cairn trash ..."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import typer
+from rich.table import Table
+
+from cairn import words
+from cairn.cli.command import Wait, Yes, command
+from cairn.cli.config import connect
+from cairn.cli.follow import follow
+from cairn.cli.names import complete
+from cairn.cli.show import LISTS, moment, table
+from cairn.client import Cairn
+from cairn.errors import Missing, Refused
+from cairn.models import Run, StoredImage
+
+app = typer.Typer(help="The trash, detached disks and unused images.", no_args_is_help=True)
+Name = Annotated[
+    str,
+    typer.Argument(
+        metavar="IMAGE",
+        help="Such as web1.disk1 or vms/web1.disk1.",
+        autocompletion=complete(lambda cairn: [one.name for one in cairn.stored_images()]),
+    ),
+]
+Identity = Annotated[str, typer.Option("--id", help="Which one, if several have this name.")]
+
+
+def rows(found: list[StoredImage]) -> Table:
+    """Show images in the trash, or else in their pools."""
+    own = [(one.path, one.id, one.owner, words.size(one.size)) for one in found]
+    if found[0].trashed:
+        times = [(moment(one.trashed), moment(one.kept_until)) for one in found]
+        return table("Image,ID,Of,>Size,Since,Kept until", [a + b for a, b in zip(own, times, strict=True)])
+    needs = [(words.names(one.needed_by),) for one in found]
+    return table("Image,ID,Of,>Size,Needed by", [a + b for a, b in zip(own, needs, strict=True)])
+
+
+LISTS[StoredImage] = rows
+
+
+def find(cairn: Cairn, name: str, identity: str, *, trashed: bool) -> StoredImage:
+    """Return the one image that is meant."""
+    there = [one for one in cairn.stored_images() if bool(one.trashed) == trashed]
+    found = [one for one in there if name in (one.name, one.path) and identity in ("", one.id)]
+    if not found:
+        which = f"{name} with the ID {identity}" if identity else name
+        where = "in the trash; see 'cairn trash list'" if trashed else "detached; see 'cairn trash unused'"
+        raise Missing(f"{which} is not {where}.")
+    if len(found) > 1:
+        raise Refused(f"Several images are called {name}; add --id with one of {', '.join(one.id for one in found)}.")
+    return found[0]
+
+
+@command(app, "list")
+def list_trash() -> list[StoredImage]:
+    """List the trash, which nothing empties by itself."""
+    return [one for one in connect().stored_images() if one.trashed]
+
+
+@command(app, "unused")
+def unused() -> list[StoredImage]:
+    """List the detached disks, and the images and CDs in the pools."""
+    return [one for one in connect().stored_images() if not one.trashed]
+
+
+@command(app, "add")
+def add(image: Name, *, identity: Identity = "", wait: Wait = True) -> Run:
+    """Move a detached disk or an unused image to the trash."""
+    cairn = connect()
+    return follow(cairn, cairn.move_to_trash(find(cairn, image, identity, trashed=False)), wait=wait)
+
+
+@command(app, "restore")
+def restore(image: Name, *, identity: Identity = "", wait: Wait = True) -> Run:
+    """Return an image from the trash to its pool."""
+    cairn = connect()
+    return follow(cairn, cairn.restore_from_trash(find(cairn, image, identity, trashed=True)), wait=wait)
+
+
+@command(app, "delete")
+def delete(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait = True) -> Run:
+    """Delete an image in the trash for good. --yes needs --id."""
+    cairn = connect()
+    found = find(cairn, image, identity, trashed=True)
+    if yes and not identity:
+        raise Refused(f"Without a question, name exactly what may be deleted: add --id {found.id}.")
+    what = f"{found.path} ({words.size(found.size)}, in the trash since {moment(found.trashed)}, ID {found.id})"
+    if not yes and not typer.confirm(f"Delete {what} for good?", err=True):
+        raise Refused("Nothing was changed.")
+    return follow(cairn, cairn.delete_from_trash(found), wait=wait)

@@ -1,0 +1,19 @@
+---
+# ansible-playbook playbooks/delete_from_trash.yml -e image=web1.disk1 -e id=5e3a1f6b8b45 [-e pool=vms]
+- name: Get the state of the nodes
+  ansible.builtin.import_playbook: steps/ask.yml
+  vars:
+    _verb: none
+    need_pacemaker: false
+    cluster_lock: false
+
+- name: Delete an image in the trash for good
+  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  gather_facts: false
+  tasks:
+    - name: Delete the image
+      cairn.hci.rbd_trash:
+        name: "{{ image | default('') or omit }}"
+        pool: "{{ pool | default('') or omit }}"
+        id: "{{ id | default('') | string }}"
+        state: absent
