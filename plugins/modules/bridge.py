@@ -165,6 +165,12 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  only_unused: &only_unused
+    description:
+      - With O(state=absent), refuse a link that has addresses or routes, and keep one that this module did not create.
+    type: bool
+    default: false
+    version_added: 1.2.0
   bridges:
     description:
       - List of links to manage in one transaction, each with the options above. Mutually exclusive with O(name).
@@ -186,6 +192,7 @@ options:
       routes: *routes
       vxlan: *vxlan
       state: *state
+      only_unused: *only_unused
   rollback_timeout:
     description: Seconds after which an unconfirmed change is rolled back, at least 20.
     type: int

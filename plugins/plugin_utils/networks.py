@@ -34,7 +34,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     check_once,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import NetworkPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
 LONGEST_NAME = 15  # Linux's limit for the name of a link (IFNAMSIZ)
 # Bytes of each packet that tunnels between the nodes need over IPv4. Over IPv6, it is 20 more.
@@ -261,6 +261,18 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> NetworkPlan:
         "vlans": [_used_link(node, _vlan(name, options)) for name, options in vlans(node).items()],
         "bridges": bridges,
         "overlays": overlays,
+        "absent": [_absent(node, name) for name in dict.fromkeys(node.get("network_absent") or [])],
+    }
+
+
+def _absent(node: Machine, name: str) -> Object:
+    """The options that remove a link, whatever it is."""
+    kind = next((link["kind"] for link in node.interfaces if link["name"] == name), "")
+    return {
+        "name": name,
+        "type": kind if kind in ("bond", "vlan") else "bridge",
+        "state": "absent",
+        "only_unused": True,
     }
 
 
@@ -291,6 +303,7 @@ def check_node(node: Machine) -> Iterator[str]:
     yield from _check_ports(node)
     yield from _check_bonds(node)
     yield from _check_vlans(node)
+    yield from _check_absent(node)
     for name, options in bridges.items():
         yield from _check_bridge(name, options)
     most = room_in_tunnel(node, OVERHEAD)
@@ -316,6 +329,33 @@ def _check_link_names(node: Machine) -> Iterator[str]:
             other = seen.setdefault(name, variable)
             if other != variable:
                 yield mistake(variable, f"{name} is in {other} and in {variable}; rename one of them.")
+
+
+def _check_absent(node: Machine) -> Iterator[str]:
+    """Check that nothing declares or needs a link that is to be removed."""
+    users = {one.get("interface"): where for where, one in ceph_networks(node).items()}
+    for variable in KINDS:
+        for name, options in (node.get(variable) or {}).items():
+            below = listed(options.get("ports") or options.get("interface"))
+            users |= dict.fromkeys(below, f"{variable}.{name}")
+    users |= {name: variable for variable in KINDS for name in node.get(variable) or {}}
+    for name in node.get("network_absent") or []:
+        if name in users:
+            yield mistake("network_absent", f"network_absent has {name}, and so has {users[name]}; remove it from one.")
+
+
+def _check_strangers(inventory: Inventory, problems: Problems) -> None:
+    """Check that no bridge goes that a VM outside the inventory needs. The node only notices those that run."""
+    registered = [(node.facts or {}).get("bridge_vms") or {} for node in inventory.nodes.values()]
+    for node in inventory.nodes.values():
+        for name in (
+            name for name in node.get("network_absent") or [] if name in (node.facts or {}).get("bridges", ())
+        ):
+            vms = {one["name"] for one in (node.facts or {})["domains"] if name in one.get("bridges", ())}
+            vms |= {vm for found in registered for vm in found.get(name, ())}
+            if strangers := sorted(vms - inventory.vms.keys()):
+                text = f"network_absent: {name} is used by {some(strangers)}, outside the inventory; change that first."
+                problems.add(node.name, mistake("network_absent", text))
 
 
 def _check_bonds(node: Machine) -> Iterator[str]:
@@ -432,6 +472,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     management = [(node.name, node.address) for node in inventory.nodes.values() if node.address]
     stored = [(name, found.ip) for name, found in used.items() if found is not None]
     check_once([*management, *stored], "address", problems)
+    _check_strangers(inventory, problems)
     _warn_of_small_mtus(inventory, problems)
 
 

@@ -31,6 +31,7 @@ class NetworkPlan(TypedDict):
     vlans: list[Object]  # of network_vlans
     bridges: list[Object]  # of network_bridges
     overlays: list[Object]  # of network_overlays
+    absent: list[Object]  # of network_absent
 
 
 class NodePlan(NetworkPlan):

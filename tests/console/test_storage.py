@@ -14,10 +14,10 @@ def do(console, link, button):
 
 def test_a_detached_disk_goes_to_the_trash_comes_back_and_is_deleted(console, resize):
     console.open("/storage")
-    do(console, f"{DETACHED} a[href*='web1.disk1']", "Move to the trash")
-    console.see(TRASH, r"web1.disk1.*web1.*20 GiB.*since")
-    do(console, f"{TRASH} a[href*='restore'][href*='web1.disk1']", "Restore")
-    console.see(DETACHED, "web1.disk1")
+    do(console, f"{DETACHED} a[href*='web1.scratch']", "Move to the trash")
+    console.see(TRASH, r"web1.scratch.*web1.*20 GiB.*since")
+    do(console, f"{TRASH} a[href*='restore'][href*='web1.scratch']", "Restore")
+    console.see(DETACHED, "web1.scratch")
     resize(390)
     assert console.browser.execute_script("return document.documentElement.scrollWidth") <= 390
     do(console, f"{TRASH} a[href*='delete'][href*='5e3a1f6b8b45']", "Delete for good")

@@ -99,6 +99,7 @@ def domain(found: Any) -> Object:
         "paused": paused,
         "disk_fails": paused and disk_fails(found.connect(), found.name()),
         "isolated": is_isolated(tree),
+        "bridges": bridges(tree),
         "macs": macs(tree),
         "hardware": hardware_of(tree),
         "depends_on_qemu": depends_on_qemu(tree),
@@ -118,6 +119,11 @@ def disk_fails(connection: Any, name: str) -> bool:
 def macs(tree: ElementTree.Element) -> list[str]:
     """The MAC addresses of a domain."""
     return [mac.get("address", "").lower() for mac in tree.iterfind("devices/interface/mac")]
+
+
+def bridges(tree: ElementTree.Element) -> list[str]:
+    """The bridges to which a domain is connected."""
+    return sorted({source.get("bridge", "") for source in tree.iterfind("devices/interface/source[@bridge]")})
 
 
 def is_isolated(tree: ElementTree.Element) -> bool:
@@ -146,6 +152,7 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "active": (root / "run/libvirt/qemu" / file).exists(),
                 "transient": not (root / "etc/libvirt/qemu" / file).exists(),
                 "isolated": is_isolated(tree),
+                "bridges": bridges(tree),
                 "macs": macs(tree),
                 "hardware": hardware_of(tree),
                 "depends_on_qemu": depends_on_qemu(tree),

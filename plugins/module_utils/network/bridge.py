@@ -73,6 +73,14 @@ def is_a(node: NodeNetwork, name: str) -> str:
     return found if found in ({"bridge", "bond", "vlan"} if saved == "vlan" else {"bridge", "bond"}) else "interface"
 
 
+def is_our_own(node: NodeNetwork, name: str) -> bool:
+    """Whether our files create a link, and nothing shows that it was taken over from others."""
+    disabled = [network_ifupdown.MARK.strip(), "iface", name]
+    was_there = any(line.split()[:3] == disabled for text in node.ifupdown.values() for line in text.splitlines())
+    has_kept = any(networkd.kept_path(name, kind) in node.files for kind in ("netdev", "network"))
+    return networkd.netdev_kind(node.files, name) in ("bridge", "bond", "vlan") and not was_there and not has_kept
+
+
 def dns(node: NodeNetwork, name: str) -> list[str]:
     """Name servers that files set for a link."""
     lines = [line for title, lines in former_sections(node, name) if title == "Network" for line in lines]

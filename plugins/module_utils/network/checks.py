@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.network.state import (
     is_foreign,
     link_addresses,
     link_kind,
+    static_routes,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -280,6 +281,18 @@ def carried(node: NodeNetwork, where: str, name: str, task: Task) -> list[str]:
     return [f"{where}: can't be removed, because it carries {', '.join(above)}; remove that first"] if above else []
 
 
+def in_use(node: NodeNetwork, where: str, name: str) -> list[str]:
+    """A link through which the node itself is reached, or reaches others, isn't unused."""
+    saved = networkd.options_in_files(node.files, name) or {}
+    if own := list(dict.fromkeys([*link_addresses(node, name), *saved.get("addresses", [])])):
+        return [
+            f"{where}: can't be removed, because the node has the address {', '.join(own)} on it; declare it with "
+            "addresses: [] first"
+        ]
+    routed = static_routes(node, name) or saved.get("routes")
+    return [f"{where}: can't be removed, because the node has routes through it; remove those first"] if routed else []
+
+
 def node_wide(node: NodeNetwork, where: str, wanted: Object) -> list[str]:
     """Reasons why this node can't have the link at all."""
     errors = []
@@ -311,6 +324,7 @@ def check(node: NodeNetwork, wanted: Object, task: Task, leaving: set[tuple[str,
     where = f"{node.host}: {wanted['type']} {wanted['name']}"
     if wanted["state"] == "absent":
         errors = removal(node, where, wanted["name"], leaving) + carried(node, where, wanted["name"], task)
+        errors += in_use(node, where, wanted["name"]) if wanted.get("only_unused") else []
     else:
         errors = option_errors(where, wanted) + node_wide(node, where, wanted) + link_errors(node, where, wanted)
         errors += ports(node, where, wanted, task, leaving) + mtu(node, where, wanted)

@@ -57,6 +57,7 @@ OPTIONS: Object = {
         },
     },
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "only_unused": {"type": "bool", "default": False},
 }
 COMMON: Object = {
     "rollback_timeout": {"type": "int", "default": 60},
@@ -88,9 +89,18 @@ class Bridge(Resource):
         """Return the links of the task."""
         return wanted_objects(self.params, self.plural, set(OPTIONS))
 
+    def is_kept(self, item: Object) -> bool:
+        """Whether a link stays although it should be absent, because others created it."""
+        careful = item["state"] == "absent" and item.get("only_unused")
+        return bool(careful) and not bridge.is_our_own(self.node, item["name"])
+
+    def active(self) -> list[Object]:
+        """Return the links of the task that it may change."""
+        return [item for item in self.items() if not self.is_kept(item)]
+
     def task(self) -> Task:
         """Return how the links of the task depend on each other."""
-        return Task.of(self.items())
+        return Task.of(self.active())
 
     def open(self) -> None:
         """Check the task as a whole, and run the phases `settle` and `confirm`.
@@ -117,7 +127,13 @@ class Bridge(Resource):
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Check the options, and complete them from the present configuration."""
-        items, task = self.items(), self.task()
+        if self.is_kept(wanted):
+            if current is not None:
+                self.warnings.append(
+                    f"{self.node.host}: {wanted['name']} is kept, because cairn.hci did not create it."
+                )
+            return wanted
+        items, task = self.active(), self.task()
         network_checks.check(self.node, wanted, task, network_checks.released(self.node, items))
         if wanted["state"] == "absent":
             return wanted
@@ -129,7 +145,8 @@ class Bridge(Resource):
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Compare the running state and the files with the options. Only the phase `apply` plans changes."""
-        changes = bridge.plan(self.node, current, wanted) if self.params["phase"] == "apply" else []
+        acts = self.params["phase"] == "apply" and not self.is_kept(wanted)
+        changes = bridge.plan(self.node, current, wanted) if acts else []
         if changes:
             network_checks.policy(self.node, wanted)
         return changes
@@ -177,7 +194,7 @@ class Bridge(Resource):
         items = self.items()
         current = self.read(items)
         found = []
-        for item in items:
+        for item in self.active():
             name = self.identity(item)
             full = self.normalise(item, current.get(name))
             changes = [

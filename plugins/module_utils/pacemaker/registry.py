@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     write_omap,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import is_isolated, macs
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import bridges, is_isolated, macs
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 OBJECT = "cairn.vms"
@@ -38,8 +38,9 @@ def read(ioctx: Any) -> tuple[dict[str, str], dict[str, str]]:
 
 
 def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
-    """Return the VMs in isolated networks, and MAC addresses and hardware of all. While they are off, no node knows."""
+    """Return the networks, MAC addresses and hardware of all VMs. While they are off, no node knows."""
     isolated, addresses, versions = [], {}, {}
+    connected: dict[str, list[str]] = {}
     for pool in pools:
         with cluster.ioctx(pool) as context:
             texts = read(context)[0]
@@ -49,7 +50,9 @@ def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
                 tree = ElementTree.fromstring(text)
                 addresses[name], versions[name] = macs(tree), hardware_of(tree)
                 isolated += [name] if is_isolated(tree) else []
-    return {"isolated_vms": sorted(isolated), "vm_macs": addresses, "vm_hardware": versions}
+                for bridge in bridges(tree):
+                    connected.setdefault(bridge, []).append(name)
+    return {"isolated_vms": sorted(isolated), "bridge_vms": connected, "vm_macs": addresses, "vm_hardware": versions}
 
 
 def write_definitions(cluster: Cluster, pool: str, put: dict[str, str], remove: list[str]) -> None:

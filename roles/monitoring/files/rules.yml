@@ -66,7 +66,11 @@ groups:
           action: "'chronyc sources' on the node shows whether it reaches a time server. Ceph's monitors need equal clocks."
           page: manager/monitoring#alerts
       - alert: LinkDown
-        expr: node_network_carrier == 0
+        # Bridges and VLANs, which are named by their creator (3), only repeat the state of their ports, or have none. A bond (flag 0x400)
+        # can be down although its ports are up.
+        expr: |
+          node_network_carrier == 0
+          unless on (node, device) (node_network_name_assign_type == 3 unless on (node, device) node_network_flags % 2048 >= 1024)
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -3,6 +3,7 @@ network_bridges: {}
 network_bonds: {}
 network_vlans: {}
 network_overlays: {}
+network_absent: []
 network_isolated: {}
 network_routers: {}
 network_security_groups: {}

@@ -7,7 +7,7 @@ argument_specs:
       - One node changes first. When it can be reached again, the others follow, all at once.
       - Nodes whose links are used by a running cluster are skipped. C(site.yml) changes them afterwards. In a playbook of your own,
         import C(cairn.hci.steps.network) after the play with this role.
-      - Links that you no longer declare are kept. Remove them with M(cairn.hci.bridge) and C(state=absent).
+      - Links that you no longer declare are kept. To remove them, list them in O(network_absent).
     options:
       network_bridges:
         type: dict
@@ -147,6 +147,14 @@ argument_specs:
             elements: str
             default: []
             description: The addresses of your own name servers that may transfer the zone. They are notified of each change.
+      network_absent:
+        type: list
+        elements: str
+        default: []
+        version_added: 1.2.0
+        description:
+          - Names of bridges, bonds, VLANs and overlays to remove from the node. They must not be declared any more.
+          - One with a VM, an address or a route is refused. One that the collection did not create is kept, with a warning.
       network_rollback_timeout:
         type: int
         default: 60

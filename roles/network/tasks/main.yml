@@ -15,7 +15,7 @@
   when:
     - lookup('cairn.hci.checked', 'network_one_by_one') and not ansible_check_mode
     - __network_node.in_use
-    - __network_node.left_out or __network_compared.bridges | selectattr('interrupts', 'defined') | selectattr('interrupts') | length > 0
+    - __network_node.left_out or __network_interrupting | length > 0
 
 - name: Report the postponed change
   ansible.builtin.debug:

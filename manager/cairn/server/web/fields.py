@@ -51,6 +51,7 @@ LABELS = {
     "vm_rng": "Random number generator",
     "vm_vnc": "Screen",
     "network_bridges": "Networks of the nodes (bridges)",
+    "network_absent": "Networks to remove from the nodes",
     "vm_console_log": "Log of the serial console",
     "vm_restart": "Restarts to apply changes",
     "vm_shutdown_timeout": "Seconds for a clean shutdown",

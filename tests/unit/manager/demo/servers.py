@@ -54,7 +54,7 @@ def unused() -> list[StoredImage]:
     ci9 = {"pool": "vms", "name": "ci9.disk0", "owner": "ci9", "size": 40 * GIB}
     return [
         StoredImage(pool="vms", name="old1.disk0", id="1f07a2c4d9e1", owner="old1", size=80 * GIB),
-        StoredImage(pool="vms", name="web1.disk1", id="2b9c41e07a55", owner="web1", size=20 * GIB),
+        StoredImage(pool="vms", name="web1.scratch", id="2b9c41e07a55", owner="web1", size=20 * GIB),
         StoredImage(name="base.debian-13.0badcafe", id="10a4be77c210", clones=["db1.disk0", "web1.disk0"], **debian),
         StoredImage(pool="vms", name="base.tools.5f3a9c01", id="3c5d10f2ab68", kind="image", owner="tools", size=GIB),
         StoredImage(id="5e3a1f6b8b45", trashed=NOW - timedelta(hours=2), **ci9),
@@ -152,7 +152,9 @@ class DemoServers:
         ]
         others = [
             Occupant(name="old1", kind="left", pools=["vms"], size=80 * GIB, used=61 * GIB),
-            Occupant(name="web1.disk1", kind="left", detached_from="web1", pools=["vms"], size=20 * GIB, used=9 * GIB),
+            Occupant(
+                name="web1.scratch", kind="left", detached_from="web1", pools=["vms"], size=20 * GIB, used=9 * GIB
+            ),
             Occupant(name="debian-13", kind="image", pools=["vms"], size=3 * GIB, used=GIB),
         ]
         return sorted([*vms, *others], key=lambda one: -(one.used or 0))

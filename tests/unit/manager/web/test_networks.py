@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import re
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -87,8 +88,26 @@ def test_each_kind_is_created_shown_and_removed(desk: Desk) -> None:
         assert desk.send(f"/networks/{kind}/{typed['name']}") == ""
     assert desk.send("/networks/router/main/remove") == "main is used by the isolated network blue; change that first."
     assert desk.send("/networks/bridge/dmz/remove") == "dmz is used by own; change that first."
-    assert "The nodes keep it" in said(applied(desk, "/networks/overlay/red/remove"))
-    assert declared(desk, "network_overlays") == {}
+    assert "red is removed from node1, node2 and node3." in said(applied(desk, "/networks/overlay/red/remove"))
+    assert (declared(desk, "network_overlays"), declared(desk, "network_absent")) == ({}, ["red"])
+
+
+def test_the_nodes_remove_a_link_until_it_is_back(desk: Desk) -> None:
+    for name in ("one", "two"):
+        applied(desk, "/networks/new/bridge", {"name": name})
+    wishes = (NetworkEdit(kind=BRIDGE, name=name, remove=True) for name in ("one", "two"))
+    first, second = (desk.parts.changes.propose(checked_edits(desk.parts.inventory, one), OPS1) for one in wishes)
+    assert first.title == "one: bridge removed"
+    desk.parts.changes.apply(first.id, OPS1)
+    with suppress(Overtaken):
+        desk.parts.changes.apply(second.id, OPS1)
+    if not desk.parts.inventory.history.get(second.id).merged:
+        desk.parts.changes.apply(second.id, OPS1)
+    assert declared(desk, "network_absent") == ["one", "two"]
+    desk.parts.changes.apply(desk.parts.changes.revert(second.id, OPS1).id, OPS1)
+    assert (declared(desk, "network_absent"), "two" in declared(desk, "network_bridges")) == (["one"], True)
+    applied(desk, "/networks/new/overlay", {"name": "one"})
+    assert declared(desk, "network_absent") == []
 
 
 def test_rules_in_and_out(desk: Desk) -> None:

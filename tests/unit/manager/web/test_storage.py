@@ -35,7 +35,7 @@ def test_each_link_asks_about_one_image_and_starts_its_verb(desk):
         ("delete_from_trash", "ci9.disk0", "5e3a1f6b8b45"),
         ("move_to_trash", "base.tools.5f3a9c01", "3c5d10f2ab68"),
         ("move_to_trash", "old1.disk0", "1f07a2c4d9e1"),
-        ("move_to_trash", "web1.disk1", "2b9c41e07a55"),
+        ("move_to_trash", "web1.scratch", "2b9c41e07a55"),
         ("restore_from_trash", "ci9.disk0", "4d2290aa13fe"),
         ("restore_from_trash", "ci9.disk0", "5e3a1f6b8b45"),
     ]

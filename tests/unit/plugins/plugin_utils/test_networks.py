@@ -8,6 +8,8 @@ import pytest
 from ansible_collections.cairn.hci.plugins.plugin_utils import networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
+from .conftest import domain
+
 NODES = "node1, node2, node3: "
 BOND: dict[str, Any] = {"ports": ["eno1", "eno3"]}
 TRUNK = {"eno1.10": 10, "san": 20}
@@ -248,3 +250,28 @@ def test_vms_are_warned_of_a_port_with_a_small_mtu(world):
     assert "eno1 of node2 has the MTU 1400, so larger packets of VMs on lan are lost there; set mtu: 1400" in warning
     world.nodes["network_bridges"]["lan"]["mtu"] = 1400
     assert warnings() == []
+
+
+def test_only_a_link_that_is_declared_absent_is_removed(world):
+    world.facts["node1"]["bridges"] = ["dmz", "old"]
+    assert world.plan()["nodes"]["node1"]["absent"] == []
+    world.nodes["network_absent"] = ["dmz"]
+    gone = {"name": "dmz", "type": "bridge", "state": "absent", "only_unused": True}
+    assert world.plan()["nodes"]["node1"]["absent"] == [gone]
+
+
+@pytest.mark.parametrize(
+    ("name", "user"), [("lan", "network_bridges;"), ("eno1", "network_bridges.lan"), ("eno2", "network_storage")]
+)
+def test_a_link_is_not_both_absent_and_needed(world, name, user):
+    world.nodes["network_absent"] = [name]
+    assert f"network_absent has {name}, and so has {user}" in world.errors()[0]
+
+
+@pytest.mark.parametrize(
+    "facts", [{"bridge_vms": {"dmz": ["stray", "web1"]}}, {"domains": [domain("stray", active=False, bridges=["dmz"])]}]
+)
+def test_a_bridge_stays_for_a_stopped_vm_outside_the_inventory(world, facts):
+    world.nodes["network_absent"] = ["dmz"]
+    world.facts["node1"] |= facts | {"bridges": ["dmz"]}
+    assert "dmz is used by stray, outside the inventory" in world.errors()[0]

@@ -54,6 +54,12 @@ def problem(kind: str, about: str = "", text: str = "", level: str = "error", pa
     return {f'cairn_problem{{kind="{kind}",about="{about}",text="{text}",level="{level}",page="{page}"}}': "1x30"}
 
 
+def link(device: str, carrier: str, named: int = 3, flags: int = 0x1003) -> Series:
+    """A link of node1; by default, a bridge. udev's names have the type 4."""
+    values = {"carrier": carrier, "name_assign_type": f"{named}x30", "flags": f"{flags}x30"}
+    return {f'node_network_{name}{{node="node1",device="{device}"}}': value for name, value in values.items()}
+
+
 def osd(up: int) -> Series:
     """An OSD of node2."""
     return {
@@ -157,10 +163,17 @@ CASES = [
     ),
     Case(
         "LinkDown",
-        {'node_network_carrier{node="node1",device="eno1"}': "1x10 0x20"},
-        {'node_network_carrier{node="node1",device="eno1"}': "1x30"},
+        link("eno1", "1x10 0x20", named=4, flags=0x1803) | link("lan", "1x10 0x20"),
+        link("eno1", "1x30", named=4) | link("dmz", "0x30"),
         "eno1 of node1 has no link.",
         {"node": "node1", "device": "eno1"},
+    ),
+    Case(
+        "LinkDown",
+        link("bond0", "0x30", flags=0x1403),
+        link("bond0", "1x30", flags=0x1403),
+        "bond0 of node1 has no link.",
+        {"node": "node1", "device": "bond0"},
     ),
     Case(
         "LinkErrors",

@@ -12,7 +12,7 @@ from cairn.errors import Refused
 from cairn.models import Edit, NetworkEdit, NetworkPart, Problem
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.inventory import Inventory
-from cairn.server.inventory.networks.kinds import KINDS, VARIABLES, Kind
+from cairn.server.inventory.networks.kinds import ABSENT, KINDS, VARIABLES, Kind
 from cairn.server.inventory.networks.parts import Options, on_node, part_of, parts_of
 from cairn.server.inventory.secrets import Secrets
 from cairn.words import hint, names
@@ -66,7 +66,28 @@ def edits_for(declared: Declared, wish: NetworkEdit) -> list[Edit]:
             new |= declared.lean(kind.variable, {wish.name: own}) if own or wish.new or written.get(wish.name) else {}
         if new != written:
             found.append(Edit(host=holder, whole_group=holder not in declared.nodes, settings={kind.variable: new}))
-    return found
+    return _with_absence(declared, wish, found) if kind.link and (wish.new or wish.remove) else found
+
+
+def _with_absence(declared: Declared, wish: NetworkEdit, edits: Sequence[Edit]) -> list[Edit]:
+    """Return edits that also tell the nodes to remove a link, or no longer to remove a new one with its name."""
+    found = {edit.host: edit for edit in edits}
+    for node, variables in declared.nodes.items():
+        listed = variables.get(ABSENT) or []
+        has_it = wish.name in on_node(declared, node, KINDS[wish.kind])
+        if not (has_it if wish.remove else wish.name in listed):
+            continue
+        setting = next(one for one in declared.settings(node) if one.name == ABSENT)
+        holder = "nodes" if setting.default else setting.group or node
+        written = declared.variables(holder).get(ABSENT) or []
+        if not setting.editable or not isinstance(written, list):
+            raise Refused(f"{node}: {ABSENT} can't be changed here; edit the file.")
+        new = [name for name in written if name != wish.name] + ([wish.name] if wish.remove else [])
+        edit = found.get(holder) or Edit(host=holder, whole_group=holder not in declared.nodes)
+        # An empty list may hide that of a group.
+        value = new if new or holder != "nodes" else None
+        found[holder] = edit.model_copy(update={"settings": edit.settings | {ABSENT: value}})
+    return list(found.values())
 
 
 def _objections(declared: Declared, kind: Kind, wish: NetworkEdit) -> Iterator[Problem]:
@@ -153,7 +174,11 @@ def rebased(edits: Sequence[Edit], base: Declared, head: Declared) -> list[Edit]
         settings = dict(edit.settings)
         for variable in {*VARIABLES, "vm_images"} & settings.keys():
             old, theirs = (one.lean(variable, (one.find(edit.host) or {}).get(variable)) or {} for one in (base, head))
-            settings[variable] = _merged(old, settings[variable], theirs)
+            if variable == ABSENT:
+                lists = (dict.fromkeys(one or ()) for one in (old, settings[variable], theirs))
+                settings[variable] = list(_merged(*lists))
+            else:
+                settings[variable] = _merged(old, settings[variable], theirs)
         found.append(edit.model_copy(update={"settings": settings}))
     return found
 

@@ -143,4 +143,6 @@ KINDS = {
         Kind(NetworkKind.SECURITY_GROUP, "network_security_groups", "security group", "A firewall for VMs.", GROUP),
     )
 }
-VARIABLES = {kind.variable for kind in KINDS.values()}
+# The links that the nodes have to remove. They keep one that is only left out.
+ABSENT = "network_absent"
+VARIABLES = {ABSENT, *(kind.variable for kind in KINDS.values())}

@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, NetworkKind
 from cairn.server.inventory.declared import Declared
-from cairn.server.inventory.networks.kinds import KINDS, VARIABLES, Kind
+from cairn.server.inventory.networks.kinds import ABSENT, KINDS, VARIABLES, Kind
 from cairn.server.inventory.networks.parts import Difference, Options, differences, vms_of
 from cairn.words import names
 
@@ -83,7 +83,9 @@ def foretell(before: Declared, after: Declared) -> list[Effect]:
     """Return what the differences between two inventories mean for networks and VMs."""
     found: dict[str, Effect] = {}
     for one in differences(before, after):
-        told = _removed(one) if one.after is None else _created(one) if one.before is None else _altered(one, after)
+        told = (
+            _removed(one, after) if one.after is None else _created(one) if one.before is None else _altered(one, after)
+        )
         found |= {effect.text: effect for effect in (*told, *_route(one), *_rules(one, after))}
     had, has = (any(node.get("network_isolated") for node in each.nodes.values()) for each in (before, after))
     if found and had != has:
@@ -109,13 +111,17 @@ def _created(one: Difference) -> Iterator[Effect]:
         yield _effect(one, f"If {' or '.join(below)} is in use, {ONE_BY_ONE}")
 
 
-def _removed(one: Difference) -> Iterator[Effect]:
+def _removed(one: Difference, after: Declared) -> Iterator[Effect]:
+    what = f"The {one.kind.title} {one.name}"
     if not one.kind.link:
-        yield _effect(one, f"The {one.kind.title} {one.name} is removed.", EffectCode.REMOVED)
-        return
-    yield _effect(one, f"The {one.kind.title} {one.name} leaves the inventory.", EffectCode.REMOVED)
-    command = f"ansible NODE -m cairn.hci.bridge -a 'name={one.name} state=absent'"
-    yield _effect(one, f"The nodes keep it, with its ports. To remove it there, run for each: {command}", warning=True)
+        yield _effect(one, f"{what} is removed.", EffectCode.REMOVED)
+    elif all(one.name in (after.nodes[node].get(ABSENT) or []) for node in one.nodes):
+        yield _effect(one, f"{what} is removed from {names(one.nodes, 4)}.", EffectCode.REMOVED)
+        if one.kind.name == NetworkKind.VLAN:
+            yield _effect(one, f"Because the link below it is configured again, {ONE_BY_ONE}", warning=True)
+    else:
+        yield _effect(one, f"{what} leaves the inventory.", EffectCode.REMOVED)
+        yield _effect(one, f"The nodes keep it, with its ports. To remove it there, add it to {ABSENT}.", warning=True)
 
 
 def _altered(one: Difference, after: Declared) -> Iterator[Effect]:

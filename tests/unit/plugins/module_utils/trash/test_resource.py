@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.filter.status import trash_table
 from ansible_collections.cairn.hci.plugins.module_utils import calls
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
@@ -235,3 +236,17 @@ def test_the_domains_of_all_nodes_and_the_registry_are_read(ceph, monkeypatch):
     found = users.find_users(SimpleNamespace(pool_names=list), [])
     assert (found.of, found.silent) == ({"vms/web1.disk0": {"web1"}}, ["node3"])
     assert found.vms >= {"web1", "test"}
+
+
+def test_the_list_has_the_trash_and_what_no_definition_has(ceph, monkeypatch):
+    monkeypatch.setattr(resource, "Cluster", nullcontext)
+    monkeypatch.setattr(resource, "Pools", lambda _cluster: ceph.pools)
+    for name, number in (("web1.disk0", "a"), ("web1.disk1", "b"), ("db1.disk0" + HELD, "c")):
+        ceph.add(name, number)
+    ceph.add("old1.disk0", "d", trashed=True)
+    ceph.add("moving.disk0", "e", trashed=True)
+    ceph.trash["id_e"]["source"] = "MIGRATION"
+    ceph.users.of["vms/web1.disk0"], ceph.users.silent = {"web1"}, ["node3"]
+    _titles, *rows, silent = trash_table(resource.unused({"nodes": []}))
+    assert [row.split()[1:3] for row in rows] == [["old1.disk0", "d"], ["web1.disk1", "b"]]
+    assert ("2026-03-01 00:00" in rows[0], silent.split()[0]) == (True, "node3")
