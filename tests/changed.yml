@@ -336,7 +336,7 @@ first:
       - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
-      - plugins/*/{watch,manager.py,agent/*_metrics.py,vm/steps.py}
+      - plugins/*/{watch,manager.py,agent/*_metrics.py,vm/steps.py,operations}
       - tests/lab/harness/changes.py
 
   # What every cluster uses

@@ -279,10 +279,10 @@ class Vms(Domains):
 
     def arrives(self, domain: Any) -> bool:
         """Whether a domain is the incoming half of a migration, or a half that has just ended."""
-        found = True
+        found = []
         with explained(f"domain {domain.name()}"), unless_gone():
-            found = is_arriving(domain)
-        return found
+            found.append(is_arriving(domain))
+        return all(found)
 
     def definition(self, name: str) -> str | None:
         """Return the XML of a VM that has been a domain of one node until now."""

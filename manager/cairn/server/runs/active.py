@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     import subprocess
 
     from cairn.server.inventory import Inventory
+    from cairn.server.inventory.outline import Excerpt
 
 # Without the other's title, which a tenant may not see.
 WAITS = "It begins by itself when the task that it waits for has ended."
@@ -122,6 +123,12 @@ class Active:
             scope=self.scope,
         )
         if self.scope:
-            found.sources, found.facts = sources(settings, inventory.tree(run.commit)), settings.home / "facts.json"
-            found.before = sources(settings, inventory.tree(self.base)) if run.check else []
+            found.sources, found.facts = needed(inventory, run.commit, self.scope), settings.home / "facts.json"
+            found.before = needed(inventory, self.base, self.scope) if run.check else []
         return found
+
+
+def needed(inventory: Inventory, commit: str, scope: Scope) -> Excerpt | list[str]:
+    """Return what the plan of a change needs of a commit."""
+    excerpt = inventory.excerpt(commit, [*scope.vms, *scope.related]) if scope.vms else None
+    return excerpt or sources(inventory.settings, inventory.tree(commit))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+from contextlib import ExitStack
 from functools import cached_property, partial
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
 
+from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, with_vault
 from cairn.server.runs.facts import QUICK_SECONDS, Facts
 from cairn.server.runs.planning import Planner, Unreadable
@@ -42,18 +44,20 @@ class Change:
 
     def __init__(self, task: Task, scope: Scope) -> None:
         self.task, self.order, self.scope, self.facts = task, task.order, scope, Facts(task)
+        self.planners = ExitStack()
 
     @cached_property
     def loader(self) -> Loader:
         """What reads the inventory's files."""
         return with_vault()
 
-    def planner(self, sources: list[str]) -> Planner:
+    def planner(self, sources: Excerpt | list[str]) -> Planner:
         """Return an inventory as it is written."""
         try:
             found = Planner(sources, [*self.scope.vms, *self.scope.related], self.loader, check=self.order.check)
         except Unreadable:
             raise Uncertain("the inventory can't be read") from None
+        self.planners.callback(found.close)
         if found.problems or found.inventory.nodes.keys() != set(self.order.nodes):
             raise Uncertain("the inventory has mistakes")
         if found.inventory.cluster("mirror_sites"):
@@ -61,7 +65,7 @@ class Change:
         return found
 
     def planned(self) -> tuple[Planner, Plan]:
-        """Return the plan of the whole inventory. A check fails with the problems that are the change's own."""
+        """Return a plan that may have other VMs, too. A check fails with the problems that are the change's own."""
         self.task.begin("Validate the inventory and plan the changes")
         refused = None
         for whole in self.facts.ways():
@@ -206,7 +210,11 @@ class Change:
         self.prepare()
         if self.order.check and self.order.verb == "rename":
             return
-        planner, whole = self.planned()
+        with self.planners:
+            self.make(*self.planned())
+
+    def make(self, planner: Planner, whole: Plan) -> None:
+        """Make the calls of a plan."""
         plan = self.narrowed(planner, whole)
         pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
         absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
@@ -223,5 +231,4 @@ class Change:
             if copies:
                 self.task.nodes.remove(speaker, copies)
         for text in planner.problems.warnings() if self.order.check else ():
-            if not text.startswith(tuple(f"{vm}:" for vm in whole["vms"] if vm not in only)):
-                self.task.tell("verbose", f"[WARNING]: {text}")
+            self.task.tell("verbose", f"[WARNING]: {text}")

@@ -9,13 +9,15 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pydantic import BaseModel
 
+from cairn.server.inventory.outline import Excerpt
 from cairn.server.settings import Settings
 
 if TYPE_CHECKING:
     from cairn.server.inventory import Declared
 
-# The verbs that are calls; see `verbs.py`.
-CALLS = {"backup", "cancel_migration", "migrate", "power", "remove_snapshot", "rollback", "snapshot"}
+# The verbs that are calls; see `verbs.py`. Those of the trash come with the state of their image.
+TRASH = {"move_to_trash": "trashed", "restore_from_trash": "restored", "delete_from_trash": "absent"}
+CALLS = {"backup", "cancel_migration", "migrate", "power", "remove_snapshot", "rollback", "snapshot", *TRASH}
 # The variables on which no rule, port or address of a network depends.
 SIZES = {"vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks"}
 # With these, a change also establishes the power that the inventory says.
@@ -63,8 +65,8 @@ class Shortcut(BaseModel):
     shutdown_timeout: int
     # Only for a change of the inventory.
     scope: Scope | None = None
-    sources: list[str] = []
-    before: list[str] = []  # the inventory without the change; only for a check
+    sources: Excerpt | list[str] = []
+    before: Excerpt | list[str] = []  # the inventory without the change; only for a check
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
     upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM
