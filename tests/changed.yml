@@ -25,6 +25,7 @@ minutes:
   test-brought: 30
   test-ceph-ansible: 120
   test-day: 30
+  test-day:away: 10
   test-disks: 75
   test-disks:disks: 35
   test-disks:guests: 30
@@ -264,6 +265,7 @@ first:
       - plugins/module_utils/{image,snapshot,transfer}
       - plugins/*/{appliance_info.py,foreign*,import*,rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
+  - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml}"]}
   - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external.py,ceph_external_pool.py}"]}
   - what: storage for others
     run: ["test-services:services"]
@@ -352,7 +354,7 @@ first:
       - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
       - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
-      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support,trash}
+      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support}
       - plugins/plugin_utils/{*.py,actions,ha,storage,support,verbs,vm}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

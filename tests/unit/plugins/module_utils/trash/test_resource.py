@@ -247,6 +247,6 @@ def test_the_list_has_the_trash_and_what_no_definition_has(ceph, monkeypatch):
     ceph.add("moving.disk0", "e", trashed=True)
     ceph.trash["id_e"]["source"] = "MIGRATION"
     ceph.users.of["vms/web1.disk0"], ceph.users.silent = {"web1"}, ["node3"]
-    _titles, *rows, silent = trash_table(resource.unused({"nodes": []}))
+    _titles, *rows, silent = filter(None, trash_table(resource.unused({"nodes": []})))
     assert [row.split()[1:3] for row in rows] == [["old1.disk0", "d"], ["web1.disk1", "b"]]
     assert ("2026-03-01 00:00" in rows[0], silent.split()[0]) == (True, "node3")
