@@ -26,7 +26,7 @@
           when: ansible_facts.cairn_node.ceph.external is none
 
         - name: Reboot into Debian 13
-          ansible.builtin.import_tasks: reboot.yml
+          ansible.builtin.import_tasks: rolling/reboot.yml
 
     - name: Clean up after the upgrade
       ansible.builtin.import_role:
