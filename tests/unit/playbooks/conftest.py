@@ -48,7 +48,7 @@ def play(tmp_path: Path) -> Play:
     for name in ("meta", "playbooks", "roles"):
         (plugins.parent / name).symlink_to(ROOT / name)
     for path in (ROOT / "plugins").iterdir():
-        if path.name not in ("action", "modules"):
+        if path.name != "action":
             (plugins / path.name).symlink_to(path)
     for path in (ROOT / "plugins/modules").glob("*.py"):
         (plugins / "action" / path.name).symlink_to(ROOT / "plugins/action/verb.py" if path.stem == "verb" else FAKE)

@@ -18,7 +18,8 @@ def test_check_mode_predicts_the_removal_of_disks_in_use(play: Play, options: li
     plays = [{"hosts": "a", "gather_facts": False, "tasks": [task], "vars": {"cairn_plan": plan}}]
     done = play(plays, {"nodes": {"hosts": {"a": None}}}, {}, *options)
     assert done.status == 0, done.text
-    assert [call[2]["images"] for call in done.calls if call[0] == "rbd_image"] == [asked]
+    ((step,),) = (call[2]["steps"] for call in done.calls if call[0] == "vm_steps")
+    assert [{key: one[key] for key in DISKS[0]} for one in step["params"]["images"]] == asked
     assert ("vms/on.disk0: goes to the trash" in done.text) == bool(options)
 
 
@@ -33,7 +34,7 @@ def test_nobody_waits_for_a_login_that_cannot_come(play: Play) -> None:
         "imported": system | {"vm_image": "", "ansible_host": "127.0.0.1"},
     }
     node = {
-        "_vm_cluster": {"vms": [{"name": name, "changed": True, "power": "running"} for name in vms]},
+        "_vm_cluster": {"objects": {"vm": [{"name": name, "changed": True, "power": "running"} for name in vms]}},
         "cairn_plan": {"ovn": None, "vms": {name: {"runs": name in ("ran", "restarted")} for name in vms}},
     }
     done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": {"a": node}}, "vms": {"hosts": vms}}, {})

@@ -73,7 +73,8 @@ def test_only_started_vms_are_waited_for(play: Play) -> None:
     """The others cost neither a process nor a line in the recap."""
     started = {"changed": True, "power": "running"}
     placed = [started | {"name": "new"}, started | {"name": "old", "changed": False}, {"name": "gone", "changed": True}]
-    nodes = {"a": {"_vm_cluster": {"vms": placed}}, "b": {"_vm_domains": {"domains": [started | {"name": "pinned"}]}}}
+    pinned = [started | {"name": "pinned"}]
+    nodes = {"a": {"_vm_cluster": {"objects": {"vm": placed}}}, "b": {"_vm_domains": {"objects": {"domain": pinned}}}}
     vms = {"hosts": dict.fromkeys(("new", "old", "gone", "pinned")), "vars": {"vm_wait": 600}}
     done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": nodes}, "vms": vms}, {})
     assert re.findall(r"^(\w+) +: ok=(\d)", done.text, re.MULTILINE) == [("new", "2"), ("pinned", "1")], done.text
