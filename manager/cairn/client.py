@@ -264,9 +264,13 @@ class Cairn:
         """Write a change to the inventory, and start the run that applies it."""
         return self._send(Run, f"changes/{change}/apply")
 
-    def revert(self, change: str) -> Change:
-        """Propose the way back."""
-        return self._send(Change, f"changes/{change}/revert")
+    def revert(self, change: str, *, empty_disks: bool = False) -> Change:
+        """Propose the way back. Disks come back from the trash, unless you ask for `empty_disks`."""
+        return self._send(Change, f"changes/{change}/revert", params={"empty_disks": True} if empty_disks else {})
+
+    def rename(self, vm: str, new_name: str) -> Change:
+        """Propose to give a VM another name, in the inventory and in the cluster. Nothing happens yet."""
+        return self.propose(Edit(host=vm, new_name=new_name))
 
     def discard(self, change: str) -> None:
         """Forget a change that wasn't applied."""

@@ -573,10 +573,16 @@ class Edit(BaseModel):
     new: bool = False
     remove: bool = False
     replaced: bool = False  # the node has a new server
+    new_name: str = ""  # the VM is renamed, which is a change of its own
+
+    @property
+    def hosts(self) -> list[str]:
+        """Its host, with both names if it is renamed."""
+        return [self.host, self.new_name] if self.new_name else [self.host]
 
     def is_power(self) -> bool:
         """Whether it only says if VMs run."""
-        return set(self.settings) == {"vm_power"} and not (self.new or self.remove or self.replaced)
+        return set(self.settings) == {"vm_power"} and not (self.new or self.remove or self.replaced or self.new_name)
 
 
 class Newcomer(BaseModel):
@@ -679,6 +685,8 @@ class Change(BaseModel):
     edits: list[Edit] = []
     pushed: bool = False  # it came by git, or takes such a change back: it may change more than its edits say
     users: bool = False  # it changes the manager's users, counts at once, and can't be reverted
+    reverts: str = ""  # the change that it takes back
+    restores: list[str] = []  # the images that it takes out of the trash, as pool/name
     diff: str = ""
     effects: list[Effect] = []
     problems: list[Problem] = []

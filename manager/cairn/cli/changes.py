@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Annotated
+
 import typer
 
 from cairn.cli.command import Wait, Yes, command
@@ -11,6 +13,9 @@ from cairn.cli.names import ChangeName, RunName
 from cairn.models import Change, Run
 
 changes = typer.Typer(help="Changes of the inventory.", no_args_is_help=True)
+EmptyDisks = Annotated[
+    bool, typer.Option("--empty-disks", help="Instead of those that have left the trash.", show_default=False)
+]
 runs = typer.Typer(help="Runs of playbooks.", no_args_is_help=True)
 
 
@@ -34,10 +39,10 @@ def apply(change: ChangeName, *, yes: Yes = False, wait: Wait = True) -> Run:
 
 
 @command(changes, "revert")
-def revert(change: ChangeName, *, yes: Yes = False, wait: Wait = True) -> Run:
+def revert(change: ChangeName, *, empty_disks: EmptyDisks = False, yes: Yes = False, wait: Wait = True) -> Run:
     """Propose the way back, and apply it."""
     cairn = connect()
-    return consent(cairn, cairn.revert(change), yes=yes, wait=wait)
+    return consent(cairn, cairn.revert(change, empty_disks=empty_disks), yes=yes, wait=wait)
 
 
 @command(changes, "discard")

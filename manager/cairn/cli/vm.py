@@ -82,6 +82,13 @@ def declare(vm: VmName, *, yes: Yes = False, wait: Wait = True) -> Run:
     return consent(cairn, cairn.propose(offer.edit, title=f"{vm}: added to the inventory"), yes=yes, wait=wait)
 
 
+@command(app, "rename")
+def rename(vm: VmName, new_name: str, *, yes: Yes = False, wait: Wait = True) -> Run:
+    """Give a VM another name, in the inventory and in the cluster. That restarts it."""
+    cairn = connect()
+    return consent(cairn, cairn.rename(vm, new_name), yes=yes, wait=wait)
+
+
 @command(app, "remove")
 def remove(vm: VmName, *, delete_disks: DeleteDisks = False, yes: Yes = False, wait: Wait = True) -> Run:
     """Remove a VM from the inventory and the cluster."""

@@ -57,6 +57,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     """Create the application; tests pass a manager of their own."""
     parts = manager or assemble(settings)
     parts.runs.authorize = partial(access.check_start, parts)
+    parts.changes.drafts.stored, parts.changes.commits.roster = parts.cluster.stored, parts.users.roster
     parts.changes.waits = lambda name: next((vm.waits for vm in parts.cluster.state().vms if vm.name == name), [])
 
     @asynccontextmanager

@@ -29,6 +29,8 @@ class Played:
     def __init__(self) -> None:
         self.runs: dict[str, Run] = {}
         self.tags: dict[str, list[str]] = {}
+        self.edited: dict[str, Any] = {}
+        self.verdict: tuple[RunState, str] = (RunState.DONE, "")  # of the next checks
         diff = {"before": {"web1": {"memory": "2GiB"}}, "after": {"web1": {"memory": "4GiB"}}}
         self.effects = list(differences(diff, "vm"))
 
@@ -36,11 +38,12 @@ class Played:
         """Play a check to its end, and let other runs wait for `end`."""
         name = f"run{len(self.runs)}"
         self.tags[name] = about.pop("tags", [])
+        self.edited[name] = about.pop("edited", None)
         run = Run(
             id=name, verb=verb, author=user.name, answers=answers, queued=datetime.now(UTC), **{"title": ""} | about
         )
         self.runs[name] = run
-        return self.end(name) if run.check else run
+        return self.end(name, *self.verdict) if run.check else run
 
     def end(self, name: str, state: RunState = RunState.DONE, problem: str = "") -> Run:
         """End a run."""

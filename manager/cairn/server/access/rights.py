@@ -92,8 +92,9 @@ def check_edits(users: Users, user: User, edits: Iterable[Edit]) -> None:
 
 def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
     """Refuse what reaches beyond a tenant's VMs."""
-    if edit.new and not _has_own_disks(user, edit.host) and users.has_remains(edit.host):
-        raise Forbidden(f"There was another {edit.host}, whose disks may still be there. Choose another name.")
+    name = edit.new_name or edit.host
+    if (edit.new or edit.new_name) and not _has_own_disks(user, name) and users.has_remains(name):
+        raise Forbidden(f"There was another {name}, whose disks may still be there. Choose another name.")
     if edit.settings.get("vm_from"):
         check_source(users, user, edit)
     if foreign := sorted(set(edit.settings) - TENANTS - ({"vm_delete_disks"} if edit.remove else set())):

@@ -189,7 +189,7 @@ def change_for(user: User, change: Change) -> Change | None:
         return change
     if not _sees(user, change):
         return None
-    hosts = [edit.host for edit in change.edits]
+    hosts = [host for edit in change.edits for host in edit.hosts]
     own = {*_own(user), *hosts}
     edits = [one.model_copy(update={"settings": _masked_settings(user, one.settings)}) for one in change.edits]
     effects = [effect for effect in change.effects if effect.about in own]

@@ -93,10 +93,10 @@ def apply(change: str, parts: Parts, user: CurrentUser) -> Run:
 
 
 @router.post("/changes/{change}/revert", status_code=201)
-def revert(change: str, parts: Parts, user: CurrentUser) -> Change:
-    """Propose the way back."""
+def revert(change: str, parts: Parts, user: CurrentUser, empty_disks: bool = False) -> Change:
+    """Propose the way back. Disks come back from the trash, unless you ask for `empty_disks`."""
     _check(parts, user, change)
-    return _show(user, parts.changes.revert(change, user))
+    return _show(user, parts.changes.revert(change, user, empty_disks=empty_disks))
 
 
 @router.delete("/changes/{change}", status_code=204, response_model=None)

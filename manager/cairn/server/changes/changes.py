@@ -7,21 +7,22 @@ from __future__ import annotations
 
 import builtins
 import threading
-from collections.abc import Callable, Collection, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from cairn.errors import Conflict, Missing, Refused
-from cairn.models import Change, ChangeState, Edit, Problem, Role, Run, RunState, User
+from cairn.models import Change, ChangeState, Edit, Problem, Run, RunState, User
 from cairn.server.changes import progress
+from cairn.server.changes.commits import Commits
+from cairn.server.changes.drafts import Drafts
 from cairn.server.changes.effects import POWER
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.history import OWN, Record, hosts_of
 from cairn.server.inventory.inventory import Draft, Overtaken
-from cairn.server.inventory.networks.edits import rebased
 from cairn.server.runs import Edited, Runs
 from cairn.server.runs.catalogue import title_of
 
@@ -42,7 +43,10 @@ class Changes:
         self.history = inventory.history
         # Which of a VM's variables take effect at its next start. The application asks the live cluster.
         self.waits: Callable[[str], Collection[str]] | None = None
-        self._lock = threading.RLock()
+        self.drafts = Drafts(inventory)
+        self.commits = Commits(self.drafts, self._check, self._run)
+        self._busy: set[str] = set()  # the changes that are being applied or discarded
+        self._lock = threading.Lock()
 
     # -- look
 
@@ -58,7 +62,7 @@ class Changes:
 
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))
-        by_site = not any(edit.replaced for edit in record.edits)
+        by_site = not any(edit.replaced for edit in record.edits) and not progress.moves_disks(record)
         if record.merged and by_site and not record.applied and (run is None or run.state not in progress.GOOD):
             run = self._later(record) or run
         reverted = any(one.reverts == record.id and one.merged for one in self.history.list())
@@ -86,66 +90,16 @@ class Changes:
 
     def propose(self, edits: Sequence[Edit], user: User, title: str | None = None) -> Change:
         """Commit edits beside the main branch, and begin to check what they would do."""
-        return self._propose(self.inventory.draft(edits), title, user)
+        return self._show(self._check(self.drafts.edit(edits, user, title), user))
 
-    def revert(self, change: str, user: User) -> Change:
-        """Propose the way back, as a change of its own."""
+    def revert(self, change: str, user: User, *, empty_disks: bool = False) -> Change:
+        """Propose the way back, as a change of its own. Disks come back from the trash, unless empty ones will do."""
         record = self.history.get(change)
         if not record.merged:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
             raise Conflict(f"{record.title}: this can't be reverted; change the user again.")
-        # A VM that comes back by an edit must be the tenant's again.
-        own = {vm: group for vm, groups in record.left.items() for group in groups if group in user.groups}
-        edits = [edit.model_copy(update={"group": own.get(edit.host, edit.group)}) for edit in record.edits]
-        return self._propose(self.inventory.way_back(record.model_copy(update={"edits": edits})), None, user, record)
-
-    def _propose(self, draft: Draft, title: str | None, user: User, reverts: Record | None = None) -> Change:
-        commit, through = self._write(draft, title or draft.title, user)
-        record = Record(
-            id=commit[:12],
-            title=title or draft.title,
-            author=user.name,
-            at=datetime.now(UTC),
-            edits=list(draft.edits),
-            base=draft.before.commit,
-            commit=commit,
-            through=through,
-            diff=self.inventory.diff(draft.before.commit, commit),
-            problems=draft.problems,
-            warnings=list(draft.warnings),
-            foretold=draft.foretold,
-            reverts=reverts.id if reverts else "",
-            pushed=bool(reverts and reverts.pushed),
-            trashed=self._trashed(draft.edits, through or commit),
-            left=draft.left,
-        )
-        vms = draft.before.vms.keys() | draft.after.vms.keys()
-        record.of_vms = "tags" in progress.how(record)[2] and set(hosts_of(record)) <= vms
-        return self._check(self.history.save(record), user)
-
-    def _trashed(self, edits: Sequence[Edit], commit: str) -> builtins.list[str]:
-        """Return the VMs of some edits that a commit removes together with their disks."""
-        vms = self.inventory.declared(commit).vms
-        own = {edit.host: vms[edit.host] for edit in edits if edit.host in vms}
-        return [name for name, vm in own.items() if vm["vm_state"] == "absent" and vm["vm_delete_disks"]]
-
-    def _write(self, draft: Draft, title: str, user: User) -> tuple[str, str]:
-        """Commit a draft. A VM whose lines go is removed first, which needs a commit that says so."""
-        for edit in draft.edits:
-            gone = edit.remove or edit.settings.get("vm_state") == "absent"
-            if gone and edit.host in draft.before.groups.get("manager", []):
-                text = f"{edit.host} is the manager, which can't remove itself; run site.yml from a clone for that."
-                raise Refused(Problem(text=text, about=edit.host))
-        removed = [edit for edit in draft.edits if edit.remove and edit.host in draft.before.vms]
-        present = [edit for edit in removed if draft.before.vms[edit.host]["vm_state"] == "present"]
-        if not present:
-            return self.inventory.write(draft, title, user), ""
-        others = [edit for edit in draft.edits if not edit.remove]
-        absent = [Edit(host=edit.host, settings={"vm_state": "absent", **edit.settings}) for edit in present]
-        through = self.inventory.commit([*others, *absent], title, user, draft.before.commit)
-        rest = [edit for edit in draft.edits if edit.remove]
-        return self.inventory.commit(rest, title, user, through), through
+        return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks), user))
 
     def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         """Return how to establish a change. A run for VMs includes the manager if it has to watch other ones."""
@@ -153,37 +107,60 @@ class Changes:
         declared = self.inventory.declared
         if "tags" in about and declared(record.base).monitored != declared(about["commit"]).monitored:
             about["tags"] = [*about["tags"], "monitoring", "manager"]
-        if record.of_vms and not record.run:  # What has failed once is left to site.yml.
-            about["edited"] = Edited(record.base, sorted({name for edit in record.edits for name in edit.settings}))
+        variables = sorted({name for edit in record.edits for name in edit.settings})
+        if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
+            images = (image.partition("/") for image in record.restores)
+            restored = [{"pool": pool, "name": name, "id": ""} for pool, _slash, name in images]
+            about["edited"] = Edited(record.base, variables, restored)
         return verb, answers, about
 
-    def _check(self, record: Record, user: User) -> Change:
+    def _check(self, record: Record, user: User) -> Record:
+        """Save a change, and begin to predict it."""
+        self.history.save(record)
+        if progress.how(record)[0] == "power" or record.problems:
+            return record
         verb, answers, about = self._how(record)
-        if verb != "power" and not record.problems:
-            record.check = self.runs.start(verb, answers, user, **about, check=True).id
-            self.history.save(record)
-        return self._show(record)
+        check = self.runs.start(verb, answers, user, **about, check=True)
+        return self.history.save(record.model_copy(update={"check": check.id}))
+
+    @contextmanager
+    def _alone(self, change: str) -> Iterator[Record]:
+        """Return a change that nobody else may apply or discard meanwhile."""
+        self.inventory.notice_pushes()
+        with self._lock:
+            record = self.history.get(change)
+            if record.id in self._busy:
+                raise Conflict(f"{record.title}: somebody is applying this right now.")
+            self._busy.add(record.id)
+        try:
+            yield record
+        finally:
+            with self._lock:
+                self._busy.remove(record.id)
 
     def discard(self, change: str) -> None:
         """Forget a change that wasn't applied."""
-        with self._lock:
-            record = self.history.get(change)
+        with self._alone(change) as record:
             if record.merged:
                 raise Conflict(f"{record.title}: the inventory has it already; revert it instead.")
             self.history.save(record.model_copy(update={"discarded": True}))
 
     def establish_users(self, draft: Draft, title: str, user: User) -> None:
         """Commit other users to the main branch, and start the run that brings the manager's own files up to date."""
-        with self._lock:
-            base, commit = draft.before.commit, self.inventory.write(draft, title, user)
-            record = Record(id=commit[:12], title=title, author=user.name, at=datetime.now(UTC), commit=commit)
-            record.base, record.diff = base, self.inventory.diff(base, commit)
-            # Like a push, it has no edits, and only those may see or repeat it who have the whole cluster.
-            record.users = record.pushed = record.merged = True
+        base, commit = draft.before.commit, self.inventory.write(draft, title, user)
+        record = Record(id=commit[:12], title=title, author=user.name, at=datetime.now(UTC), commit=commit)
+        record.base, record.diff = base, self.inventory.diff(base, commit)
+        # Like a push, it has no edits, and only those may see or repeat it who have the whole cluster.
+        record.users = record.pushed = True
+        self.history.save(record)
+        try:
             self.inventory.advance(commit, base, OWN + record.id, user)
-            self.history.save(record)
-            with suppress(Refused):  # The history offers to apply it.
-                self.apply(record.id, user)
+        except Overtaken:
+            self.discard(record.id)
+            raise
+        self.history.save(record.model_copy(update={"merged": True}))
+        with suppress(Refused):  # The history offers to apply it.
+            self.apply(record.id, user)
 
     # -- start and stop
 
@@ -215,15 +192,15 @@ class Changes:
 
         The commit says `why`. If the change only starts or stops VMs, `power` may say how.
         """
-        with self._lock:
-            now = self.get(change)
-            record = self.history.get(change)
+        with self._alone(change) as found:
+            record, now = found, self._show(found)
             if now.state in progress.FINAL:
                 raise Conflict(f"{record.title}: this change can't be applied, it is {now.state}.")
             if now.state == ChangeState.REFUSED:
                 raise Quoted(*now.problems, hosts=hosts_of(record))
             if not record.merged:
-                record = self._merge(record, user, why)
+                self._check_unfinished(record)
+                record = self.commits.merge(record, user, why)
             verb, answers, about = self._how(record)
             vms = self.inventory.declared().vms
             if verb == "power" and any(vms.get(vm, {}).get("vm_power") != answers["power"] for vm in answers["vms"]):
@@ -232,34 +209,17 @@ class Changes:
             self.history.save(record.model_copy(update={"run": run.id}))
             return run
 
-    def _merge(self, record: Record, user: User, why: str) -> Record:
-        """Move the main branch to a change. If somebody else was faster, rebase the change."""
-        head = self.inventory.head()
-        if head != record.commit:  # Otherwise, the server was stopped right here the last time.
-            if head != record.base:
-                record = self._renew(record, head, user)
-            if why:
-                author = User(name=record.author, role=Role.CHANGE)
-                commit = self.inventory.explain(record.commit, f"{record.title}\n\n{why}", author)
-                record = self.history.save(record.model_copy(update={"commit": commit, "why": why}))
-            self.inventory.advance(record.commit, head, OWN + record.id, user)
-        return self.history.save(record.model_copy(update={"merged": True, "overtaken": False}))
-
-    def _renew(self, record: Record, head: str, user: User) -> Record:
-        """Rebase a change on the newest commit. Raise Overtaken if somebody has changed the same hosts."""
-        hosts = hosts_of(record)
-        before, now = (self.inventory.declared(commit) for commit in (record.base, head))
-        touched = [host for host in hosts if before.find(host) != now.find(host)]
-        draft = self.inventory.draft(rebased(record.edits, before, now), head)
-        commit, through = self._write(draft, record.title, user)
-        fields: dict[str, Any] = {"base": head, "commit": commit, "through": through, "overtaken": bool(touched)}
-        fields["warnings"] = list(draft.warnings)
-        fields |= {"edits": list(draft.edits), "foretold": draft.foretold, "left": draft.left}
-        fields["trashed"] = self._trashed(record.edits, through or commit)
-        if not touched:
-            return record.model_copy(update=fields | {"diff": self.inventory.diff(head, commit)})
-        fields |= {"title": draft.title, "diff": self.inventory.diff(head, commit)}
-        self._check(self.history.save(record.model_copy(update=fields)), user)
-        who = next(iter(self.inventory.log(touched[0], limit=1)), None)
-        text = f"{who.author} has changed {touched[0]} meanwhile ({who.title})" if who else f"{touched[0]} has changed"
-        raise Overtaken(f"{text}; look at the change again.")
+    def _check_unfinished(self, record: Record) -> None:
+        """Refuse to change a VM whose disks are still in the trash or have its old name: it would get empty ones."""
+        if progress.how(record)[0] == "power":
+            return
+        merged, hosts = [one for one in self.history.list() if one.merged], set(hosts_of(record))
+        for one in merged:
+            # Whatever else was committed later has passed here, or was pushed.
+            own = hosts.intersection(hosts_of(one)) if progress.how(one)[0] != "power" else set()
+            hosts -= own
+            moves = own and progress.moves_disks(one) and one.id != record.reverts
+            if moves and self._show(one).state in (ChangeState.FAILED, ChangeState.READY):
+                raise Conflict(f"{one.title}: this is not finished; apply it again, or revert it first.")
+            if not hosts:
+                return

@@ -9,7 +9,8 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, Restart, Run
-from cairn.server.inventory.history import Record
+from cairn.server.changes.foreign import image_of, is_foreign, named
+from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.runs.differences import IMAGE, SEED, word
 from cairn.words import UNITS, size
 
@@ -37,23 +38,48 @@ def recorded(run: Run) -> list[Effect]:
     ]
 
 
-def effects(record: Record, run: Run) -> Iterator[Effect]:
-    """Yield what happens to the hosts of a change, and to others."""
-    found = recorded(run)
-    hosts: dict[str, list[Effect]] = {edit.host: [] for edit in record.edits}
+def effects(record: Record, run: Run, check: Run | None = None) -> Iterator[Effect]:
+    """Yield what happens to the hosts of a change, and to others. `check` has predicted it."""
+    found = [one for one in recorded(run) if one.item not in record.restores]  # That was foretold.
+    foreign = [one for one in found if is_foreign(record, one)]
+    hosts: dict[str, list[Effect]] = {host: [] for host in hosts_of(record)}
     others: list[Effect] = []
     for one in found:
-        hosts.get(one.about, others).append(one)
+        if not is_foreign(record, one):
+            hosts.get(one.about, others).append(one)
+    predicted = [one for one in recorded(check) if not is_foreign(record, one)] if check and not run.check else []
     for edit in record.edits:
-        yield from _describe(record, edit, hosts[edit.host])
+        own, foreseen = hosts[edit.host], [one for one in predicted if one.about == edit.host]
+        if not _does(own) and _does(foreseen) and not edit.new_name:
+            yield from _describe(record, edit, foreseen)
+            yield Effect(text=f"An earlier run had done that for {edit.host} already.", about=edit.host)
+        elif not edit.new_name:  # All about that was foretold.
+            yield from _describe(record, edit, own)
+    yield from _of_others(record, others, alone=not _does(foreign))
+    yield from named([_reworded(one) for one in foreign], check=run.check)
+
+
+def _does(found: Sequence[Effect]) -> bool:
+    """Whether anything is done. What waits for a restart is reported by each run until then."""
+    return any(one.code != EffectCode.MESSAGE and one.restart != Restart.LATER for one in found)
+
+
+def _of_others(record: Record, others: Sequence[Effect], *, alone: bool) -> Iterator[Effect]:
+    """Yield what a change does beyond its hosts. Unless it is `alone` in its run, more may change."""
+    told = {one.item for one in record.foretold if one.kind == "image"}
+    for image in dict.fromkeys(image_of(one) for one in others if image_of(one) and image_of(one) not in told):
+        text = f"The image {image} is copied to the cluster's storage."
+        yield Effect(code=EffectCode.CREATED, kind="image", item=image, text=text)
+    others = [one for one in others if not image_of(one)]
     yield from (_reworded(one) for one in others if one.code != EffectCode.FILE)
     files = list(dict.fromkeys(one.item for one in others if one.code == EffectCode.FILE))
-    if record.of_vms:  # The files that list the VMs follow from them.
-        if all(one.code in (EffectCode.FILE, EffectCode.MESSAGE) for one in others):
+    # The files that list the VMs follow from them.
+    if record.of_vms or any(edit.new_name for edit in record.edits):
+        if alone and all(one.code in (EffectCode.FILE, EffectCode.MESSAGE) for one in others):
             yield Effect(code=EffectCode.UNCHANGED, text="No other VM changes.")
     elif files:
         yield Effect(code=EffectCode.FILE, text=f"Files change: {some(files)}.")
-    elif not others:
+    elif alone and not others:
         yield Effect(code=EffectCode.UNCHANGED, text="Nothing else changes.")
 
 
@@ -132,6 +158,8 @@ def _reworded(one: Effect) -> Effect:
     """Return an effect with sizes as people write them, and a disk without its pool and VM."""
     if one.code == EffectCode.MESSAGE or not one.about:
         return one
+    if image := image_of(one):
+        return one.model_copy(update={"text": f"the image {image} is copied to the cluster's storage"})
     what = one.text.removeprefix(f"{one.item}: ")
     if one.before is not None or one.after is not None:
         before, after = _amount(one.before), _amount(one.after)

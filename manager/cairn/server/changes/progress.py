@@ -7,6 +7,7 @@ from typing import Any
 
 from cairn.models import UNDER_WAY, Change, ChangeState, Effect, Problem, Restart, Run, RunState
 from cairn.server.changes.effects import POWER, effects, switched
+from cairn.server.changes.foreign import is_foreign
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.words import untold
 
@@ -27,6 +28,8 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
     }
     if record.users:
         return "site", {}, about | {"tags": ["monitoring", "manager"]}
+    if renamed := next((edit for edit in record.edits if edit.new_name), None):
+        return "rename", {"vm": renamed.host, "new_name": renamed.new_name}, about
     if record.pushed:
         return "site", {}, about
     if replaced := [edit.host for edit in record.edits if edit.replaced]:
@@ -36,9 +39,16 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
     }
     if len(states) == 1 and states <= POWER.keys():
         return "power", {"vms": about["about"], "power": states.pop()}, about
-    settings = [name for edit in record.edits for name in edit.settings]
+    # A VM that comes back names its other variables, too, but without values.
+    given = [(name, value is None and edit.new) for edit in record.edits for name, value in edit.settings.items()]
+    settings = [name for name, empty in given if not empty]
     only_vms = all(name.startswith(("vm_", "ansible_")) for name in settings) and bool(record.edits)
     return "site", {}, about | ({"tags": VMS} if only_vms else {})
+
+
+def moves_disks(record: Record) -> bool:
+    """Whether a change gives VMs disks that site.yml would not find."""
+    return bool(record.restores) or any(edit.new_name for edit in record.edits)
 
 
 def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bool) -> Change:
@@ -50,7 +60,7 @@ def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bo
         text = KEYS if record.users else f"{HALF} Apply it{' again' if run else ''}, or revert it."
         problems.append(Problem(text=text, about=", ".join(hosts_of(record))))
     more = {
-        "effects": [*record.warnings, *_effects(record, latest)],
+        "effects": [*record.warnings, *_effects(record, latest, check)],
         "problems": problems,
         "run": latest.id if latest else "",
     }
@@ -62,30 +72,31 @@ def state_of(record: Record, check: Run | None, run: Run | None, *, reverted: bo
     if record.discarded or (record.merged and reverted):
         return ChangeState.DISCARDED if record.discarded else ChangeState.REVERTED
     if record.applied or (record.merged and run):
-        return _after(run) if run else ChangeState.APPLIED
-    if record.overtaken:
-        return ChangeState.OVERTAKEN
+        return _after(record, run) if run else ChangeState.APPLIED
     if record.problems or (check and check.state not in GOOD):
         return ChangeState.REFUSED
+    if record.overtaken:
+        return ChangeState.OVERTAKEN
     return ChangeState.CHECKING if check and check.state in UNDER_WAY else ChangeState.READY
 
 
-def _after(run: Run) -> ChangeState:
+def _after(record: Record, run: Run) -> ChangeState:
     """Return what has become of a change that was applied."""
     if run.state in UNDER_WAY:
         return ChangeState.APPLYING
     if run.state != RunState.DONE:
         return ChangeState.FAILED
-    waits = any(one.restart == Restart.LATER for step in run.steps for one in step.effects)
+    own = (one for step in run.steps for one in step.effects if not is_foreign(record, one))
+    waits = any(one.restart == Restart.LATER for one in own)
     return ChangeState.WAITING if waits else ChangeState.APPLIED
 
 
-def _effects(record: Record, run: Run | None) -> Iterator[Effect]:
+def _effects(record: Record, run: Run | None, check: Run | None) -> Iterator[Effect]:
     """Yield what a change does or did."""
     if how(record)[0] == "power":
         yield from (switched(edit, run.answers.get("power", "") if run else "") for edit in record.edits)
     elif run and run.state == RunState.DONE:
         yield from record.foretold
-        yield from untold(record.foretold, record.edits, effects(record, run))
+        yield from untold(record.foretold, record.edits, effects(record, run, check))
     elif run and run.check and run.state in UNDER_WAY:
         yield from record.foretold

@@ -38,8 +38,15 @@ class Record(BaseModel):
     warnings: list[Effect] = []  # what its edits take out of the files, such as a template
     foretold: list[Effect] = []  # what it does to networks and security groups
     of_vms: bool = False  # its edits only concern VMs
+    of_nodes: bool = False  # it changes what the inventory says about nodes
+    concerns: list[str] | None = None  # the hosts that it may change, also those of its groups; None if not known
+    rights: bool = False  # it renames a VM that users have by its name
+    images: list[str] = []  # that it takes from their VMs, as pool/name
+    restores: list[str] = []  # the images that it takes out of the trash
+    empty_disks: bool = False  # people have chosen to do without these
+    strict: bool = False  # it is only committed after its check has succeeded
     trashed: list[str] = []  # the VMs that it removes together with their disks
-    left: dict[str, list[str]] = {}  # the groups of each VM that it removes
+    left: dict[str, list[str]] = {}  # the groups of each VM that it removes or renames
     check: str = ""  # the run that predicts it
     run: str = ""  # the run that applies it
     merged: bool = False  # the main branch has it
@@ -55,7 +62,7 @@ class Record(BaseModel):
 
 def hosts_of(record: Record) -> list[str]:
     """Return the VMs and nodes that a change concerns."""
-    return [edit.host for edit in record.edits]
+    return [host for edit in record.edits for host in edit.hosts]
 
 
 class History:
@@ -74,6 +81,15 @@ class History:
                 path.unlink()
             else:
                 self._records[record.id] = record
+        self._catch_up()
+
+    def _catch_up(self) -> None:
+        """Note the changes that the main branch has got just before a server was killed."""
+        if waiting := [record for record in self._records.values() if not record.merged and self.git.head()]:
+            moves = set(self.git.text("log", "-g", "--format=%H %gs", MAIN).splitlines())
+            for record in waiting:
+                if f"{record.commit} {OWN}{record.id}" in moves:
+                    self.save(record.model_copy(update={"merged": True, "overtaken": False}))
 
     def save(self, record: Record) -> Record:
         """Write a record in one step. A reference keeps git from forgetting its commit."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
-from cairn.models import Edit
+from cairn.models import Edit, Effect, EffectCode, Restart
 from cairn.server.inventory.declared import Declared, disk_names, disks_of
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
@@ -16,34 +16,38 @@ POWER = {"running": "started", "stopped": "stopped", "paused": "paused"}
 USUAL = {"bus": "virtio", "discard": True}
 
 
-def title_of(edits: Sequence[Edit], before: Declared, after: Declared) -> str:
-    """Return the title of a change: hosts first, then what changes."""
+def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Sequence[str] = ()) -> str:
+    """Return the title of a change: hosts first, then what changes. The images that are `there` are no new disks."""
     found: dict[str, list[str]] = {}
     for edit in edits:
         old, new = (declared.find(edit.host) or {} for declared in (before, after))
-        found.setdefault(_describe(edit, old, new, "node" if edit.host in after.nodes else "VM"), []).append(edit.host)
+        known = [disk for vm, _dot, disk in (image.rpartition(".") for image in there) if vm == edit.host]
+        what = _describe(edit, old, new, "node" if edit.host in after.nodes else "VM", known)
+        found.setdefault(what, []).append(edit.host)
     return "; ".join(f"{some(hosts)}: {what}" for what, hosts in found.items())
 
 
-def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str) -> str:
+def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str, known: Sequence[str]) -> str:
     if edit.new or edit.replaced:
         return f"new {kind}" if edit.new else "new server"
+    if edit.new_name:
+        return f"renamed to {edit.new_name}"
     if edit.remove:
         return "removed"
     if "vm_disks" in edit.settings and not edit.whole_group:
         before, after = ({**values, "vm_disks": disks_of(values)} for values in (before, after))
-    parts = (phrase(name, before.get(name), after.get(name)) for name in edit.settings)
+    parts = (phrase(name, before.get(name), after.get(name), known) for name in edit.settings)
     return some([part for part in parts if part]) or "unchanged"
 
 
-def phrase(name: str, old: Any, new: Any) -> str:
-    """Return how a setting changes; empty if it doesn't."""
+def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
+    """Return how a setting changes; empty if it doesn't. `known` are disks that exist already."""
     if old == new:
         return ""
     if name == "vm_power":
         return POWER.get(new, str(new))
     if name == "vm_disks" and isinstance(old, list) and isinstance(new, list):
-        return some(list(_disks(old, new))) or "disks"
+        return some(list(_disks(old, new, known))) or "disks"
     if name == "vm_images" and isinstance(old or {}, dict) and isinstance(new or {}, dict):
         return some(list(_images(old or {}, new or {})))
     word = NAMES.get(name) or name.removeprefix("vm_").replace("_", " ")
@@ -52,12 +56,12 @@ def phrase(name: str, old: Any, new: Any) -> str:
     return f"{word} {arrow(old, new)}"
 
 
-def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]]) -> Iterable[str]:
+def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]], known: Sequence[str]) -> Iterable[str]:
     """Yield what happens to disks."""
     before, after = (dict(zip(disk_names(disks), map(_options, disks), strict=True)) for disks in (old, new))
     for name, disk in after.items():
         if name not in before:
-            yield f"{name} {size(disk.get('size'))}, new"
+            yield f"{name} attached" if name in known else f"{name} {size(disk.get('size'))}, new"
         elif before[name].get("size") != disk.get("size"):
             yield f"{name} {arrow(before[name].get('size') or 'default', disk.get('size') or 'default')}"
         elif before[name] != disk:
@@ -69,6 +73,58 @@ def _images(old: Mapping[str, Any], new: Mapping[str, Any]) -> Iterable[str]:
     for name in {**old, **new}:
         if old.get(name) != new.get(name):
             yield f"image {name} {'added' if name not in old else 'changed' if name in new else 'removed'}"
+
+
+def image_effects(edits: Iterable[Edit], before: Declared, after: Declared) -> Iterator[Effect]:
+    """Yield what happens to the entries of vm_images."""
+    found: dict[str, Effect] = {}
+    for edit in (one for one in edits if one.whole_group and "vm_images" in one.settings):
+        old, new = ((one.find(edit.host) or {}).get("vm_images") for one in (before, after))
+        old, new = (one if isinstance(one, dict) else {} for one in (old, new))
+        for name in (name for name in {**old, **new} if old.get(name) != new.get(name)):
+            preload = isinstance(new.get(name), dict) and new[name].get("preload")
+            copied = f"It is copied to the cluster's storage {'now' if preload else 'when a VM first needs it'}."
+            if name not in new:
+                code, what = EffectCode.REMOVED, "is no longer offered to VMs."
+            elif name not in old:
+                code, what = EffectCode.CREATED, f"is added. {copied}"
+            else:
+                code, what = EffectCode.CHANGED, "changes. Disks that were made from it stay as they are."
+            found[name] = Effect(code=code, kind="image", item=name, text=f"The image {name} {what}")
+    yield from found.values()
+
+
+def renaming_effects(
+    old: str, new: str, before: Declared, after: Declared, referrers: Mapping[str, str]
+) -> Iterator[Effect]:
+    """Yield what another name means for a VM, and for the `referrers`, whose variables have it."""
+    was, now = before.vms[old], after.vms[new]
+    off = was["vm_power"] == "stopped"
+    how = f"is renamed to {new}, and stays off" if off else f"is shut down, and starts again as {new}"
+    yield Effect(
+        text=f"{old} {how}. It keeps its disks and snapshots.",
+        about=old,
+        warning=not off,
+        code=EffectCode.CHANGED,
+        kind="VM",
+        item=old,
+        field="name",
+        before=old,
+        after=new,
+        restart=Restart.NO if off else Restart.NOW,
+    )
+    if derived := [nic.get("name") or nic.get("network") for nic in was["vm_nics"] or [] if not nic.get("mac")]:
+        text = f"It gets a new MAC address in {some(derived)}; adapt fixed DHCP leases."
+        yield Effect(text=text, about=old, warning=True)
+    if changed := [name for name in {**was, **now} if was.get(name) != now.get(name)]:
+        yield Effect(text=f"These follow from its name, and change, too: {some(changed)}.", about=old, warning=True)
+    if any(node.get("backup_repository") for node in before.nodes.values()):
+        yield Effect(text=f"Its backups so far keep the name {old}.", about=old)
+    for variable in dict.fromkeys(referrers.values()):
+        whose = some([name for name, own in referrers.items() if own == variable])
+        users = variable == "manager_users"
+        end = " That ends their logins, with the tokens of these." if users else ""
+        yield Effect(text=f"{variable} of {whose} gets the new name.{end}", warning=users)
 
 
 def _options(disk: Mapping[str, Any]) -> dict[str, Any]:

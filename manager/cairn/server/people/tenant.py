@@ -35,12 +35,18 @@ class Tenancy:
         return list(self.history())
 
     def _edits(self) -> Iterator[tuple[Record, Edit]]:
-        """Yield the edits that have created or removed a host, the newest first."""
-        merged = (record for record in self._records if record.merged)
-        return ((record, edit) for record in merged for edit in record.edits if edit.new or edit.remove)
+        """Yield the edits that have created or removed a host, the newest first. Renaming does both."""
+        for record in (one for one in self._records if one.merged):
+            for edit in record.edits:
+                if edit.new_name:
+                    yield record, Edit(host=edit.new_name, new=True)
+                    yield record, Edit(host=edit.host, remove=True)
+                elif edit.new or edit.remove:
+                    yield record, edit
 
     def _had(self, removal: Record, vm: str) -> bool:
-        return any(name in self.granted for name in (vm, *removal.left.get(vm, ())))
+        renamed = [edit.new_name for edit in removal.edits if edit.new_name]
+        return any(name in self.granted for name in (vm, *renamed, *removal.left.get(vm, ())))
 
     @cached_property
     def _removals(self) -> dict[str, Record]:

@@ -233,3 +233,13 @@ def test_no_session_ticket_gets_in_the_way_of_a_console(server: Server) -> None:
         console.recv(60)
         assert isinstance(console.socket, ssl.SSLSocket)
         assert not (console.socket.session and console.socket.session.has_ticket)
+
+
+def test_rename_and_empty_disks(cairn: Run) -> None:
+    code, _output, said = cairn("vm", "rename", "files1", "share1", "--yes")
+    assert (code, "files1 is shut down, and starts again as share1" in said) == (0, True)
+    assert cairn("vm", "remove", "share1", "--delete-disks", "--yes")[0] == 0
+    removal = next(
+        one for one in json.loads(cairn("changes", "list", "--json")[1]) if one["title"] == "share1: removed"
+    )
+    assert "share1 does not get its data back" in cairn("changes", "revert", removal["id"], "--empty-disks", "--yes")[2]

@@ -48,3 +48,8 @@ def add(text: str, group: str, names: Sequence[str]) -> str:
     if not own:
         return "\n".join([*lines[:-1], end, f"[{group}]{end}", *new, ""])
     return "\n".join([*lines[: own[-1] + 1], *new, *lines[own[-1] + 1 :]])
+
+
+def rename(text: str, old: str, new: str) -> str:
+    """Give a host another name in each of its lines."""
+    return "\n".join(line.replace(old, new, 1) if host == old else line for line, _section, host in _read(text))

@@ -1,0 +1,71 @@
+"""Tells the effects of a change from what its run has found besides, such as the work of other changes. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+
+from cairn.models import Edit, Effect, EffectCode, Restart
+from cairn.server.cluster.picture.occupants import BASE
+from cairn.server.inventory.history import Record
+from cairn.server.inventory.networks.kinds import VARIABLES
+from cairn.server.inventory.networks.words import LINK
+from cairn.server.runs.differences import IMAGE, SEED, VM
+
+OF_VMS = {VM, IMAGE, "vm disk", "cloud init seed"}  # kinds of objects
+MEMORY, CPUS = {"vm_memory", "vm_memory_max", "vm_hugepages"}, {"vm_vcpus", "vm_vcpus_max"}
+# Fields of a VM, each with the variables that can change it.
+CAUSES = {
+    "power": {"vm_power"},
+    **dict.fromkeys(("memory", "memory_max"), MEMORY),
+    **dict.fromkeys(("vcpus", "vcpus_max"), CPUS),
+    "disks": {"vm_disks", "vm_image", "vm_cdroms", "vm_answer_files", *CPUS},
+    "nics": {"vm_nics", "ansible_host", *CPUS},
+    "firmware": {"vm_firmware", "vm_secure_boot"},
+}
+# These can change any field.
+WIDE = {"vm_os", "vm_flavour", "vm_hardware", "vm_machine", "vm_state", "vm_restart", "vm_node", "vm_ha", "vm_mirror"}
+# What VMs take over from their nodes and networks.
+FROM_NODES = ("nics", "cpu", "machine", "resource", "monitors", SEED)
+
+
+def image_of(one: Effect) -> str:
+    """Return the entry of vm_images that an effect is about, if any."""
+    return one.about.removeprefix(BASE) if one.item.partition("/")[2].startswith(BASE) else ""
+
+
+def is_foreign(record: Record, one: Effect) -> bool:
+    """Whether an effect can't follow from a change. Of a push, nobody knows all that it changes."""
+    if record.concerns is None or not one.about or one.code == EffectCode.FILE:
+        return False
+    variables = {name for edit in record.edits for name in edit.settings}
+    told = {effect.item for effect in record.foretold}
+    if image_of(one):  # The first VM that needs an image imports it.
+        needs = any(edit.new for edit in record.edits) or variables & {"vm_image", "vm_disks", "vm_cdroms", "vm_state"}
+        return image_of(one) not in told and not needs
+    if one.kind == LINK:
+        return bool(variables) and variables <= VARIABLES and one.item not in told
+    if one.about in record.concerns:
+        return any(_has_other_cause(edit, one) for edit in record.edits if edit.host == one.about)
+    if one.kind not in OF_VMS:
+        return record.of_vms and one.code == EffectCode.MESSAGE
+    return not (record.of_nodes and (one.field.startswith(FROM_NODES) or one.item.endswith(f".{SEED}")))
+
+
+def _has_other_cause(edit: Edit, one: Effect) -> bool:
+    """Whether an effect on an edited VM belongs to another of its settings."""
+    if one.kind not in (VM, IMAGE) or edit.new or edit.remove or edit.new_name or WIDE & edit.settings.keys():
+        return False
+    field = "disks" if (one.kind, one.field) == (IMAGE, "size") else one.field.partition(".")[0]
+    return field in CAUSES and CAUSES[field].isdisjoint(edit.settings)
+
+
+def named(effects: Sequence[Effect], *, check: bool) -> Iterator[Effect]:
+    """Yield foreign effects as such. What a check finds may be done or outdated by the time of the run."""
+    done = [one for one in effects if one.code != EffectCode.MESSAGE and one.restart != Restart.LATER]
+    if check and done:
+        names = some(list(dict.fromkeys(image_of(one) or one.about for one in done)))
+        yield Effect(text=f"Not part of this change: there are other differences from the inventory, in {names}.")
+    for text, about in () if check else {one.text: one.about for one in done}.items():
+        yield Effect(text=f"Not part of this change, but done by the same run: {text}", about=about)
