@@ -27,6 +27,7 @@ PAGES = [
     "/vms/erp1/console/serial",
     "/vms/erp1/saved",
     "/vms/erp1/remove",
+    "/vms/erp1/rename",
     "/vms/erp1/settings/vm_backup,vm_backup_keep,vm_backup_test",
     "/vms/web1,db1/power/powered_off",
     "/nodes/node1",

@@ -67,6 +67,7 @@ class PlayedCluster(DemoCluster):
         there = {vm.name: vm for vm in self.now.vms}
         declared = self.inventory.declared(commit).vms
         vms = [self._vm(name, settings, there.get(name)) for name, settings in declared.items()]
+        self.images |= {f"vms/{vm.name}.{disk.name}" for vm in there.values() for disk in vm.disks}
         self.change(vms=[vm for vm in vms if declared[vm.name]["vm_state"] == "present"])
 
     def import_vm(self, name: str) -> str:
@@ -124,6 +125,10 @@ class PlayedCluster(DemoCluster):
     def migrate(self, names: list[str], to: str) -> None:
         """Move VMs."""
         self._update(names, lambda vm: {"node": to or self._roomiest(vm.node)})
+
+    def rename(self, old: str, new: str) -> None:
+        """Give a VM another name."""
+        self._update([old], lambda _other: {"name": new})
 
     def return_node(self, name: str) -> None:
         """End the maintenance of a node."""

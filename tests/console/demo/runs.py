@@ -75,6 +75,8 @@ class PlayedRuns(DemoRuns):
             self.cluster.migrate(run.answers["vms"], run.answers.get("to", ""))
         elif run.verb == "import":
             self._set(run, table=self.cluster.import_vm(run.answers["vm"]))
+        elif run.verb == "rename":
+            self.cluster.rename(run.answers["vm"], run.answers["new_name"])
         elif run.verb == "undrain":
             self.cluster.return_node(run.answers["node"])
 

@@ -293,6 +293,10 @@ class Cluster:
         """Return all images in Ceph, as pool/name; None if it has not said yet."""
         return self._watch.known.saved.disks
 
+    def size(self, image: str) -> int:
+        """Return the size of an image, which is written as pool/name; 0 if Ceph has not said yet."""
+        return self._watch.known.images.get(image, (0, None))[0]
+
     def has_remains(self, vm: str) -> bool:
         """Whether Ceph has disks or backups of a VM with this name, which a new one would get."""
         self._complete.wait(PATIENCE)

@@ -161,7 +161,10 @@ class Entry:
     @property
     def about(self) -> list[str]:
         """The VMs and nodes that it concerns."""
-        return [edit.host for edit in self.change.edits] if self.change else self.run.about if self.run else []
+        if not self.change:
+            return self.run.about if self.run else []
+        undecided = self.change.state in {*OPEN, ChangeState.REFUSED, ChangeState.DISCARDED}
+        return [edit.host if undecided else edit.hosts[-1] for edit in self.change.edits]
 
     @property
     def commit(self) -> str:

@@ -6,7 +6,7 @@ after its place or its network, and its data or its MAC address depend on that n
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from itertools import count
 from typing import Any
 
@@ -41,13 +41,14 @@ def _implied(declared: Declared, nic: Item, host: str | None) -> str:
     return host
 
 
-def with_disk(declared: Declared, vm: str, place: int, disk: Item | None) -> dict[str, Any]:
-    """Return the settings with which a VM has this disk at a place: a new one after the last. None detaches it."""
+def with_disk(declared: Declared, vm: str, place: int, disk: Item | None, used: Collection[str] = ()) -> dict[str, Any]:
+    """Return the settings with which a VM has this disk at a place: a new one after the last. None detaches it.
+
+    `used` are the names of the disks that it had once. A new one gets none of them, because it would have their data.
+    """
     disks = items_of(declared, vm, "vm_disks")
     if disk is not None and place == len(disks):
-        if not disk.get("size") and not disk.get("image"):
-            raise Refused(Problem(text="A new disk needs a size.", field="size"))
-        names = disk_names(disks)
+        names = {*disk_names(disks), *used}
         if f"disk{place}" in names and not disk.get("name"):
             disk = {"name": next(f"disk{n}" for n in count(place) if f"disk{n}" not in names)} | disk
     after = _replace(disks, place, disk, disk_names)

@@ -44,6 +44,7 @@ class Part:
     fill: Callable[..., dict[str, Any]]
     every: float  # seconds for which it needn't be rendered again
     template: str
+    minor: bool = False  # if its object is gone, another part of the page says so
 
     def render(self, view: View, path: list[str], query: dict[str, str]) -> str:
         """Return the part as HTML."""
@@ -59,13 +60,13 @@ PARTS: dict[str, Part] = {}
 
 
 def part(
-    name: str, every: float = 0, template: str = ""
+    name: str, every: float = 0, template: str = "", *, minor: bool = False
 ) -> Callable[[Callable[..., dict[str, Any]]], Callable[..., dict[str, Any]]]:
     """Make a function fill in the part `name`."""
 
     def register(fill: Callable[..., dict[str, Any]]) -> Callable[..., dict[str, Any]]:
         folder = fill.__module__.rpartition(".")[2]
-        PARTS[name] = Part(name, fill, every, template or f"{folder}/{name}")
+        PARTS[name] = Part(name, fill, every, template or f"{folder}/{name}", minor)
         return fill
 
     return register
@@ -189,4 +190,7 @@ async def _render(news: News, view: View, address: str) -> str:
     try:
         return await news.render(view, address)
     except Refused as error:
+        known = PARTS.get(address.partition("/")[0])
+        if isinstance(error, Missing) and known and known.minor:
+            return ""
         return view.render("refused.html", problems=await run_in_threadpool(view.refusal, error))

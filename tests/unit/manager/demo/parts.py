@@ -76,7 +76,9 @@ class DemoCluster(_Part, DemoServers):
         return Loss(node=node, restarts=moved, off=off, wanted=124 * GIB, there=there * GIB)
 
     def places(self, vm: str) -> list[Place]:
-        here = next(each.node for each in self.now.vms if each.name == vm)
+        here = next((each.node for each in self.now.vms if each.name == vm), None)
+        if here is None:
+            raise Missing(f"There is no VM {vm}.")
         texts = {"node1": "54 GiB free", "node2": f"Drained. {vm} returns afterwards", "node3": "50 GiB free"}
         return [
             Place(node=node, possible=node not in {here, "node2"}, text="Runs here" if node == here else text)
@@ -88,6 +90,9 @@ class DemoCluster(_Part, DemoServers):
 
     def saved(self, vm: str) -> Saved:
         return saved() if vm in SAVED else Saved()
+
+    def size(self, image: str) -> int:
+        return 30 * GIB if image in self.images else 0
 
     def definition(self, vm: str) -> Any:
         return self.definitions.get(vm)

@@ -48,6 +48,7 @@ class Site:
         inventory.reader, settings = reader, inventory.settings
         settings.users.write_text(People(users=[*USERS, *TENANTS]).model_dump_json())
         self.cluster = DemoCluster()
+        self.cluster.images |= {"vms/web1.old"}  # a detached disk
         self.parts = assemble(inventory, Runs(settings, inventory, Catalogue(settings)), self.cluster)
         self.app = create_app(settings, self.parts)
         self.ending: dict[str, Any] = {"state": RunState.DONE}  # of the next runs

@@ -59,7 +59,14 @@ def values_for(address: str, vm: str, group: str, change: str, run: str) -> dict
     values = dict.fromkeys(("vm", "vms", "host", "name", "source", "text"), vm)
     values |= {"group": group, "change": change, "run": run, "identity": change, "again": change, "chosen": change}
     values |= {"names": "vm_start_after,vm_from,vm_memory", "vm_memory": "9", "vm_memory.unit": "GiB", "size": "50"}
-    values |= {"variable": "vm_disks", "place": "0", "power": "restarted", "kind": "serial", "do": "snapshot"}
+    values |= {
+        "variable": "vm_disks",
+        "place": "0",
+        "disk": "old",
+        "power": "restarted",
+        "kind": "serial",
+        "do": "snapshot",
+    }
     values |= {"node": "node1", "token": "0", "key": "0", "topic": "hardware", "address": "192.0.2.14"}
     for word, name in (("/do/", "snapshot"), ("/groups/", "vm_memory"), ("/handbook/", "manager/users")):
         values |= {"name": name} if word in address else {}

@@ -96,9 +96,13 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
     if action.startswith("/networks/"):  # Those that can be removed are in use.
         assert isinstance(found, str), action
         assert ("is used by" in found) == action.endswith("/remove"), action
-    elif "/settings/" in action or ("/items/" in action and not action.endswith(("/new", "/detach"))):
+    elif (
+        action.endswith("/rename")
+        or "/settings/" in action
+        or ("/items/" in action and not action.endswith(("/new", "/detach")))
+    ):
         assert found == "", action
-    elif action.endswith(("/new", "/detach", "/remove", "/node", "/declare")):
+    elif action.endswith(("/new", "/attach", "/detach", "/remove", "/node", "/declare")):
         assert isinstance(found, Change), f"{action}: {found}"
         after, (edit,) = desk.parts.inventory.declared(found.commit), found.edits
         changed = {name for name in before.vms | after.vms if before.vms.get(name) != after.vms.get(name)}
@@ -115,6 +119,7 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
 @pytest.mark.slow
 def test_every_form_as_it_appears(desk: Desk, vm: str, other: str) -> None:
     desk.imported("new9")
+    desk.cluster.images |= {f"vms/{vm}.old"}
     found = list(forms(desk, (*ELSEWHERE, f"/vms/{other}/settings")))
     # The page of a new server follows its host key.
     desk.post(*next((action, form.values) for action, form in found if action.startswith("/newcomers/")))

@@ -116,10 +116,11 @@ def apply(view: Look, identity: str, why: Annotated[str, Form()] = "") -> Respon
 
 
 @router.post("/changes/{identity}/revert")
-def revert(view: Look, identity: str) -> Response:
+def revert(view: Look, identity: str, empty_disks: bool = False) -> Response:
     """Propose the way back."""
     check_change(view.parts.users, view.user, change_of(view, identity))
-    return RedirectResponse(f"/changes/{view.parts.changes.revert(identity, view.user).id}", 303)
+    back = view.parts.changes.revert(identity, view.user, empty_disks=empty_disks)
+    return RedirectResponse(f"/changes/{back.id}", 303)
 
 
 @router.post("/changes/{identity}/discard")

@@ -74,7 +74,7 @@ def summary(saved: Saved, clock: Clock) -> str:
     return " ".join(part for part in parts if part)
 
 
-@part("points", template="vm/points")
+@part("points", template="vm/points", minor=True)
 def points(view: View, name: str) -> dict[str, Any]:
     """Draw the last two weeks: a bar for each day's backups, and above it the snapshots that people made."""
     vm, saved = view.vm(name), view.parts.cluster.saved(name)

@@ -19,8 +19,8 @@ from cairn.server.web.view import Look, View
 
 SUBJECTS = {"node": "One node", "disk": "Disks", "cluster": "The whole cluster", "vm": "VMs"}
 KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choice", "vm": "choice", "secret": "secret"}
-# A VM's page has buttons for its power. Clones and restored VMs are new VMs, which belong into the inventory.
-BETTER = ("power", "clone", "restore")
+# A VM's page has buttons for power and name. Clones and restored VMs are new VMs, which belong into the inventory.
+BETTER = ("power", "clone", "restore", "rename")
 router = APIRouter()
 
 

@@ -14,6 +14,7 @@ from fastapi.responses import Response
 from cairn.errors import Refused
 from cairn.models import Role, Vm, VmState
 from cairn.server.access import check_console
+from cairn.server.changes.disks import detached
 from cairn.server.inventory.declared import disk_names, first_cd
 from cairn.server.web import charts, entries
 from cairn.server.web.fields import vm_fields
@@ -68,6 +69,8 @@ def why_not(view: View, vm: Vm, power: str) -> str:
 @part("vm")
 def lead(view: View, name: str) -> dict[str, Any]:
     """Say what a VM does, with the buttons for what can be done now."""
+    if new := _renamed(view, name):
+        return {"name": name, "renamed": new}
     vm, declared = view.vm(name), view.parts.inventory.declared().vms.get(name, {})
     busy = entries.under_way(view).get(name)
     return {
@@ -86,13 +89,25 @@ def lead(view: View, name: str) -> dict[str, Any]:
     }
 
 
+def _renamed(view: View, name: str) -> str:
+    """Return the name that a VM has now, if nothing has its old one any more."""
+    if name in view.declared.vms or any(vm.name == name for vm in view.state.vms):
+        return ""
+    edits = (edit for record in view.parts.inventory.history.list(name) if record.merged for edit in record.edits)
+    new = next((edit.new_name for edit in edits if edit.host == name), "")
+    return new if new in view.declared.vms else ""
+
+
+def _has_repository(view: View) -> bool:
+    return any(node.get("backup_repository") for node in view.parts.inventory.declared().nodes.values())
+
+
 def back_up(view: View, vm: Vm) -> str:
     """Return the address of the form that backs a VM up; empty if that is not possible, or not for this user."""
-    repository = any(node.get("backup_repository") for node in view.parts.inventory.declared().nodes.values())
-    return view.way("backup", vm.name) if vm.declared and vm.disks and (repository or vm.backup) else ""
+    return view.way("backup", vm.name) if vm.declared and vm.disks and (_has_repository(view) or vm.backup) else ""
 
 
-@part("load", every=15)
+@part("load", every=15, minor=True)
 def load(view: View, name: str, hours: str = "3") -> dict[str, Any]:
     """Draw how busy a VM was."""
     return {"page": f"/vms/{name}", "part": f"load/{name}"} | drawn(view, name, hours, view.vm(name).memory)
@@ -113,17 +128,23 @@ def drawn(view: View, name: str, hours: str, memory: int) -> dict[str, Any]:
     return context | {"charts": charts.charts(history, memory), "moments": marks, "begin": history.start}
 
 
-@part("disks")
+@part("disks", minor=True)
 def disks(view: View, name: str) -> dict[str, Any]:
     """List a VM's disks with what the inventory says about them."""
     declared = items_of(view.parts.inventory.declared(), name, "vm_disks")
     there = view.vm(name).disks
-    return _paired(
-        view, name, [(disk.name, disk) for disk in there], list(zip(disk_names(declared), declared, strict=True))
-    )
+    wanted = list(zip(disk_names(declared), declared, strict=True))
+    loose = {disk: pool for disk, pool in detached_disks(view, name).items() if all(disk != one.name for one in there)}
+    return _paired(view, name, [(disk.name, disk) for disk in there], wanted) | {"detached": loose}
 
 
-@part("nics")
+def detached_disks(view: View, name: str) -> dict[str, str]:
+    """Return the disks that a VM no longer has, and whose data is still there, each with its pool."""
+    declared = view.parts.inventory.declared()
+    return detached(declared, name, view.parts.cluster.stored() or ()) if name in declared.vms else {}
+
+
+@part("nics", minor=True)
 def nics(view: View, name: str) -> dict[str, Any]:
     """List a VM's network interfaces."""
     declared = items_of(view.parts.inventory.declared(), name, "vm_nics")
@@ -164,7 +185,7 @@ def _paired(view: View, name: str, there: list[tuple[str, Any]], declared: list[
     return {"items": rows, "name": name, "editable": editable}
 
 
-@part("screen", every=5)
+@part("screen", every=5, minor=True)
 def screen(view: View, name: str) -> dict[str, Any]:
     """Show the last lines of the serial console."""
     view.vm(name)
@@ -175,14 +196,14 @@ def screen(view: View, name: str) -> dict[str, Any]:
         return {"text": str(error)}
 
 
-@part("places")
+@part("places", minor=True)
 def places(view: View, name: str) -> dict[str, Any]:
     """Say on which nodes a VM may run, and why not on the others."""
     created = any(vm.name == name for vm in view.state.vms)
     return {"vm": view.vm(name), "places": view.parts.cluster.places(name) if created else []}
 
 
-@part("settings")
+@part("settings", minor=True)
 def settings(view: View, name: str) -> dict[str, Any]:
     """Show the most important settings."""
     declared = view.declared
@@ -204,6 +225,8 @@ def settings(view: View, name: str) -> dict[str, Any]:
         "Backups": (get["vm_backup"], "" if get["vm_backup"] == "never" else f"keeps {_counts(get['vm_backup_keep'])}"),
         "Snapshots": (_counts(get["vm_snapshots"]) + " by schedule", ""),
     }
+    if not _has_repository(view):
+        texts["Backups"] = ("none", "the cluster has no repository for them")
     offered = dict.fromkeys(("CDs", "Backups", "Snapshots"), view.whole) | {"Flavour": bool(values.get("vm_flavours"))}
     shown = [pair for pair in SETTINGS.items() if offered.get(pair[0], True)]
     places = [(each.file, each.line) for each in declared.settings(name) if each.file and not each.group]

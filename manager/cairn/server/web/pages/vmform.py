@@ -11,8 +11,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from fastapi import APIRouter
 from fastapi.responses import Response
 
-from cairn.errors import Missing, Refused
+from cairn.errors import Missing, Refused, Unavailable
 from cairn.models import Edit, Problem, Role
+from cairn.server.changes.disks import part, pools_of
+from cairn.server.cluster.news.saved import owner
 from cairn.server.guests.images import kinds_of
 from cairn.server.inventory.declared import disk_names
 from cairn.server.inventory.inherited import set_by_groups
@@ -20,7 +22,7 @@ from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
 from cairn.server.web.items import Item, items_of, with_disk, with_nic
 from cairn.server.web.pages.drawer import drawer
-from cairn.server.web.pages.vm import SETTINGS
+from cairn.server.web.pages.vm import SETTINGS, detached_disks
 from cairn.server.web.proposals import Answers, changed, propose, read
 from cairn.server.web.view import Look, View
 from cairn.words import size
@@ -30,8 +32,9 @@ FIRST = {"vm_disks": ["size"], "vm_nics": ["network", "address", "vlan"]}
 ITEMS = {"vm_disks": "disk", "vm_nics": "network card"}
 FATES = {"keep": "Keep them in the pool", "delete": "Move them to the trash"}
 DISKS = Field("disks", "choice", "Its disks", default="keep", choices=list(FATES), titles=FATES)
+NEW_NAME = Field("new_name", "text", "New name", required=True)
 DETACHED = {
-    "vm_disks": "Its data stays in the pool. Unmount it in the VM first.",
+    "vm_disks": "Its data stays in the pool, and you can attach it again. Unmount it in the VM first.",
     "vm_nics": "The other network cards keep their addresses.",
 }
 NEW_DISK = "10GiB"
@@ -55,7 +58,7 @@ def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | Non
         "network": list(declared.networks),
         "image": systems,
         "vm_node": [node.name for node in state.nodes],
-        "pool": [pool.name for pool in state.storage.pools],
+        "pool": [pool.name for pool in state.storage.pools if pool.name in pools_of(declared)],
     }
     fit = {name: replace(fields[name], type="choice", choices=there[name]) for name in fields if there.get(name)}
     for name, kind, choices in (("vm_image", "choice", systems), ("vm_cdroms", "slots", cds)):
@@ -188,6 +191,8 @@ def ask_item(view: Look, name: str, variable: str, place: str, whole: bool = Fal
         "more": [field for key, field in fields.items() if key not in first],
         "values": _suggested(view, name, variable) if new else shown,
     }
+    if new and variable == "vm_disks":
+        context["offers"] = {f"/vms/{name}/disks/{disk}/attach": disk for disk in detached_disks(view, name)}
     return drawer(view, "form", name, **context)
 
 
@@ -195,7 +200,7 @@ def ask_item(view: Look, name: str, variable: str, place: str, whole: bool = Fal
 def edit_item(view: Look, name: str, variable: str, place: str, given: Answers) -> Response:
     """Propose a change of one disk or network."""
     at, item, shown, fields = _item(view, name, variable, place)
-    declared, change = view.parts.inventory.declared(), with_disk if variable == "vm_disks" else with_nic
+    declared = view.parts.inventory.declared()
     places: dict[str, list[str]] = {}
 
     def make() -> list[Edit]:
@@ -203,10 +208,61 @@ def edit_item(view: Look, name: str, variable: str, place: str, given: Answers) 
         places[next(iter(typed), FIRST[variable][0])] = [variable, "ansible_host"]
         if typed.get("size") and place != "new":
             _check_growth(view, name, _called(variable, place, item | typed), typed["size"])
-        settings = change(declared, name, at, declared.lean(variable, item | typed))
+        wanted = declared.lean(variable, item | typed)
+        if variable == "vm_nics":
+            settings = with_nic(declared, name, at, wanted)
+        else:
+            settings = with_disk(declared, name, at, wanted, _used(view, name, wanted) if place == "new" else ())
         return [Edit(host=name, settings=settings)] if settings else []
 
     return propose(view, make, list(fields), places=places)
+
+
+def _used(view: View, name: str, new: Item) -> set[str]:
+    """Return the names that a new disk must not get by itself. Refuse one that would not be new."""
+    if not new.get("size") and not new.get("image"):
+        raise Refused(Problem(text="A new disk needs a size.", field="size"))
+    if view.parts.cluster.stored() is None:
+        raise Unavailable(f"Ceph has not said yet whether {name} has detached disks; try again in a minute.")
+    detached = detached_disks(view, name)
+    if new.get("name") in detached:
+        text = f"{new['name']} is a detached disk, with its data. Attach it instead, or choose another name."
+        raise Refused(Problem(text=text, field="name"))
+    # Also those in the trash, which may come back, and those of which Ceph has not told yet.
+    earlier = [image for record in view.parts.inventory.history.list(name) if record.merged for image in record.images]
+    return {*detached, *(part(image) for image in earlier if owner(image) == name)}
+
+
+def _detached(view: View, name: str, disk: str) -> tuple[Item, dict[str, Field]]:
+    """Return a detached disk as the inventory would have it, and the fields of its form."""
+    check(view, name)
+    if not (pool := detached_disks(view, name).get(disk)):
+        raise Missing(f"{name} has no detached disk {disk}.")
+    item = {"name": disk} | ({} if pool == pools_of(view.parts.inventory.declared())[0] else {"pool": pool})
+    if known := view.parts.cluster.size(f"{pool}/{name}.{disk}"):
+        item["size"] = format_size(known)
+    options = vm_fields(view.parts.settings.collection)["vm_disks"].options
+    return item, {key: options[key] for key in ("size", "bus")}
+
+
+@router.get("/vms/{name}/disks/{disk}/attach")
+def ask_attaching(view: Look, name: str, disk: str) -> Response:
+    """Show what it would mean to give a VM one of its detached disks again."""
+    item, fields = _detached(view, name, disk)
+    context = {"title": f"{name}: attach {disk}", "at_once": True, "first": list(fields.values()), "values": item}
+    return drawer(view, "form", name, **context)
+
+
+@router.post("/vms/{name}/disks/{disk}/attach")
+def attach(view: Look, name: str, disk: str, given: Answers) -> Response:
+    """Propose to give a VM one of its detached disks again."""
+    (item, fields), declared = _detached(view, name, disk), view.parts.inventory.declared()
+
+    def make() -> list[Edit]:
+        wanted = declared.lean("vm_disks", item | changed(read(fields, given), item, fields))
+        return [Edit(host=name, settings=with_disk(declared, name, len(items_of(declared, name, "vm_disks")), wanted))]
+
+    return propose(view, make, list(fields), word="Attach", places={"size": ["vm_disks"]})
 
 
 def _check_growth(view: View, name: str, disk: str, wanted: str) -> None:
@@ -229,6 +285,22 @@ def detach(view: Look, name: str, variable: str, place: int) -> Response:
     _item(view, name, variable, str(place))
     declared, change = view.parts.inventory.declared(), with_disk if variable == "vm_disks" else with_nic
     return propose(view, lambda: [Edit(host=name, settings=change(declared, name, place, None))], [], word="Detach")
+
+
+@router.get("/vms/{name}/rename")
+def ask_name(view: Look, name: str) -> Response:
+    """Ask for another name."""
+    check(view, name)
+    return drawer(view, "form", name, title=f"{name}: rename", first=[NEW_NAME], values={"new_name": name})
+
+
+@router.post("/vms/{name}/rename")
+def rename(view: Look, name: str, given: Answers) -> Response:
+    """Propose another name."""
+    check(view, name)
+    new = given.get("new_name", "").strip()
+    edits = [] if new in ("", name) else [Edit(host=name, new_name=new)]
+    return propose(view, lambda: edits, ["new_name"], word="Rename")
 
 
 @router.get("/vms/{name}/remove")
