@@ -86,6 +86,8 @@ class PlayedRuns(DemoRuns):
             self._set(run, table=self.cluster.import_vm(run.answers["vm"]))
         elif run.verb.endswith("_trash"):
             self.cluster.trash(run.verb, run.answers["id"])
+        elif run.verb == "rename":
+            self.cluster.rename(run.answers["vm"], run.answers["new_name"])
         elif run.verb == "undrain":
             self.cluster.return_node(run.answers["node"])
 

@@ -38,6 +38,7 @@ class Office:
         change = predicted(cairn, cairn.propose(edit))
         assert change.state == ChangeState.READY, change.problems
         assert {one.about for one in change.effects} <= {"", *edit.hosts}, change.effects
+        # Starts, stops and other changes of the same VM overtake it.
         with self.order, suppress(Conflict):
             self.runs.append(cairn.apply(change.id))
             then()

@@ -20,7 +20,7 @@ from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, with_vault
 from cairn.server.runs.facts import QUICK_SECONDS, Facts
 from cairn.server.runs.planning import Planner, Unreadable
-from cairn.server.runs.shortcut import Scope
+from cairn.server.runs.shortcut import NOT_RESTORED, Scope
 from cairn.server.runs.task import Task, Uncertain, checked
 
 MODULES = (
@@ -192,7 +192,10 @@ class Change:
         if self.scope.restored:
             images = [{**one, "id": one["id"] or None, "state": "restored"} for one in self.scope.restored]
             call, only = library.step("rbd_trash", {"images": images}), dict.fromkeys(self.scope.vms, Operation.RESTORE)
-            self.task.perform("Restore the disks from the trash", nodes, [call], only)
+            try:
+                self.task.perform("Restore the disks from the trash", nodes, [call], only)
+            except Uncertain:
+                raise self.task.refuse(NOT_RESTORED) from None
         if order.verb == "rename":
             old, new = order.answers["vm"], order.answers["new_name"]
             common = {

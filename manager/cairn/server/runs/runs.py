@@ -25,7 +25,7 @@ from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Progress
 from cairn.server.runs.order import as_yaml, order
 from cairn.server.runs.past import Past
-from cairn.server.runs.shortcut import Edited
+from cairn.server.runs.shortcut import NOT_RESTORED, Edited
 from cairn.server.runs.turns import obstacle
 from cairn.server.runs.upkeep import Upkeep
 from cairn.server.settings import Settings
@@ -226,6 +226,8 @@ class Runs(Background):
     def _play(self, active: Active) -> None:
         """Start the playbook of a run, unless it has just turned out to need one."""
         if active.calls:
+            if active.scope and active.scope.restored:
+                raise Refused(NOT_RESTORED)
             active.defer()
             return
         run, checkout = active.run, self.inventory.tree(active.run.commit)

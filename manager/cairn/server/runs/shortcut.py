@@ -23,6 +23,8 @@ SIZES = {"vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour",
 # With these, a change also establishes the power that the inventory says.
 POWERING = {"vm_power", "vm_autostart", "vm_state", "vm_node", "vm_nodes", "vm_ha", "vm_pci_devices", "vm_usb_devices"}
 IMAGES = "vm_images"
+# Instead of a playbook, which would make empty disks.
+NOT_RESTORED = "The disks can't be taken out of the trash now; apply this again, or restore them on the page Storage."
 # Tasks that give out addresses from pools take turns.
 ADDRESSES = "/addresses"
 

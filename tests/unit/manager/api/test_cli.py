@@ -288,3 +288,13 @@ def test_a_change_waits_and_is_cancelled(cairn: Run, monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(Cairn, "follow", lambda *_other: states)
     code, _output, said = cairn("vm", "restart", "web2")
     assert (code, "Waits for the backup of web2" in said, way in said) == (1, True, True)
+
+
+def test_rename_and_empty_disks(cairn: Run) -> None:
+    code, _output, said = cairn("vm", "rename", "files1", "share1", "--yes")
+    assert (code, "files1 is shut down, and starts again as share1" in said) == (0, True)
+    assert cairn("vm", "remove", "share1", "--delete-disks", "--yes")[0] == 0
+    removal = next(
+        one for one in json.loads(cairn("changes", "list", "--json")[1]) if one["title"] == "share1: removed"
+    )
+    assert "share1 does not get its data back" in cairn("changes", "revert", removal["id"], "--empty-disks", "--yes")[2]
