@@ -35,7 +35,7 @@ class ActionModule(ActionBase):
         whole = boolean(args.get("backups", False))
         problems = list(judge(plan, found, domains, now(), backups=whole))
         # The plan doesn't say what these should be like now.
-        others = set(found.get("others", ()))
+        others = {*found.get("others", ()), *variables.get("_unfinished_vms", ())}
         problems = [one for one in problems if one.about not in others or one.code == "twice"]
         problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
         if failing := {as_called(one.text): one for one in problems if one.fails}:

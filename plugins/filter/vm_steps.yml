@@ -13,6 +13,7 @@ DOCUMENTATION:
     hostvars: {description: Variables of all hosts., type: dict, required: true}
     timeout: {description: Seconds that Ceph has to answer., type: int, default: 30}
     check_mode: {description: Whether the run only predicts., type: bool, default: false}
+    spared: {description: The VMs to leave out., type: list, elements: str, default: []}
     restored: {description: What the stage V(disks) has returned of the module C(restored_vm)., type: list, elements: dict, default: []}
 
 EXAMPLES: |

@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import Ho
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, without
 
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
 OLD = {"vm_from", "vm_images"}
@@ -42,6 +42,7 @@ def vm_steps(plan: Plan, stage: str, node: str, hostvars: Mapping[str, Object], 
     """Return the steps of one stage of the role vm on a node."""
     restored = {vm["name"]: vm["hardware"] for vm in options.get("restored", ()) if "hardware" in vm}
     complete = partial(complete_seeds, hostvars=hostvars)
+    plan = without(plan, options["spared"]) if options.get("spared") else plan
     return Steps(plan, options.get("timeout", 30), options.get("check_mode", False), complete, restored).of(stage, node)
 
 

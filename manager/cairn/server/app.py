@@ -65,6 +65,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     parts.runs.authorize = partial(access.check_start, parts)
     parts.changes.drafts.stored, parts.changes.commits.roster = parts.cluster.stored, parts.users.roster
     parts.changes.drafts.trash = lambda: [one.path for one in parts.cluster.stored_images() if one.trashed]
+    parts.runs.unfinished = parts.changes.unfinished
     parts.changes.waits = lambda name: next((vm.waits for vm in parts.cluster.state().vms if vm.name == name), [])
 
     @asynccontextmanager

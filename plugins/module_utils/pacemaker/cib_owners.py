@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM,
 OURS = (VM, *VM_CONSTRAINTS)
 # These follow from where the VMs run, and not from the inventory.
 OBSERVED = ident("cpu", "")
+PAIR, APART = ident("domain", ""), ident("apart", "")
 
 
 def members(element: ET.Element) -> list[str]:
@@ -40,6 +41,14 @@ def concerned(there: Wanted, wanted: Wanted) -> dict[str, list[str]]:
     found: dict[str, list[str]] = {}
     for _section, element in (*wanted, *there):
         found.setdefault(element.get("id", ""), []).extend(members(element))
+    # One VM decides whether all of its label are kept apart in pairs, or as a set.
+    groups: dict[str, set[str]] = {}
+    for names in (names for key, names in found.items() if key.startswith(PAIR)):
+        if not groups.get(names[0], set()).issuperset(names):
+            group = set(names).union(*(groups.get(name, ()) for name in names))
+            groups |= dict.fromkeys(group, group)
+    for key in (key for key in found if groups and key.startswith((PAIR, APART))):
+        found[key] += sorted(groups.get(found[key][0], ()))
     return found
 
 

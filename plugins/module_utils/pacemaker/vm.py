@@ -15,7 +15,7 @@ from __future__ import annotations
 import copy
 import os
 import time
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -48,6 +48,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ONLY, WISH, ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cib_owners,
     cli,
@@ -64,6 +65,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 
 Work: TypeAlias = "tuple[Object | None, Object, list[Change]]"
@@ -441,16 +443,24 @@ class Vms(Domains):
         if off := restarts | set(gone):
             self.tell(off)
             self.wait_for(dict.fromkeys(off, "stopped"))
-            self.turned |= {name: asked.get(name) or before.get(name, "running") for name in restarts}
-            for name in stamps.newer_power(replace(WISH.get() or stamps.Wish(), as_of=self.since), restarts):
-                self.turned[name] = "stopped"
-            awaited |= {name: self.turned[name] for name in restarts}
+            # The others have their power. That took long enough for somebody to change it.
+            self.turned = {name: asked.get(name) or before.get(name, "running") for name in restarts}
+            awaited |= self.turned
+            for name in self.left_off(awaited):
+                self.turned.pop(name, None)
+                del awaited[name]
         self.tell(frozenset(), hints)
         self.turned = {}
         if gone:
             registry.write_definitions(self.cluster, self.params["pool"], {}, gone)
         self.wait_for(awaited)
         self.finish([wanted for _current, wanted, _changes in kept], placed=bool(hints))
+
+    def left_off(self, names: Collection[str]) -> set[str]:
+        """Return the VMs that somebody has switched off since this began."""
+        with open_store() as store:
+            wish = replace(WISH.get() or stamps.Wish(), as_of=self.since)
+            return set(turned_off(store, wish, names)) if store else set()
 
     def finish(self, kept: list[Object], *, placed: bool) -> None:
         """Do what needs the VMs to run."""

@@ -119,3 +119,10 @@ def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str], images:
     hardware = {name: plan["hardware"][name] for name in vms if name in plan["hardware"]}
     more = {"domains": domains, "ha_vms": specs, "ha_released": released, "hardware": hardware}
     return cast("Plan", parts | found | more)
+
+
+def without(plan: Plan, vms: Collection[str]) -> Plan:
+    """Return a plan that leaves some VMs out."""
+    others = plan["vms"].keys() - set(vms)
+    own = {"ha_vms": [spec for spec in plan["ha_vms"] if spec["name"] in others], "images": plan["images"]}
+    return cast("Plan", cast("Object", narrowed(plan, others, others)) | own)

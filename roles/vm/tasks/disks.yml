@@ -8,13 +8,19 @@
   run_once: true
   when: cairn_plan.leases.waiting | default([]) | length > 0
 
+- name: Show the VMs that are left alone
+  ansible.builtin.debug:
+    msg: "{{ _vm_spared | join(', ') }}: left alone until the change that renames it, or restores its disks, is applied."
+  run_once: true
+  when: _vm_spared | length > 0
+
 - name: Copy the images from the controller to a monitor
   ansible.builtin.include_tasks: upload.yml
   when: cairn_plan.uploads | length > 0
 
 - name: Restore, move, clone, create and grow disks, and write the seeds
   cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout) }}"
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout, spared=_vm_spared) }}"
     as_of: "{{ _vm_as_of }}"
   # With pipelining, no password is written to a file on the controller.
   vars:

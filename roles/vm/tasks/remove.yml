@@ -1,7 +1,8 @@
 ---
 - name: Move the disks of removed VMs to the trash, and remove their seeds
   cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('remove', cairn_plan.speaker, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode) }}"
+    steps: >-
+      {{ cairn_plan | cairn.hci.vm_steps('remove', cairn_plan.speaker, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
     as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true

@@ -14,3 +14,5 @@ _vm_timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
 _vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"
 # After its tasks, the manager only needs what follows from the VMs.
 _vm_changes: "{{ not _only_followers | default(false) }}"
+# The manager knows which VMs are being renamed, or are getting their disks back from the trash.
+_vm_spared: "{{ _unfinished_vms | default([]) }}"

@@ -209,6 +209,16 @@ class Changes:
             self.history.save(record.model_copy(update={"run": run.id}))
             return run
 
+    def unfinished(self, own: str) -> builtins.list[str]:
+        """Return the VMs whose disks may still be in the trash or have an old name, but not for the change `own`."""
+        merged = [one for one in self.history.list() if one.merged]
+        over, found = {own, *(one.reverts for one in merged)}, set()
+        for one in merged:
+            if progress.moves_disks(one) and one.id not in over and not one.applied:
+                run = self._run(one.run)
+                found.update(hosts_of(one) if not one.run or (run and run.state != RunState.DONE) else ())
+        return sorted(found)
+
     def _check_unfinished(self, record: Record) -> None:
         """Refuse to change a VM whose disks are still in the trash or have its old name: it would get empty ones."""
         if progress.how(record)[0] == "power":

@@ -40,6 +40,8 @@ class Active:
     edits_vms: bool = False
     scope: Scope | None = None
     base: str = ""  # the commit without its change
+    # The commit that it was asked for with, and the one to run if that had begun at once.
+    commits: tuple[str, str] = ("", "")
     things: tuple[frozenset[str], frozenset[str]] = (frozenset(), frozenset())  # that it makes, and needs
     listed: set[str] = field(default_factory=set)  # the VMs that it puts on the nodes' lists
     adopted: bool = False  # from the previous server
@@ -60,6 +62,8 @@ class Active:
             self.things = shared_things(self.scope, after) if self.scope else self.things
         if edited and edited.restored and not self.scope:
             raise Refused(NOT_RESTORED)
+        if self.scope and not self.run.check:
+            self.commits = (self.run.commit, inventory.latest(self.run.commit))
         self.calls = bool(self.scope) or (self.run.verb in CALLS and self.run.answers.get("power") != "from_cd")
 
     def defer(self) -> None:
@@ -84,10 +88,6 @@ class Active:
         # A backup needs its VM on the nodes' list.
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
-        # Until a VM's disks have their names, site.yml would make empty ones.
-        if run.verb == "rename" or (self.scope and self.scope.restored):
-            makes |= {"/disks"}
-        needs |= {"/disks"} if self.changes and not run.upkeep else set()
         return Turn(run.title, self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
 
     def shares(self, other: Active) -> bool:
@@ -99,6 +99,12 @@ class Active:
         about = ", ".join(self.run.about)
         self.run.waits = what
         self.run.problems = [Problem(text=WAITS, level=Level.WARNING, about=about)] if what else []
+
+    def take_over_power(self, others: Sequence[Active]) -> None:
+        """Establish the power of the VMs that a playbook is about, too, because that will leave them alone now."""
+        if self.scope:
+            theirs = {vm for one in others if one.changes and one.run.change for vm in one.run.about}
+            self.scope.powered = [vm for vm in self.scope.vms if vm in {*theirs, *self.scope.powered}]
 
     def give_way(self, later: Active) -> None:
         """Leave out the VMs whose power is cut before this run could start or stop them."""

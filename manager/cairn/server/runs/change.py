@@ -35,6 +35,8 @@ TITLES = {
 }
 # The fields in the modules' diffs on which no rule or port of a network depends.
 SIZE_FIELDS = {"memory", "memory_max", "vcpus", "vcpus_max", "disks", "resource"}
+# Not the folder of the role, which removes that.
+UPLOADS = "/var/tmp/cairn-tasks"
 # The playbooks that may give out addresses from pools.
 CREATING = ("site", "clone", "restore", "import", "promote")
 
@@ -76,6 +78,9 @@ class Change:
                 self.facts.keep(answers)
                 return planner, plan
             refused = (planner.problems, answers) if planner.problems else refused
+            # Older answers only count if a node is just leaving or joining.
+            if whole and not self.order.resting and len(self.facts.answering) == len(self.order.nodes):
+                break
         if refused and self.order.check and self.planner(self.order.before).plan(refused[1]):
             raise self.task.refuse("\n".join(refused[0].sentences()), refused[0].records())
         raise Uncertain("there is no plan")
@@ -159,14 +164,12 @@ class Change:
 
     def upload(self, plan: Plan, node: str) -> list[str]:
         """Copy the files of images to a node, under names that no other task uses. Return these."""
-        paths = {one["path"]: f"{one['path']}.{self.order.folder.name}" for one in plan["uploads"]}
+        paths = {one["path"]: f"{UPLOADS}/{self.order.folder.name}.{Path(one['path']).name}" for one in plan["uploads"]}
         for one in [] if self.order.check else plan["uploads"]:
             self.task.begin("Copy the image to a node")
             if not self.task.nodes.copy(node, Path(one["source"]), paths[one["path"]]):
                 self.task.nodes.remove(node, list(paths.values()))
-                self.task.record(
-                    node, {"failed": True, "msg": f"The image can't be copied to {one['path']} on {node}."}
-                )
+                self.task.record(node, {"failed": True, "msg": f"The image can't be copied to {UPLOADS} on {node}."})
         for image in plan["images"]:
             if image.get("source") in paths:
                 image["source"] = paths[image["source"]]

@@ -96,7 +96,11 @@ class Nodes:
 
     def copy(self, node: str, source: Path, path: str) -> bool:
         """Copy a file to a node, where only root can read it. Return whether that has worked."""
-        command = f"umask 077 && mkdir -p {shlex.quote(os.path.dirname(path))} && cat > {shlex.quote(path)}"
+        folder = shlex.quote(os.path.dirname(path))
+        # What killed tasks have left goes, too.
+        command = (
+            f"install -dm700 -o root {folder} && find {folder} -type f -mtime +0 -delete && cat > {shlex.quote(path)}"
+        )
         with source.open("rb") as file, Popen([*self.logins[node], command], stdin=file, stderr=DEVNULL) as process:
             return not process.wait()
 

@@ -82,6 +82,8 @@ class Runs(Background):
         self.silent: Callable[[], Sequence[str]] = tuple
         # The ssh command that reaches an address over the server's connection. Without it, all runs are playbooks.
         self.login: Callable[[str], Sequence[str]] | None = None
+        # The VMs to which a playbook would give empty disks, apart from those of its own change.
+        self.unfinished: Callable[[str], builtins.list[str]] = lambda _change: []
         # The nodes that are drained.
         self.resting: Callable[[], Sequence[str]] = tuple
         self._upkeep = Upkeep(settings.home / "upkeep")
@@ -211,8 +213,10 @@ class Runs(Background):
                 self._give_up(active, RunState.CANCELED, [Problem(text=OVERTAKEN, level=Level.WARNING)])
                 return
             # A later change of the same VMs is not this one's to make.
-            followed = active.calls and any(one.scope and not one.run.check and one.shares(active) for one in later)
-            run.commit = run.commit if followed else self.inventory.latest(run.commit)
+            follows = (one for one in later if one.scope and not one.run.check and one.shares(active))
+            followed = active.calls and bool(active.commits[1]) and any(follows)
+            run.commit = active.commits[1] if followed else self.inventory.latest(active.commits[0] or run.commit)
+            active.take_over_power([*earlier, *later])
             active.folder.create(run)
             if not (active.calls and self._call(active, as_of=run.queued.timestamp() if followed else time.time())):
                 self._play(active)
@@ -233,8 +237,9 @@ class Runs(Background):
         run, checkout = active.run, self.inventory.tree(active.run.commit)
         how = order(self.settings, active.folder, active.verb.playbook, checkout, self._options(active))
         active.folder.begin()
+        spared = {"_unfinished_vms": vms} if (vms := self.unfinished(run.change)) else {}
         # The cluster's lock tells others who has it.
-        active.folder.prepare(how, as_yaml({**active.variables, "awx_user_name": run.author}))
+        active.folder.prepare(how, as_yaml({**active.variables, **spared, "awx_user_name": run.author}))
         active.process = active.folder.launch()
         run.state = RunState.RUNNING
 
@@ -245,7 +250,7 @@ class Runs(Background):
         shortcut.as_of, shortcut.changed_at = as_of, self._changed_at
         shortcut.upkeep = any(one.run.upkeep and not one.is_queued() for one in self._active.values())
         if active.scope and active.scope.vms and not active.run.check:
-            self._upkeep.add(active.scope.vms)
+            self._upkeep.add(active.scope.new)
         active.folder.begin()
         try:
             self.inventory.reader.fork(DIRECT, shortcut.model_dump(mode="json"))
@@ -265,7 +270,7 @@ class Runs(Background):
         active.listed = vms
         active.folder.create(run)
         self._active[run.id] = active
-        self._upkeep.clear()
+        self._upkeep.begin()
 
     def _options(self, active: Active) -> builtins.list[str]:
         """Return the options of ansible-playbook."""
@@ -285,6 +290,7 @@ class Runs(Background):
 
     def adopt(self) -> None:
         """Find the runs that have outlived the previous server."""
+        self._upkeep.end(done=False, seconds=upkeep.QUIET_SECONDS)
         for name in reversed(self._past.names()):
             folder = self._past.folder(name)
             if folder.is_alive():
@@ -300,10 +306,10 @@ class Runs(Background):
             active.process.wait()
         if active.changes and not run.upkeep:
             self._changed_at = time.time()
-        if run.upkeep and run.state != RunState.DONE:
-            self._upkeep.add(active.listed, upkeep.RETRY_SECONDS)
+        if run.upkeep and not run.change:
+            self._upkeep.end(done=run.state == RunState.DONE)
         elif active.calls and active.scope and active.scope.vms and not run.check:
-            self._upkeep.add(active.scope.vms)
+            self._upkeep.add(())
         self._past.forget()
 
     async def _work(self) -> None:

@@ -42,6 +42,7 @@ class Scope(BaseModel):
     """What a change of the inventory is about."""
 
     vms: list[str]
+    new: list[str]  # those of them that the inventory didn't have
     related: list[str]  # the VMs that have shared a constraint with them until now
     powered: list[str]  # those of `vms` that get the inventory's power
     images: list[str]  # that it adds or changes
@@ -124,6 +125,7 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
     new = [name for name in vms if name not in before.vms]
     return Scope(
         vms=vms,
+        new=new,
         related=related(before, vms),
         powered=vms if POWERING.intersection(edited.variables) else new,
         images=[name for name, image in after.images.items() if before.images.get(name) != image],

@@ -18,10 +18,10 @@ VARIABLES = {"_only_followers": True}
 
 
 class Upkeep:
-    """The VMs that have changed since the last such run. They are in a file, whose time says when it is due."""
+    """A file whose time says when the next such run is due. It has the VMs that are not on the nodes' lists yet."""
 
     def __init__(self, file: Path) -> None:
-        self.file = file
+        self.file, self._begun = file, file.with_suffix(".begun")
 
     def vms(self) -> set[str]:
         """Return the VMs."""
@@ -30,7 +30,7 @@ class Upkeep:
         return set()
 
     def add(self, vms: Collection[str], seconds: float = QUIET_SECONDS) -> None:
-        """Note VMs, and let the run begin in some seconds."""
+        """Note new VMs, and let the run begin in some seconds."""
         write_private(self.file, " ".join(sorted({*vms, *self.vms()})))
         os.utime(self.file, (time.time(), time.time() + seconds))
 
@@ -40,6 +40,13 @@ class Upkeep:
             return not 0 < self.file.stat().st_mtime - time.time() <= RETRY_SECONDS
         return False
 
-    def clear(self) -> None:
-        """Forget all."""
+    def begin(self) -> None:
+        """Note that a run is queued. Should the server end now, the next one finds that."""
+        write_private(self._begun, " ".join(sorted(self.vms() | Upkeep(self._begun).vms())))
         self.file.unlink(missing_ok=True)
+
+    def end(self, *, done: bool, seconds: float = RETRY_SECONDS) -> None:
+        """Note that the run has ended, if there was one. Unless it is `done`, it is tried again."""
+        if not done and self._begun.exists():
+            self.add(Upkeep(self._begun).vms(), seconds)
+        self._begun.unlink(missing_ok=True)

@@ -60,3 +60,10 @@ def test_the_disks_of_a_vm_that_still_runs_are_not_tried_in_check_mode(world):
     plan = world.plan()
     assert list(made(plan, steps.REMOVE)) == ["rbd_image", "cloud_init_seed"]
     assert list(made(plan, steps.REMOVE, check_mode=True)) == ["cloud_init_seed"]
+
+
+def test_a_run_can_leave_vms_out(world):
+    world.available()
+    plan = steps.without(world.plan(), ["web1"])
+    assert [(vm["name"], vm["power"]) for vm in made(plan, steps.CLUSTER)["vm"]["vms"]] == [("db1", "running")]
+    assert [name for name in names(plan["disks"] + plan["seeds"]) if name.startswith("web1")] == []

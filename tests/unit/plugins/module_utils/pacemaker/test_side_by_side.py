@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextvars import Context
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
@@ -101,3 +102,25 @@ def test_a_task_that_has_waited_gives_way_to_a_newer_run(steps, there):
     steps(a={"vcpus": 3})
     assert not steps(began, only="a", a={"vcpus": 2})["changed"]
     assert "current='3'" in there.registry()["a"]
+
+
+def test_a_power_off_during_another_vms_shutdown_is_not_undone(steps, there, request, monkeypatch):
+    steps(a={"power": "stopped"}, b={"power": "running"})
+    wait_for, cut = vms.Vms.wait_for, request.getfixturevalue("switch")
+
+    def slowly(self, powers):
+        if powers == {"b": "stopped"}:
+            Context().run(cut, "powered_off", "a")
+        wait_for(self, powers)
+
+    monkeypatch.setattr(vms.Vms, "wait_for", slowly)
+    steps(a={"power": "running"}, b={"state": "absent"})
+    assert there.running() == {}
+
+
+@pytest.mark.parametrize("then", [APART, {"state": "absent"}])
+def test_the_vm_that_decides_about_a_label_changes_it_for_all(steps, then):
+    steps(a=APART, b=APART, c=APART)
+    for own in ({"apart_by": "domain", **APART}, then):
+        steps(only="a", a=own, b=APART, c=APART)
+        assert not steps(a=own, b=APART, c=APART)["changed"]
