@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import json
 import re
+import runpy
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -20,6 +21,8 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
+AT_ONCE = ROOT / "docs/handbook/maintenance/lock.md"
+PAIRS = "<!-- `make docs` writes this table from plugins/module_utils/operations/pairs.py. -->\n"
 STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
 # The steps that these versions have added were released with a promise.
 PROMISED = ("0.1.0", "1.0.0")
@@ -248,6 +251,16 @@ def role_meta(name: str, spec: dict[str, Any]) -> str:
     return META.format(description=description, dependencies="[]" if name == "preflight" else "[cairn.hci.cairn]")
 
 
+def pairs_page() -> str:
+    """The page on working at once, with the table of pairs between its two marks."""
+    pairs = runpy.run_path(str(ROOT / "plugins/module_utils/operations/pairs.py"))
+    operations, words = list(pairs["Operation"]), {".": "", "w": "waits", "R": "refused"}
+    lines = [["under way", *operations], ["---"] * (len(operations) + 1)]
+    lines += [[f"**{first}**", *(words[pairs["meeting"](first, one)] for one in operations)] for first in operations]
+    before, _old, after = AT_ONCE.read_text().split(PAIRS)
+    return PAIRS.join([before, "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines) + "\n", after])
+
+
 def runtime() -> str:
     """meta/runtime.yml, with one action group of all modules, for `module_defaults: {group/cairn.hci.all: ...}`."""
     modules = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
@@ -268,6 +281,7 @@ def files() -> dict[Path, str]:
         ROOT / "docs/results.md": f"{MADE}\n{results_page.page()}",
         ROOT / "CHANGELOG.md": f"{MADE}\n{changelog.page()}",
         ROOT / "meta/runtime.yml": runtime(),
+        AT_ONCE: pairs_page(),
     }
     for name, spec in roles().items():
         made |= {ROOT / "roles" / name / "README.md": role_page(name, spec)}

@@ -279,6 +279,7 @@ first:
       - playbooks/{,vm/,steps/}*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
       - roles/ha/*/{*migrat*,cairn-move.service}
+      - plugins/module_utils/{libvirt/release.py,snapshot/still.py}
       - tests/lab/harness/migrations.py
   - what: faults between dead and alive
     run: [test-partial]

@@ -153,6 +153,7 @@ class Rollback:
             first, power = snapshot["disks"][0], power_of(found.get(name))
             if power == "stopped":
                 power = (interrupted_rollback(self.pools, first) or {}).get("power", power)
+            confirm(name)
             put_note(self.pools, first, {"to": snapshot["name"], "power": power})
             powers[name] = power
         return powers

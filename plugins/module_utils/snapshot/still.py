@@ -127,11 +127,13 @@ class Stillness:
         if self.vm.domain is None:
             raise self._unpaused(self.why)
         # The pause of an interrupted snapshot becomes this one's, or it could end at any moment.
-        if self.vm.domain.state()[0] != self.libvirt.VIR_DOMAIN_RUNNING and RESUME not in read_note(self.vm.domain):
+        running = self.vm.domain.state()[0] == self.libvirt.VIR_DOMAIN_RUNNING
+        if not running and RESUME not in read_note(self.vm.domain):
             return
         self._guard(RESUME)
         try:
-            self.vm.domain.suspend()
+            if running:
+                self.vm.domain.suspend()
             self._guard_again()
         except self.libvirt.libvirtError as error:
             self._release()

@@ -162,6 +162,37 @@ def test_a_fault_in_the_copy(cluster, site, background, fault, moment):
     assert cluster.homes()[GUEST] == copy.source
 
 
+@pytest.mark.parametrize("end", [SlowCopy.hurry, answer_lost], ids=["snapshot_waits", "snapshot_answer_lost"])
+def test_a_snapshot_during_a_migration(cluster, site, play, background, end):
+    """A guest with two disks and no agent is paused for its snapshot. That waits for the end of the copy."""
+    guest, name = "db1", f"beside-{time.time():.0f}"
+
+    def claims():
+        return len(cluster.ask("rados -p vms listomapkeys cairn.claims").split())
+
+    with unharmed(cluster):
+        agent = cluster.run(guest, "tr '\\0' ' ' < /proc/$(pidof qemu-ga)/cmdline").strip()
+        cluster.run(guest, "kill $(pidof qemu-ga)")
+        cluster.repairs.callback(cluster.on, guest, f"pidof qemu-ga || setsid {agent} </dev/null >/dev/null 2>&1 &")
+        copy = SlowCopy(cluster, guest, others(cluster, guest)[0])
+        migration = background(site.play, "vm/migrate", vms=guest, to=copy.target)
+        copy.await_begin()
+        before = claims()
+        snapshot = background(site.succeed, "vm/snapshot", vms=guest, snapshot=name)
+        wait(lambda: [] if claims() > before or snapshot.done() else ["the snapshot has not begun"], SECONDS)
+        for _look in range(5):
+            assert (copy.virsh("domstate").strip(), snapshot.done()) == ("running", False)
+            time.sleep(1)
+        end(copy)
+        assert bool(migration.result().status) == (end is answer_lost)
+        assert f"for the migration of {guest}" in snapshot.result()
+        for node in cluster.nodes:
+            assert not cluster.run(node, "systemctl list-units --no-legend 'cairn-resume-*'").strip()
+        wait(cluster.silent, SECONDS)
+    assert cluster.homes()[guest] == (copy.source if end is answer_lost else copy.target)
+    play("vm/remove_snapshot", vm=guest, snapshot=name)
+
+
 def test_a_migration_with_several_streams_fails_and_succeeds(cluster, site, play, background):
     copy = SlowCopy(cluster, GUEST, others(cluster)[0])
     with unharmed(cluster):

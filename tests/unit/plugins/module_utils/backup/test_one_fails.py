@@ -12,6 +12,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.restore import proof
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from tests.unit.store import Cluster
+
 NAMES = ["db1", "web1", "web2"]
 
 
@@ -55,6 +57,13 @@ def test_snapshots(cluster, capsys, step, error):
     assert [vm for vm, _name in cluster.taken] == ["web1", "web2"]
     said = "".join(capsys.readouterr()).splitlines()
     assert len([line for line in said if "db1: " in line and "it is broken" in line]) == 1
+
+
+def test_a_snapshot_is_postponed_and_says_for_what(cluster, monkeypatch, capsys):
+    Cluster(monkeypatch).other("a", {"db1": "migration"})
+    assert snapshots.main([]) == 0
+    assert [vm for vm, _name in cluster.taken] == ["web1", "web2"]
+    assert "db1: postponed; it waits for the migration of db1 (on node9)" in capsys.readouterr().out
 
 
 def test_the_hour_that_comes_twice_has_two_snapshots(cluster, monkeypatch, time_zone):

@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import signal
 import subprocess
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from datetime import UTC, datetime, timedelta
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, restic, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, request, restic, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import upkeep_due
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
+
+from tests.unit.store import Cluster
 
 from .nights import Site
 
@@ -35,6 +39,27 @@ def lock_holder(site: Site) -> Iterator[subprocess.Popen[str]]:
             yield process
         finally:
             restic.interrupt(process)
+
+
+@pytest.mark.parametrize("rounds", [0, 3])
+def test_a_backup_waits_for_a_migration_even_beyond_the_window(site: Site, monkeypatch, rounds: int) -> None:
+    cluster, seen = Cluster(monkeypatch), []
+    cluster.other("a", {"web1": "migration"})
+
+    def meanwhile(_seconds: float = 0) -> None:
+        seen.append(request.line_of("web1", request.state_of(site.record("web1"), waiting=True)))
+        assert not site.record("web1").get("failures")
+        cluster.end("a")
+
+    site.patch(night, "BUSY_ROUNDS", rounds)
+    site.patch(night, "time", SimpleNamespace(sleep=meanwhile, monotonic=time.monotonic))
+    site.patch(night, "upkeep_due", lambda *_records: False)
+    assert site.run(1) == 0
+    if not rounds:
+        meanwhile()
+        assert site.run(2, 12) == 0
+    assert seen == ["web1: waits for the migration of web1 (on node9)"]
+    assert (site.times(), "waits" in site.record("web1")) == (["01T22" if rounds else "02T12"], False)
 
 
 def test_a_restore_only_postpones_the_removal(site: Site) -> None:

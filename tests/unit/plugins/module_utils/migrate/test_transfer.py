@@ -6,8 +6,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
+
+from tests.unit.store import Cluster
 
 libvirt = pytest.importorskip("libvirt")
 
@@ -97,6 +99,38 @@ def test_a_migration_that_libvirt_refuses_leaves_the_guest_running(nodes):
     one.run()
     assert one.why
     assert (nodes.guest.state()[0], journal.records()) == (libvirt.VIR_DOMAIN_RUNNING, [])
+
+
+def test_a_migration_waits_for_a_snapshot_until_it_is_cancelled(nodes, monkeypatch):
+    cluster = Cluster(monkeypatch)
+    cluster.other("a", {"web1": "snapshot"})
+    one, seen = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS), []
+    cluster.meanwhile = lambda: (seen.append((one.state(), one.waits)), one.cancel("enough"))
+    one.run()
+    assert seen == [("waiting", "the snapshot of web1 (on node9)")]
+    assert (one.why, cluster.claimed(), nodes.copy.isActive()) == ("enough", [{"web1": "snapshot"}], 1)
+
+
+def test_a_migration_does_not_begin_while_its_guest_is_kept_still(nodes):
+    release.write_note(nodes.guest, release.RESUME, "a unit")
+    one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
+    transfer.in_background(one.run)
+    assert wait(lambda: one.state() == "waiting", 60, pause=0.01)
+    one.cancel("enough")
+    assert one.done.wait(60)
+    assert (one.why, nodes.copy.isActive()) == ("enough", 1)
+
+
+def test_a_migration_that_is_rejoined_has_its_vm_until_pacemaker_knows_where_it_runs(nodes, monkeypatch):
+    cluster = Cluster(monkeypatch)
+    report(nodes, "confirm3")
+    one = follow()
+    assert wait(lambda: cluster.claimed() and one.record.stage == journal.SWITCHED, 60, pause=0.01)
+    nodes.status.unlink()
+    assert one.done.wait(60)
+    assert cluster.claimed() == [{"web1": "migration"}]
+    one.record.remove()
+    assert wait(lambda: not cluster.claimed(), 60, pause=0.01)
 
 
 @pytest.mark.parametrize("metadata", ["", "<metadata/>", '<metadata><a:b xmlns:a="urn:a"/></metadata>'])

@@ -15,6 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import REC
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from tests.unit.store import Cluster
+
 rbd = pytest.importorskip("rbd")
 
 SETTINGS = {"pool": "vms", "site": "east", "peer": "west", "vms": {}, "not_mirrored": [], "interval": 300}
@@ -88,6 +90,13 @@ def send(here, there, now):
     """Send web1, which was off with the disks `here` when the round began."""
     finder = SimpleNamespace(pools=Pools(here), find=lambda _names: {"web1": now} if now else {})
     return sender.Mirror(finder, SETTINGS, there).send(web1(*here), held(*here, listed=tuple(here)))
+
+
+def test_a_point_is_postponed_while_the_vm_migrates(done, monkeypatch, capsys):
+    Cluster(monkeypatch).other("a", {"web1": "migration"})
+    assert send({FIRST: Disk({OLD: [FIRST]})}, {FIRST: Disk({OLD: [FIRST]})}, web1(FIRST)) == OLD
+    assert done.taken == []
+    assert "web1: its copy waits for the migration of web1" in capsys.readouterr().out
 
 
 def test_the_last_copy_stays_until_one_with_a_new_disk_has_arrived(done):

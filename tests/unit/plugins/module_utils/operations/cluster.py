@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from contextlib import suppress
 from random import Random
 from types import SimpleNamespace as Names
 
@@ -17,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
 from tests.unit.roles.fencing.kernel import Kernel
 
 from .guests import RUNNING, Guest, here, let_run, nothing
-from .surroundings import Event, Image, Record
+from .surroundings import Event, Image
 
 FIRST_SNAPSHOT = "good"
 
@@ -26,16 +25,18 @@ class Node:
     def __init__(self, name):
         self.name, self.alive, self.frozen, self.cut_off_until = name, True, False, 0.0
         self.units, self.records = {}, {}
+        # For other nodes, until when its libvirt's answers don't reach them.
+        self.deaf_until = {}
 
 
 class Process:
-    """To the kernel, it is the node of its threads. `fault` strikes before one of its steps."""
+    """To the kernel, it is the node of its threads. `fault` strikes after some of its `steps`, or of its `changes`."""
 
     def __init__(self, cluster, host, kind, vms):
         self.cluster, self.host, self.kind, self.vms = cluster, host, kind, vms
         self.pid, self.threads, self.watchers = next(cluster.kernel.numbers), [], []
         self.alive, self.stopped, self.succeeded, self.losing = True, False, False, False
-        self.fault, self.steps = None, 0
+        self.fault, self.steps, self.changes = None, 0, 0
         # Whether it was stopped after it had last confirmed its claim. No lease can keep its next write away.
         self.held_up = False
 
@@ -72,7 +73,8 @@ class Vm:
         self.last_moment, self.hangs_until, self.was_paused = 1, 0.0, False
         # The node that it has last left by a migration, that migration, and the process that needs its disks alone.
         self.left = self.transfer = self.owner = None
-        self.driver = None
+        # For each rollback that has begun, whether another process has used the disks since.
+        self.driver, self.overtaken = None, {}
         for image in self.images:
             cluster.images[image] = Image(self)
             cluster.images[image].snapshots[FIRST_SNAPSHOT] = 0
@@ -80,6 +82,11 @@ class Vm:
         cluster.images[self.images[0]].notes[RECORD + FIRST_SNAPSHOT] = json.dumps(record)
 
     def touch(self, what):
+        process = here()
+        process.changes -= 1
+        process.steps = self.cluster.random.randint(1, 3) if process.changes == 0 else process.steps
+        if process.kind == "rollback":
+            self.overtaken.setdefault(process, False)
         self.cluster.note(f"{self.name}: {what}")
         self.cluster.require(self.name in here().vms, f"another's task changes {self.name}")
 
@@ -87,6 +94,10 @@ class Vm:
         self.touch(what)
         if self.owner not in (None, here()) and self.owner.alive and not self.cluster.claims_may_be_lost:
             self.cluster.require(False, f"another's task uses the disks of {self.name}")
+        if not here().held_up:
+            self.cluster.require(not self.overtaken.get(here()), "another's task has overtaken a rollback")
+        if here().fault is None:
+            self.overtaken |= dict.fromkeys(self.overtaken.keys() - {here()}, True)
         if alone and not here().held_up:
             running = any(guest.state == RUNNING for guest in self.guests.values())
             self.cluster.require(not running, f"another's task changes the disks under {self.name}")
@@ -109,7 +120,12 @@ class Vm:
 
     def shown(self):
         nodes, target = [self.home.name] if self.home else [], "Stopped" if self.off else "Started"
-        return {"role": "Started" if nodes else "Stopped", "nodes": nodes, "pending": self.pending, "target_role": target}
+        return {
+            "role": "Started" if nodes else "Stopped",
+            "nodes": nodes,
+            "pending": self.pending,
+            "target_role": target,
+        }
 
     def wake(self):
         if self.driver is None or not self.driver.alive:
@@ -177,7 +193,10 @@ class Vm:
     def serve(self, node, record, *, begun=False):
         """Start the service; systemd starts it again after a kill, and it follows what it had begun."""
         self.transfer = Names(cancel=nothing)
-        process, ended = self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun)), Event()
+        process, ended = (
+            self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun)),
+            Event(),
+        )
         process.watchers.append(ended)
 
         def restart():

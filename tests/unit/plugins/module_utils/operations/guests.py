@@ -81,7 +81,7 @@ class Connection:
         here().step()
         while self.node.frozen:
             self.cluster.kernel.sleep(1)
-        if not self.node.alive:
+        if not self.node.alive or self.cluster.kernel.now < self.node.deaf_until.get(here().host, 0):
             raise Error(f"{self.node.name} does not answer")
 
     def domains(self, *_flags):
@@ -224,6 +224,8 @@ class Domain:
             vm.end(target, copy)
         else:
             copy.job, copy.reason, copy.frozen, copy.wanted_paused = "", BY_USER, guest.frozen, guest.wanted_paused
+            if cluster.last_answer_is_lost:
+                target.deaf_until[self.node] = cluster.kernel.now + 20
             sleep(2 if cluster.last_answer_is_lost else 0.05)
             if not cluster.last_answer_is_lost and vm.guests.get(self.node) is guest:
                 guest.job, vm.left = "committed", self.node

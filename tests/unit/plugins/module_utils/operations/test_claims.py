@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+from unittest import mock
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import resource
@@ -106,6 +107,37 @@ def test_a_holder_that_stood_still_notices_who_has_its_vm(cluster):
         cluster.other("a", MIGRATION)
         with pytest.raises(Busy, match="gave way to the migration"):
             claims.confirm("web1")
+
+
+def test_a_holder_learns_of_a_rival_that_has_come_and_gone(cluster):
+    with claim(SNAPSHOT):
+        rival = claims.Claim(cluster.store, claims.Entry("b", MIGRATION, "", "node9", 1, cluster.now))
+        with mock.patch.object(claims.HELD[0], "_write"):
+            rival.take(100, str, queues=True, patient=True)
+        rival.release()
+        with pytest.raises(Busy, match="gave way to the migration"):
+            claims.confirm("web1")
+
+
+def test_a_dead_claim_is_only_waited_for_once(cluster):
+    cluster.other("a", {"web1": Operation.STOP}, alive=False)
+    with claim(MIGRATION):
+        assert cluster.claimed() == [MIGRATION]
+
+
+def test_a_timer_does_not_wait_for_ever_for_a_node_with_a_wrong_clock(cluster):
+    cluster.meanwhile = lambda: cluster.other("a", MIGRATION, alive=False, renewed=cluster.now - 3600)
+    cluster.meanwhile()
+    with pytest.raises(Busy), claim(SNAPSHOT, seconds=0):
+        pass
+
+
+def test_of_two_that_wait_for_each_other_the_younger_gives_up(cluster):
+    with claim({"web1": Operation.CHANGE}):
+        cluster.other("a", {"web1": Operation.EXPORT}, process=7)
+        cluster.other("b", SNAPSHOT, process=7, waits="the change")
+        with pytest.raises(Busy, match="has to wait for the export"), claim({"web1": Operation.MOVE}):
+            pass
 
 
 @pytest.mark.parametrize(("offset", "run", "spared"), [(-5, "b", True), (5, "b", False), (-5, "a", False)])

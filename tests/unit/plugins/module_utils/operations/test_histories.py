@@ -15,10 +15,9 @@ from contextlib import closing
 from functools import partial
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import power_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import keep_schedule
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -27,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import still
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import power_of
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import held_still
 
 from . import surroundings
@@ -127,6 +127,7 @@ def some_node(process):
 FAULTS = {
     "killed": lambda process: (process.cluster.note("is killed"), process.kill()),
     "node lost": lambda process: process.cluster.lose(some_node(process)),
+    "own node lost": lambda process: process.cluster.lose(process.host),
     # One that stays frozen is fenced, and so lost.
     "node frozen": lambda process: process.cluster.hold(some_node(process), "frozen", process.cluster.draw(1, 8)),
     "answer lost": lambda process: setattr(process, "losing", True),
@@ -151,7 +152,11 @@ def play(cluster, kinds, faults, victim=None):
             if kind in POWERS:
                 said[vm.name] = process
             if number in victims:
-                process.fault, process.steps = FAULTS[faults[victims.index(number)]], random.randint(1, 70 if kind == "rollback" else 35)
+                process.fault = FAULTS[faults[victims.index(number)]]
+                if random.random() < 0.5:
+                    process.steps = random.randint(1, 70 if kind == "rollback" else 35)
+                else:
+                    process.changes = random.randint(1, 4)
         kernel.sleep(random.choice((cluster.draw(0.3, 1), cluster.draw(0.3, 4))))
     come_to_rest(cluster)
     for vm in cluster.vms.values():
@@ -225,7 +230,7 @@ def anything(cluster):
 def snapshot_meets_copy(cluster):
     """Snapshots and a migration whose last answer is mostly lost, while claims get lost."""
     random = cluster.random
-    cluster.last_answer_is_lost, cluster.copy_seconds = random.random() < 0.7, (2, 5, 40)
+    cluster.last_answer_is_lost, cluster.copy_seconds = random.random() < 0.7, (2, 2, 5, 80)
     kinds = random.sample(["snapshot", "migrate", random.choice(("snapshot", "running", "stopped"))], 3)
     play(cluster, kinds, random.sample(("killed", "stopped", "cut off", "agent hangs", "node lost"), 2))
 
@@ -241,12 +246,17 @@ def snapshot_is_lost(cluster):
     random = cluster.random
     cluster.last_answer_is_lost = random.random() < 0.5
     later = random.choices(("paused", "running", "rollback", "snapshot", "migrate"), k=2)
-    play(cluster, ["snapshot", *later], [random.choice(("killed", "node lost", "node lost", "agent hangs"))], victim=0)
+    play(cluster, ["snapshot", *later], [random.choice(("killed", "agent hangs", *["own node lost"] * 4))], victim=0)
 
 
 def rollback_is_held_up(cluster):
     """A rollback stands still for so long that others take its VM."""
-    play(cluster, ["rollback", cluster.random.choice(("rollback", "running", "change"))], ["stopped"], victim=0)
+    play(
+        cluster,
+        ["rollback", cluster.random.choice(("rollback", "running", "change", "snapshot"))],
+        ["stopped"],
+        victim=0,
+    )
 
 
 def wider_claims(cluster):
@@ -265,6 +275,20 @@ def power_off_meets_snapshot(cluster):
     play(cluster, ["snapshot", "powered_off"], [])
 
 
+def power_off_in_a_list(cluster):
+    """A power-off doesn't wait, even if the rest of its request does."""
+    db1, web1 = cluster.vms.values()
+    cluster.copy_seconds = (20,)
+    cluster.tasks.append(begin(cluster, "migrate", web1))
+    cluster.kernel.sleep(1)
+    request = ({"name": "web1", "power": "paused"}, {"name": "db1", "power": "powered_off"})
+    cluster.tasks.append(cluster.start(db1.home, "paused", ["db1", "web1"], partial(apply, power.PoweredVms, *request)))
+    cluster.kernel.sleep(10)
+    cluster.require(not db1.guests, "the power-off waits")
+    come_to_rest(cluster)
+    cluster.require(web1.guests[web1.home].state != RUNNING, "the rest of the request is forgotten")
+
+
 HISTORIES = {
     crowd: 600,
     anything: 700,
@@ -275,6 +299,7 @@ HISTORIES = {
     wider_claims: 50,
     power_meets_rollback: 300,
     power_off_meets_snapshot: 200,
+    power_off_in_a_list: 10,
 }
 
 
@@ -310,7 +335,7 @@ MUTATIONS = [
     (crowd, "another's task", (claims.is_covered, "return any(", "return operation == 'migration' or any(")),
     (anything, "deadlock", (claims.Claim._others, "> limit", "> 9999")),
     (wider_claims, "deadlock", (claims.is_deadlock, "in reached\n", "in ()\n")),
-    (rollback_is_held_up, "disks under", (claims.Claim._tidy, "if lost:", "if False:")),
+    (rollback_is_held_up, "overtaken", (claims.Claim._tidy, "if lost:", "if False:")),
     (snapshot_is_lost, "left paused", (release.release_overdue, "in commands", "== THAW")),
     (snapshot_is_lost, "left frozen", (release.release_overdue, "in commands", "== RESUME")),
     (snapshot_is_lost, "left paused", (power_of, "Guest(vm.domain).is_kept_still()", "False")),

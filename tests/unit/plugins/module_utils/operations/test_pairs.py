@@ -17,25 +17,48 @@ from tests.unit.programs import ROOT
 
 FOLDER, PACKAGE = ROOT / "plugins/module_utils", "ansible_collections.cairn.hci.plugins.module_utils"
 # The methods of libvirt and librbd that change a guest, its definition or its disks, and our functions that call them.
-CHANGES = frozenset(
-    """suspend resume destroy createXML createWithFlags defineXML undefineFlags migrateToURI3 fsFreeze fsThaw blockCopy
-    attachDeviceFlags detachDeviceFlags updateDeviceFlags blockResize create_snap remove_snap rollback_to_snap flatten
-    deep_copy trash_move trash_restore mirror_image_promote mirror_image_demote cut_power ask_to_stop resume_guest admit
-    let_go release_overdue release_forgotten Stillness remove_snapshots hold_images rename_image discard_image
-    write_definitions await_powers""".split()
-)
+METHODS = """
+Stillness admit ask_to_stop attachDeviceFlags await_powers blockCopy blockResize createWithFlags createXML
+create_snap cut_power deep_copy defineXML destroy detachDeviceFlags discard_image flatten fsFreeze fsThaw
+hold_images let_go migrateToURI3 mirror_image_demote mirror_image_promote release_forgotten release_overdue
+remove_snap remove_snapshots rename_image resume resume_guest rollback_to_snap suspend trash_move trash_restore
+undefineFlags updateDeviceFlags write_definitions
+"""
+CHANGES = frozenset(METHODS.split())
 # The files that call them without naming an operation, each with the file that claims the VM for it.
-PARTS = {}
+PARTS = {
+    "backup/leftovers": "backup/job",
+    "mirror/promote": "mirror/vm",
+    "snapshot/rollback": "snapshot/resource",
+    "snapshot/still": "snapshot/take",
+    **dict.fromkeys(("libvirt/arrival", "libvirt/release"), "migrate/transfer"),
+    **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/vm"), "libvirt/domain"),
+    **dict.fromkeys(("rbd/trash", "rbd/write"), "rbd/image"),
+    **dict.fromkeys(("transfer/copy", "transfer/definition", "transfer/mirror"), "transfer/move"),
+}
 # The files that call them without any claim, each with the reason.
-UNCLAIMED = {}
+UNCLAIMED = {
+    "agent/vm": "Pacemaker's starts, stops and failovers never wait",
+    "agent/power": "a UPS that runs empty can't wait",
+    "agent/storage_vm": "Ceph, and so the store, needs these VMs",
+    "benchmark/probe": "its `admit` is about connections",
+    **dict.fromkeys(("restore/proof", "selftest/failover", "selftest/guests"), "only its own guests"),
+}
 # The folders whose resources concern VMs, and the resources among them that need no claim.
 ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")
-NO_CLAIM = {}
+NO_CLAIM = {
+    "Migrations": "it only asks for them, and the service claims each VM",
+    "ArrivingImages": "their VM does not exist yet",
+    "SecureBootCertificates": "one write, which it refuses if anybody has the image open",
+    **dict.fromkeys(("CephMirrors", "CibElements", "ClusterNodes", "LibvirtSecret", "TlsCertificate"), "not of a VM"),
+}
 
 
 @cache
 def trees():
-    return {str(path.relative_to(FOLDER))[:-3]: ast.parse(path.read_bytes()) for path in FOLDER.rglob("*.py")}
+    texts = {str(path.relative_to(FOLDER))[:-3]: path.read_text() for path in FOLDER.rglob("*.py")}
+    words = (*(f"{name}(" for name in CHANGES), "snapshot.take import", ".operations.")
+    return {name: ast.parse(text) for name, text in texts.items() if any(word in text for word in words)}
 
 
 def changes_vms(tree):
@@ -52,9 +75,8 @@ def operations(tree):
     return named | ({Operation.CHANGE} if names & {"ClaimsChanged", "PartOfVms"} else set())
 
 
-@pytest.mark.slow
 def test_whatever_changes_a_vm_has_an_operation():
-    named = {name: operations(tree) for name, tree in trees().items() if not name.startswith("operations/")}
+    named = {name: operations(tree) for name, tree in trees().items() if name != "operations/pairs"}
     without = {name for name, tree in trees().items() if changes_vms(tree) and not named.get(name)}
     assert sorted(without - PARTS.keys() - UNCLAIMED.keys()) == [], "claim the VM, or say here why not"
     assert [owner for owner in PARTS.values() if not named[owner]] == []
@@ -62,9 +84,15 @@ def test_whatever_changes_a_vm_has_an_operation():
 
 
 def test_each_resource_of_vms_claims_them():
-    names = [".".join(path.relative_to(FOLDER).with_suffix("").parts) for one in ABOUT_VMS for path in (FOLDER / one).glob("[!_]*.py")]
+    names = [
+        ".".join(path.relative_to(FOLDER).with_suffix("").parts)
+        for one in ABOUT_VMS
+        for path in (FOLDER / one).glob("[!_]*.py")
+    ]
     modules = [importlib.import_module(f"{PACKAGE}.{name}") for name in names]
-    classes = {one for module in modules for one in vars(module).values() if getattr(one, "__module__", "") == module.__name__}
+    classes = {
+        one for module in modules for one in vars(module).values() if getattr(one, "__module__", "") == module.__name__
+    }
     resources = {one for one in classes if isinstance(one, type) and issubclass(one, Resource)}
     acting = {one for one in resources if (one.apply, one.apply_all) != (Resource.apply, Resource.apply_all)}
     assert {one.__name__ for one in acting if not issubclass(one, Claiming)} == NO_CLAIM.keys()
