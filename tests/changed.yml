@@ -278,6 +278,7 @@ first:
     paths:
       - playbooks/{,vm/,steps/}*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
+      - plugins/*/{vm_migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
       - plugins/module_utils/{libvirt/release.py,snapshot/still.py}
       - tests/lab/harness/migrations.py

@@ -57,12 +57,19 @@ def describe_run(variables: Mapping[str, Any]) -> Object:
         "process": (main and main.pid) or os.getpid(),
         "playbook": " ".join(context.CLIARGS.get("args") or ()),
         "since": STARTED,
+        "manager": "_manager_is_here" in variables and "awx_user_name" in variables,
     }
 
 
 def refuse(holder: Object) -> str:
     """Say who has the lock, and what to do."""
     since = datetime.fromtimestamp(holder["since"]).astimezone()
+    if holder.get("manager"):
+        return (
+            f"Another run is changing this cluster: {holder['playbook']}, started by {holder['user']} in the manager "
+            f"at {since:%Y-%m-%d %H:%M %Z}. Wait until it has ended, or stop it under Tasks in the console, or with "
+            "'cairn runs cancel'."
+        )
     return (
         f"Another run is changing this cluster: {holder['playbook']}, started by {holder['user']} on {holder['host']} "
         f"(process {holder['process']}) at {since:%Y-%m-%d %H:%M %Z}. Wait until it has ended, or end it there; if "
@@ -75,10 +82,25 @@ def keep_lock(execute: Callable[[str], int | None], run: Object) -> None:
 
     `execute` runs a shell command on the node, and returns its exit status; None if the node doesn't answer.
     """
+    _outlive(lambda: _hold(execute, run), lambda: execute(lock.release(run)))
+
+
+def at_end(last: Callable[[], object], run: Object) -> None:
+    """Do something when the run ends, however that happens; in a process of its own."""
+
+    def await_end() -> None:
+        while RUN.exists() and _is_alive(run["process"]):
+            time.sleep(lock.LOOK)
+
+    _outlive(await_end, last)
+
+
+def _outlive(meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
+    """Leave a process that does one thing until the run has ended, and then another."""
     if os.fork():
         return
     try:
-        # A signal to this run or its terminal must not end this process, which has yet to release the lock.
+        # A signal to this run or its terminal must not end this process, which has yet to do the last thing.
         os.setsid()
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, signal.SIG_DFL)
@@ -86,10 +108,10 @@ def keep_lock(execute: Callable[[str], int | None], run: Object) -> None:
         gc.freeze()
         Display().verbosity = Display().log_verbosity = 0
         with suppress(Ended):
-            _hold(execute, run)
+            meanwhile()
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
         signal.alarm(PATIENCE)
-        execute(lock.release(run))
+        last()
     finally:
         os._exit(0)
 
