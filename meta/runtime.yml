@@ -110,5 +110,6 @@ action_groups:
     - vm_rename
     - vm_snapshot
     - vm_snapshot_info
+    - vm_steps
     - work_info
     - xapi_vm

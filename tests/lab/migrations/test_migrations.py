@@ -171,9 +171,10 @@ def test_a_snapshot_during_a_migration(cluster, site, play, background, end):
         return len(cluster.ask("rados -p vms listomapkeys cairn.claims").split())
 
     with unharmed(cluster):
-        agent = cluster.run(guest, "tr '\\0' ' ' < /proc/$(pidof qemu-ga)/cmdline").strip()
-        cluster.run(guest, "kill $(pidof qemu-ga)")
-        cluster.repairs.callback(cluster.on, guest, f"pidof qemu-ga || setsid {agent} </dev/null >/dev/null 2>&1 &")
+        # The guest's init starts the agent again, unless it can't.
+        agent = cluster.run(guest, "readlink /proc/$(pidof qemu-ga)/exe").strip()
+        cluster.repairs.callback(cluster.on, guest, f"chmod +x {agent}")
+        cluster.run(guest, f"chmod a-x {agent} && kill $(pidof qemu-ga)")
         copy = SlowCopy(cluster, guest, others(cluster, guest)[0])
         migration = background(site.play, "vm/migrate", vms=guest, to=copy.target)
         copy.await_begin()

@@ -193,10 +193,8 @@ class Vm:
     def serve(self, node, record, *, begun=False):
         """Start the service; systemd starts it again after a kill, and it follows what it had begun."""
         self.transfer = Names(cancel=nothing)
-        process, ended = (
-            self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun)),
-            Event(),
-        )
+        process = self.cluster.start(node, "service", [self.name], lambda: self.migrate(record, begun=begun))
+        ended = Event()
         process.watchers.append(ended)
 
         def restart():
