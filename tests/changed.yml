@@ -280,7 +280,7 @@ first:
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
       - plugins/*/{vm_migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
-      - plugins/module_utils/{libvirt/release.py,snapshot/still.py}
+      - plugins/module_utils/libvirt/release.py
       - tests/lab/harness/migrations.py
   - what: faults between dead and alive
     run: [test-partial]

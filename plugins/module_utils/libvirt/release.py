@@ -67,7 +67,7 @@ def write_note(domain: Any, command: str, unit: str | None) -> None:
 
 
 def let_go(domain: Any, command: str, unit: str) -> bool | None:
-    """Thaw or resume a guest whose note names this unit; return whether it was still frozen or paused.
+    """Thaw or resume a guest on behalf of a unit; return whether it was still frozen or paused.
 
     Return None for the copy of a migration, which has the note, too, but is not the guest.
     """
@@ -76,7 +76,8 @@ def let_go(domain: Any, command: str, unit: str) -> bool | None:
     paused = bool(state == libvirt.VIR_DOMAIN_PAUSED)
     if paused and (reason == libvirt.VIR_DOMAIN_PAUSED_MIGRATION or ARRIVING in domain.XMLDesc()):
         return None
-    if read_note(domain).get(command) != unit:
+    # A needless thaw does no harm, but a needless resume ends somebody's pause.
+    if read_note(domain).get(command, unit if command == THAW else None) != unit:
         return False
     if command == THAW:
         # Without a limit, one agent that hangs would hold up the snapshots of all VMs.

@@ -166,7 +166,9 @@ class Claim:
 
         def has_ended(one: Entry) -> bool:
             limit = GRACE_SECONDS if one.is_old() else LEASE_SECONDS
-            return one.is_orphan() or now - self._seen[one.id, one.renewed] > limit
+            # libvirt goes on with a copy, and the service that follows it comes back.
+            goes_on = Operation.MIGRATE in one.vms.values() and one.vms != self.entry.vms
+            return (one.is_orphan() and not goes_on) or now - self._seen[one.id, one.renewed] > limit
 
         self._ended = [one for one in found if has_ended(one)]
         self._alive = [one for one in found if one not in self._ended]
@@ -189,10 +191,17 @@ class Claim:
 
     def attempt(self, *, queues: bool) -> Entry | None:
         """Take the VMs, or else return who is in the way."""
-        other = obstacle(self.entry, self._others(), queues=queues) if self.entry.waits else None
+
+        def look() -> Entry | None:
+            others = self._others()
+            # Whoever goes on with the work of a killed process has its place.
+            follows = any(one.is_orphan() and not one.waits and one.vms == self.entry.vms for one in self._ended)
+            return obstacle(self.entry, others, queues=queues and not follows)
+
+        other = look() if self.entry.waits else None
         if other is None:
             self._write()
-            other = obstacle(self.entry, self._others(), queues=queues)
+            other = look()
         if other is None:
             self._tidy()
             self.granted = self.entry.renewed

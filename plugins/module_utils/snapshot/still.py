@@ -172,6 +172,8 @@ class Stillness:
     def _release(self) -> bool:
         """Let the VM go on; if that fails, the unit keeps trying. Return False if it may have gone on before."""
         command, self._command = self._command, ""
+        if not command:
+            return False
         failure = ""
         held: bool | None = True
 

@@ -58,8 +58,7 @@ def check_name(name: str) -> None:
 def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **notes: str) -> Object:
     """Take a snapshot of all disks of a VM at one moment; return its record, as `list_snapshots` does.
 
-    `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes` are `by` and `reason`. The caller has
-    claimed the VM, and has found it after that.
+    `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes`: `by`, `reason`. Claim, then find `vm`.
     """
     check_disks_of(vm)
     check_name(name)

@@ -72,7 +72,7 @@ def test_a_claim_ends_with_its_node(cluster, age, seconds, limit):
 def test_a_claim_ends_with_its_process(cluster):
     with subprocess.Popen(["true"]) as ended:
         pass
-    cluster.other("a", MIGRATION, alive=False, node=os.uname().nodename, process=ended.pid)
+    cluster.other("a", {"web1": Operation.ROLLBACK}, alive=False, node=os.uname().nodename, process=ended.pid)
     with claim(SNAPSHOT, seconds=0):
         assert cluster.now == 1000
 

@@ -73,6 +73,8 @@ def change(vm):
         here().step(vm.cluster.draw(0, 1))
         with claims.claim({vm.name: Operation.MOVE}):
             vm.use_disks("its disks move")
+            migrates = any(guest.job == "out" for guest in vm.guests.values())
+            vm.cluster.require(vm.cluster.claims_may_be_lost or not migrates, "another's task meets a migration")
             vm.owner = here()
             here().step(vm.cluster.draw(0, 3))
             vm.owner = None
@@ -289,6 +291,12 @@ def power_off_in_a_list(cluster):
     cluster.require(web1.guests[web1.home].state != RUNNING, "the rest of the request is forgotten")
 
 
+def service_is_killed(cluster):
+    """The copy goes on, and so does its claim."""
+    cluster.copy_seconds = (10, 30)
+    play(cluster, ["migrate", cluster.random.choice(("paused", "change", "snapshot"))], ["killed"], victim=0)
+
+
 HISTORIES = {
     crowd: 600,
     anything: 700,
@@ -296,6 +304,7 @@ HISTORIES = {
     no_claims: 250,
     snapshot_is_lost: 250,
     rollback_is_held_up: 100,
+    service_is_killed: 60,
     wider_claims: 50,
     power_meets_rollback: 300,
     power_off_meets_snapshot: 200,
@@ -322,7 +331,7 @@ def test_histories(history):
 
 # Each has a function, a piece of its source, and what replaces that.
 RESUMES_COPIES = (release.let_go, "if paused and (", "if False and (")
-IGNORES_THE_NOTE = (release.let_go, "if read_note(domain).get(command) != unit:", "if False:")
+IGNORES_THE_NOTE = (release.let_go, ") != unit:", ") == 0:")
 MIGRATES_WHAT_IS_STILL = (Transfer._await_turn, "not read_note(domain) or", "True or")
 SNAPS_WHAT_MIGRATES = (arrival.is_migrating, "return NAMESPACE", "return False\n    NAMESPACE")
 KEEPS_LOOKING = (release.guard, " is not None:", ":")
@@ -334,6 +343,8 @@ MUTATIONS = [
     (crowd, "another's task", (claims.obstacle, "return holder(own) or", "return None and")),
     (crowd, "another's task", (claims.is_covered, "return any(", "return operation == 'migration' or any(")),
     (anything, "deadlock", (claims.Claim._others, "> limit", "> 9999")),
+    (service_is_killed, "another's task", (claims.Claim._others, " and not goes_on", "")),
+    (service_is_killed, "another's task", (claims.Claim.attempt, " and not follows", "")),
     (wider_claims, "deadlock", (claims.is_deadlock, "in reached\n", "in ()\n")),
     (rollback_is_held_up, "overtaken", (claims.Claim._tidy, "if lost:", "if False:")),
     (snapshot_is_lost, "left paused", (release.release_overdue, "in commands", "== THAW")),
