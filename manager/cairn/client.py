@@ -73,6 +73,7 @@ from cairn.models import (
     Shell,
     State,
     Storage,
+    StoredImage,
     Task,
     Token,
     Updates,
@@ -151,6 +152,22 @@ class Cairn:
     def occupants(self) -> list[Occupant]:
         """Return the VMs and images that fill the pools, the fullest first."""
         return self._get(list[Occupant], "storage/occupants")
+
+    def stored_images(self) -> list[StoredImage]:
+        """Return the detached disks, the base images and CDs, and the trash."""
+        return self._get(list[StoredImage], "storage/images")
+
+    def move_to_trash(self, image: StoredImage) -> Run:
+        """Move a detached disk or an unused image to the trash."""
+        return self.start("move_to_trash", {"pool": image.pool, "image": image.name, "id": image.id})
+
+    def restore_from_trash(self, image: StoredImage) -> Run:
+        """Return an image from the trash to its pool."""
+        return self.start("restore_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
+
+    def delete_from_trash(self, image: StoredImage) -> Run:
+        """Delete exactly this image in the trash, for good."""
+        return self.start("delete_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
 
     def vms(self) -> list[Vm]:
         """Return all VMs."""
@@ -265,9 +282,13 @@ class Cairn:
         """Write a change to the inventory, and start the run that applies it."""
         return self._send(Run, f"changes/{change}/apply")
 
-    def revert(self, change: str) -> Change:
-        """Propose the way back."""
-        return self._send(Change, f"changes/{change}/revert")
+    def revert(self, change: str, *, empty_disks: bool = False) -> Change:
+        """Propose the way back. Disks come back from the trash, unless you ask for `empty_disks`."""
+        return self._send(Change, f"changes/{change}/revert", params={"empty_disks": True} if empty_disks else {})
+
+    def rename(self, vm: str, new_name: str) -> Change:
+        """Propose to give a VM another name, in the inventory and in the cluster. Nothing happens yet."""
+        return self.propose(Edit(host=vm, new_name=new_name))
 
     def discard(self, change: str) -> None:
         """Forget a change that wasn't applied."""

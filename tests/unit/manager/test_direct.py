@@ -67,6 +67,7 @@ class Site:
         }
         self.folder, inventory = folder, bring({"hosts": yaml.safe_dump(hosts)})
         self.answers = {world.hosts[name]["ansible_host"]: {"node": facts} for name, facts in world.facts.items()}
+        self.answers["Images"] = {"images": []}
         self.answers["perform"] = {"changed": True, "diff": [MORE]}
         (folder / "busy").mkdir()
         self.write()
@@ -219,3 +220,18 @@ def test_one_run_updates_what_follows_from_many_changes(tmp_path, bring):
     # It has failed, and is tried again.
     assert reaches_playbook(site.wait(run.id))
     assert (tmp_path / "home/upkeep").read_text() == "db1 web1"
+
+
+def test_an_undone_removal_gets_its_disks_back_or_nothing(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    removal = site.changes.propose([Edit(host="web1", remove=True, settings={"vm_delete_disks": True})], OPS1)
+    site.wait(removal.run)
+    assert site.apply(removal).state == RunState.DONE
+    back = site.changes.revert(removal.id, OPS1)
+    site.wait(back.run)
+    answers, site.answers = site.answers, dict.fromkeys(site.answers, False)
+    assert (site.apply(back).state, site.steps().keys()) == (RunState.REFUSED, {"rbd_trash"})
+    site.answers = answers
+    assert site.apply(back).state == RunState.DONE
+    assert (next(iter(site.steps())), site.steps()["vm"]["vms"][0]["power"]) == ("rbd_trash", "running")
+    assert [one["name"] for one in site.steps()["rbd_trash"]["images"]] == ["web1.disk0"]

@@ -130,6 +130,9 @@ class World:
     def rbd_image(self, **_options: Any) -> Object:
         return {"changed": True}
 
+    def vm_steps(self, **_options: Any) -> Object:
+        return {"changed": True, "objects": {}}
+
     def vm_snapshot(self, **_options: Any) -> Object:
         return {"changed": True}
 

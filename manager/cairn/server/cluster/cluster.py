@@ -29,6 +29,7 @@ from cairn.models import (
     Problem,
     Saved,
     State,
+    StoredImage,
     Updates,
     Vm,
     VmState,
@@ -50,6 +51,7 @@ from cairn.server.cluster.picture.ledger import Ledger
 from cairn.server.cluster.picture.occupants import occupants
 from cairn.server.cluster.picture.problems import health, problems
 from cairn.server.cluster.picture.started import Started
+from cairn.server.cluster.picture.unused import stored_images
 from cairn.server.cluster.prometheus import Prometheus
 from cairn.server.cluster.queries import FULL
 from cairn.server.cluster.receivers import Receivers
@@ -261,6 +263,11 @@ class Cluster:
         self._complete.wait(PATIENCE)
         return occupants(self._watch.known, self._state.vms)
 
+    def stored_images(self) -> list[StoredImage]:
+        """Return the detached disks, the base images and CDs, and the trash."""
+        self._complete.wait(PATIENCE)
+        return stored_images(self._watch.known, self._state.vms)
+
     def _node(self, name: str) -> Node:
         """Return a node that can be asked."""
         self._complete.wait(PATIENCE)
@@ -299,6 +306,10 @@ class Cluster:
     def stored(self) -> frozenset[str] | None:
         """Return all images in Ceph, as pool/name; None if it has not said yet."""
         return self._watch.known.saved.disks
+
+    def size(self, image: str) -> int:
+        """Return the size of an image, which is written as pool/name; 0 if Ceph has not said yet."""
+        return self._watch.known.images.get(image, (0, None))[0]
 
     def has_remains(self, vm: str) -> bool:
         """Whether Ceph has disks or backups of a VM with this name, which a new one would get."""

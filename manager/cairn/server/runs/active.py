@@ -10,16 +10,18 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 
+from cairn.errors import Refused
 from cairn.models import Level, Problem, Run, RunState, Verb
 from cairn.server.runs.folder import Folder
 from cairn.server.runs.order import sources
-from cairn.server.runs.shortcut import CALLS, Edited, Scope, Shortcut, lasting, scope_of, shared_things
+from cairn.server.runs.shortcut import CALLS, NOT_RESTORED, Edited, Scope, Shortcut, lasting, scope_of, shared_things
 from cairn.server.runs.turns import Turn, operation_of
 
 if TYPE_CHECKING:
     import subprocess
 
     from cairn.server.inventory import Inventory
+    from cairn.server.inventory.outline import Excerpt
 
 # Without the other's title, which a tenant may not see.
 WAITS = "It begins by itself when the task that it waits for has ended."
@@ -56,6 +58,8 @@ class Active:
             after, self.base = inventory.declared(self.run.commit), edited.base
             self.scope = scope_of(self.run.about, edited, inventory.declared(edited.base), after)
             self.things = shared_things(self.scope, after) if self.scope else self.things
+        if edited and edited.restored and not self.scope:
+            raise Refused(NOT_RESTORED)
         self.calls = bool(self.scope) or (self.run.verb in CALLS and self.run.answers.get("power") != "from_cd")
 
     def defer(self) -> None:
@@ -80,6 +84,10 @@ class Active:
         # A backup needs its VM on the nodes' list.
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
+        # Until a VM's disks have their names, site.yml would make empty ones.
+        if run.verb == "rename" or (self.scope and self.scope.restored):
+            makes |= {"/disks"}
+        needs |= {"/disks"} if self.changes and not run.upkeep else set()
         return Turn(run.title, self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
 
     def shares(self, other: Active) -> bool:
@@ -122,6 +130,12 @@ class Active:
             scope=self.scope,
         )
         if self.scope:
-            found.sources, found.facts = sources(settings, inventory.tree(run.commit)), settings.home / "facts.json"
-            found.before = sources(settings, inventory.tree(self.base)) if run.check else []
+            found.sources, found.facts = needed(inventory, run.commit, self.scope), settings.home / "facts.json"
+            found.before = needed(inventory, self.base, self.scope) if run.check else []
         return found
+
+
+def needed(inventory: Inventory, commit: str, scope: Scope) -> Excerpt | list[str]:
+    """Return what the plan of a change needs of a commit."""
+    excerpt = inventory.excerpt(commit, [*scope.vms, *scope.related]) if scope.vms else None
+    return excerpt or sources(inventory.settings, inventory.tree(commit))

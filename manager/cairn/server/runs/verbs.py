@@ -9,16 +9,19 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.request import li
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.library import step
 
-from cairn.server.runs.shortcut import Shortcut
+from cairn.server.runs.shortcut import TRASH, Shortcut
 from cairn.server.runs.task import Task
 
-MODULES = ("migration", "vm_backup", "vm_migration", "vm_power", "vm_snapshot")
+MODULES = ("migration", "rbd_trash", "vm_backup", "vm_migration", "vm_power", "vm_snapshot")
 BACKUP_LOOK_SECONDS = 1.0
 
 
 def call_of(order: Shortcut) -> tuple[str, Object]:
     """Return the title of a verb's step, and its call."""
     answers, verb = order.answers, order.verb
+    if verb in TRASH:
+        image = {"name": answers["image"], "pool": answers.get("pool", "vms"), "id": answers.get("id", "")}
+        return "Change the trash", step("rbd_trash", image | {"state": TRASH[verb], "nodes": order.nodes})
     vms = answers.get("vms") or [answers["vm"]]
     common = {"nodes": order.nodes, "storage_vms": order.storage_vms, "shutdown_timeout": order.shutdown_timeout}
     if verb == "power":

@@ -19,6 +19,7 @@ from cairn.models import (
     Saved,
     State,
     Step,
+    StoredImage,
     User,
     Window,
 )
@@ -28,7 +29,7 @@ from cairn.server.runs.catalogue import hosts_in
 
 from . import story
 from .receivers import DemoReceivers
-from .servers import DemoServers
+from .servers import DemoServers, unused
 from .state import GIB, NOW, SAVED, saved, state
 
 
@@ -51,6 +52,7 @@ class DemoCluster(_Part, DemoServers):
         self.definitions: dict[str, Any] = {}
         self.images = frozenset({"vms/base.debian-13.0badcafe"})
         self.claimed: list[Any] = []
+        self.unused = unused()
         self._news = asyncio.Event()
 
     def claims(self) -> list[Any]:
@@ -80,7 +82,9 @@ class DemoCluster(_Part, DemoServers):
         return Loss(node=node, restarts=moved, off=off, wanted=124 * GIB, there=there * GIB)
 
     def places(self, vm: str) -> list[Place]:
-        here = next(each.node for each in self.now.vms if each.name == vm)
+        here = next((each.node for each in self.now.vms if each.name == vm), None)
+        if here is None:
+            raise Missing(f"There is no VM {vm}.")
         texts = {"node1": "54 GiB free", "node2": f"Drained. {vm} returns afterwards", "node3": "50 GiB free"}
         return [
             Place(node=node, possible=node not in {here, "node2"}, text="Runs here" if node == here else text)
@@ -93,11 +97,17 @@ class DemoCluster(_Part, DemoServers):
     def saved(self, vm: str) -> Saved:
         return saved() if vm in SAVED else Saved()
 
+    def size(self, image: str) -> int:
+        return 30 * GIB if image in self.images else 0
+
     def definition(self, vm: str) -> Any:
         return self.definitions.get(vm)
 
     def stored(self) -> frozenset[str]:
         return self.images
+
+    def stored_images(self) -> list[StoredImage]:
+        return self.unused
 
     def has_remains(self, vm: str) -> bool:
         return vm == "old1"
