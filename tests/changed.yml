@@ -41,12 +41,12 @@ minutes:
   test-installer: 30
   test-interrupted: 50
   test-joining: 20
-  test-kernel: 45
+  test-kernel: 42
   test-long: 600
   test-long:200_vms: 180
   test-long:growth: 90
   test-long:predictions: 60
-  test-long:two_debians: 35
+  test-long:two_debians: 10
   test-long:upgrade: 90
   test-manager: 65
   test-manager:grafana: 25

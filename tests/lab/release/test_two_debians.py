@@ -48,7 +48,7 @@ def test_a_new_vm_migrates_from_debian_12_to_13_and_back(cluster, play):
 def test_debian_13_knows_where_a_vm_with_cores_can_move(cluster, site, play):
     cores = site.tree["vms"]["hosts"]["cores"]
     cores |= {"vm_power": "running", "vm_nodes": ["node1"]}
-    play("site")
+    play("site", ha_spare="false")
     assert cluster.run("node1", "python3 -", stdin=ACCEPTS).split() == ["False", "True"]
     del cores["vm_nodes"]
     assert "cores can't move to node2 or node3: several vCPUs in one socket" in play("site")
