@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from dataclasses import asdict
 from types import SimpleNamespace
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps, store
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, store
 
 from .ceph import Ioctx
 
@@ -19,7 +19,7 @@ class Cluster:
         self.meanwhile = lambda: None
         clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.sleep)
         monkeypatch.setattr(claims, "time", clock)
-        for module in (claims, claiming, stamps):
+        for module in (claims, claiming):
             monkeypatch.setattr(module, "open_store", lambda *_seconds: nullcontext(self.store))
 
     def sleep(self, seconds):

@@ -72,6 +72,15 @@ def waiting_copies() -> set[str]:
     return found
 
 
+def domains_with(text: str) -> list[str]:
+    """Return the running domains that have a text in their status file, such as the namespace of a note."""
+    found = []
+    for path in STATUS.glob("*.xml"):
+        with suppress(OSError):
+            found += [path.stem] if text.encode() in path.read_bytes() else []
+    return found
+
+
 class Status:
     """libvirt's status file of a domain. Unlike the daemon, it answers while the domain is locked."""
 

@@ -13,15 +13,18 @@ from __future__ import annotations
 import json
 import os
 import time
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import release
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import migrations_path
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.mover import Mover
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL, in_background
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, ownership, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING
@@ -52,6 +55,14 @@ def changed_at(path: Path) -> int:
     with suppress(OSError):
         return path.stat().st_mtime_ns
     return 0
+
+
+def release_guests() -> None:
+    """Let the guests go on that a snapshot kept still when its node died. Without such a note, libvirt isn't asked."""
+    for name in journal.domains_with(release.NAMESPACE):
+        with suppress(binding().libvirtError), closing(connect(LOCAL)) as connection:
+            if release.release_overdue(connection.lookupByName(name)):
+                say(f"{name} had been kept still by a node that was lost, and goes on.")
 
 
 def has_work(node: str) -> bool:
@@ -119,8 +130,11 @@ class Service:
     def serve(self) -> None:
         """Work until there is newer code, and nothing to lose. systemd then starts that."""
         seen, due = self.events(), 0.0
+        releasing, released = in_background(release_guests), time.monotonic()
         while self.busy or library.is_current():
             begin, events = time.monotonic(), self.events()
+            if begin > released + CALM and not releasing.is_alive():
+                releasing, released = in_background(release_guests), begin
             if events[0] != seen[0]:
                 self.alert = begin + ALERT
             if events != seen or begin > due:

@@ -13,11 +13,10 @@ from __future__ import annotations
 import os
 import time
 import uuid
-from collections.abc import Collection, Iterable
-from contextlib import suppress
+from collections.abc import Collection
 from dataclasses import asdict, dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store, StoreSilent, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"
@@ -63,17 +62,3 @@ def stamp(store: Store, wish: Wish, part: str, vms: Collection[str]) -> dict[str
     if own := {f"{vm}/{part}": asdict(wish) for vm in vms if vm not in found}:
         store.write(TABLE, own)
     return found
-
-
-def stamp_power(wish: Wish, vms: Iterable[str]) -> None:
-    """Record that somebody wants VMs on or off, unless Ceph is silent."""
-    with suppress(StoreSilent), open_store(HURRY_SECONDS) as store:
-        if store:
-            stamp(store, wish, POWER, set(vms))
-
-
-def newer_power(wish: Wish, vms: Iterable[str]) -> dict[str, Wish]:
-    """Return the VMs that somebody has wanted on or off since; none if Ceph is silent."""
-    with suppress(StoreSilent), open_store(HURRY_SECONDS) as store:
-        return newer(store, wish, POWER, set(vms)) if store else {}
-    return {}

@@ -4,7 +4,7 @@
 """Keep a running VM's disks still for a moment, and let it go on whatever happens.
 
 Three things let it go on: this process; a systemd unit on this node, which outlives the process; and, should this node
-die, the timer on the VM's node, which finds the note left in the domain (:func:`release_forgotten`).
+die, cairn-migrate or the timer on the VM's node, which find the note left in the domain.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, service, transfer
 
 from tests.unit.store import Cluster
 
@@ -137,3 +137,16 @@ def test_a_migration_that_is_rejoined_has_its_vm_until_pacemaker_knows_where_it_
 def test_a_copy_has_one_mark_and_keeps_other_metadata(metadata):
     xml = arrival.marked(arrival.marked(XML.replace("</uuid>", f"</uuid>{metadata}"), running=False), running=True)
     assert (xml.count("<metadata"), xml.count(arrival.NAMESPACE), "urn:a" in xml) == (1, 1, "urn:a" in metadata)
+
+
+@pytest.mark.parametrize(("age", "state"), [(0, libvirt.VIR_DOMAIN_PAUSED), (100, libvirt.VIR_DOMAIN_RUNNING)])
+def test_the_service_releases_a_guest_whose_snapshot_died_with_its_node(nodes, monkeypatch, age, state):
+    monkeypatch.setattr(
+        service, "connect", lambda _uri: SimpleNamespace(lookupByName=lambda _name: nodes.guest, close=int)
+    )
+    release.write_note(nodes.guest, release.RESUME, "a unit of another node")
+    nodes.guest.suspend()
+    nodes.status.write_text(nodes.guest.XMLDesc())
+    monkeypatch.setattr(release, "LIMIT", 60 - age)
+    service.release_guests()
+    assert nodes.guest.state()[0] == state

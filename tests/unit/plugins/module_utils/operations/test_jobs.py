@@ -76,18 +76,18 @@ def test_a_power_off_waits_for_nothing_not_even_for_the_rest_of_its_request(clus
     with closing(made("vm_power", vms=[{"name": "web1", "power": "powered_off"}, {"name": "web2"}])) as one:
         one.open()
     assert cluster.now == 1000
-    assert stamps.newer_power(before, ["web1", "web2"]).keys() == {"web1", "web2"}
+    assert stamps.newer(cluster.store, before, stamps.POWER, ["web1", "web2"]).keys() == {"web1", "web2"}
     assert power.switched_off(cluster.store, before, ["web1", "web2"]).keys() == {"web1"}
 
 
 def test_a_step_leaves_off_what_was_switched_off_and_stamps_nothing(cluster):
     began = stamps.Wish()
-    stamps.stamp_power(stamps.Wish("alice"), ["web1"])
+    stamps.stamp(cluster.store, stamps.Wish("alice"), stamps.POWER, ["web1"])
     with closing(made("vm_power", vms=[{"name": "web1"}, {"name": "web2"}], step_since=began.as_of)) as one:
         one.open()
         assert one.spared == {"web1"}
     assert "web1 is not started, because it was switched off by alice" in resource.WARNINGS[0]
-    assert stamps.newer_power(began, ["web2"]) == {}
+    assert stamps.newer(cluster.store, began, stamps.POWER, ["web2"]) == {}
 
 
 def test_power_works_while_ceph_is_silent(monkeypatch):
@@ -103,7 +103,7 @@ def test_power_works_while_ceph_is_silent(monkeypatch):
 def test_a_renamed_vm_stays_off_and_does_not_come_back_under_its_old_name(cluster):
     run = stamps.Wish()
     with claims.claim({"web1": Operation.RENAME}):
-        stamps.stamp_power(stamps.Wish("alice"), ["web1"])
+        stamps.stamp(cluster.store, stamps.Wish("alice"), stamps.POWER, ["web1"])
         rename.pass_stamps_on("web1", "www1")
-    assert stamps.newer_power(run, ["www1"])["www1"].by == "alice"
+    assert stamps.newer(cluster.store, run, stamps.POWER, ["www1"])["www1"].by == "alice"
     assert stamps.newer(cluster.store, run, stamps.SETTINGS, ["web1", "www1"]).keys() == {"web1"}
