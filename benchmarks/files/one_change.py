@@ -26,9 +26,12 @@ from typing import Any
 from cairn.models import Edit, Role, User
 from cairn.server.inventory import Inventory, reader
 from cairn.server.inventory.first import adopt
+from cairn.server.runs.order import sources as sources_of
 from cairn.server.settings import Settings
+from jinja2 import Template
 
 HERE = Path(__file__).resolve()
+CONNECTION = HERE.parents[2] / "roles/manager/templates/connection.yml.j2"
 GIB = 1024**3
 FIRST = ip_address("10.1.0.10")
 OF_NODES = (
@@ -68,6 +71,7 @@ def answers_of(nodes: int, vms: int) -> dict[str, Any]:
         own = world.facts(place) | {"cpus": 16 + vms // nodes, "memory": (32 + 5 * vms // nodes) * GIB}
         own["osd_devices"] = [world.device(f"disk{place}", size=30_000 * GIB)]
         own["interfaces"][0]["addresses"] = [f"{FIRST + place}/16"]
+        own["interfaces"][1]["addresses"] = [f"10.10.0.{place}/24"]
         own["routes"][0]["via"], own["routes"][1]["to"] = "10.1.0.1", "10.1.0.0/16"
         own["ha"]["watchdogs"] = ["/dev/watchdog0"]
         own["domains"] = [
@@ -110,6 +114,8 @@ class Site:
         self.answers = folder / "answers.json"
         self.answers.write_text(json.dumps(answers_of(nodes, vms)))
         settings = Settings(home=folder / "home", collections=Path("collections").resolve())
+        settings.connection = folder / "connection.yml"
+        settings.connection.write_text(Template(CONNECTION.read_text()).render(ansible_managed=""))
         adopt(settings, folder / "laptop")
         reader.START = f"import sys; sys.path.append({str(HERE.parent)!r})\n{reader.START}"
         self.inventory: Any = Inventory(settings)
@@ -136,7 +142,10 @@ class Site:
     def plan(self, commit: str, vm: str, *, check: bool) -> None:
         """Plan the change of a VM, as a task does."""
         excerpt = hasattr(self.inventory, "excerpt") and self.inventory.excerpt(commit, [vm])
-        sources = excerpt.model_dump(mode="json") if excerpt else [str(self.inventory.tree(commit) / "hosts")]
+        if excerpt:
+            sources = excerpt.model_dump(mode="json")
+        else:
+            sources = sources_of(self.inventory.settings, self.inventory.tree(commit))
         order = {"sources": sources, "vm": vm, "check": check, "answers": str(self.answers)}
         self.inventory.reader.fork(HERE.stem, order)
 

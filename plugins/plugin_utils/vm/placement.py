@@ -64,9 +64,10 @@ class Rooms:
         free = self.free
 
         def first(places: Iterable[int]) -> int | None:
-            return next(
-                (at for at in places if vm.vcpus <= free[at][1] and (among is None or free[at][3] in among)), None
-            )
+            for at in places:
+                if vm.vcpus <= free[at][1] and (among is None or free[at][3] in among):
+                    return at
+            return None
 
         places = range(bisect_left(free, (vm.memory,)), len(free))
         chosen = first(reversed(places) if spread else places)

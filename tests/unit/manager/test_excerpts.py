@@ -16,9 +16,12 @@ from cairn.errors import Refused
 from cairn.models import Edit
 from cairn.server.inventory.files.entries import cut
 from cairn.server.inventory.worker import Loader
+from cairn.server.runs.order import sources
 from cairn.server.runs.planning import Planner
+from jinja2 import Template
 
 from tests.unit.plugins.plugin_utils.conftest import GIB, domain, facts
+from tests.unit.programs import ROOT
 
 from .conftest import OPS1
 
@@ -159,9 +162,9 @@ def established(plan):
     return answers
 
 
-def planned(sources, vms, answers):
+def planned(given, vms, answers):
     """Return a plan, and what it says about some VMs and about the nodes."""
-    planner = Planner(sources, vms, Loader(), check=False)
+    planner = Planner(given, vms, Loader(), check=False)
     plan = planner.plan(copy.deepcopy(answers))
     planner.close()
     found = {"problems": planner.problems.sentences()}
@@ -175,12 +178,20 @@ def planned(sources, vms, answers):
     return plan, found
 
 
+def connect(inventory):
+    """Add the source with which the manager logs in. This process finds plugins only by their short names."""
+    inventory.settings.connection = inventory.settings.home / "connection.yml"
+    template = Template((ROOT / "roles/manager/templates/connection.yml.j2").read_text())
+    inventory.settings.connection.write_text(template.render(ansible_managed="").replace("ansible.builtin.", ""))
+
+
 def compare(bring, seed, changes):
     """Make random changes in both ways, and return how often an excerpt was enough."""
     random, seen = Random(seed), Counter()
     inventory = bring(mixed(random, in_folder=seed % 2))
     assert inventory.declared().findings == []
-    answers = established(planned([str(inventory.tree(inventory.head()) / "hosts")], [], empty_nodes())[0])
+    connect(inventory)
+    answers = established(planned(sources(inventory.settings, inventory.tree(inventory.head())), [], empty_nodes())[0])
     for number in range(changes):
         base, edits = inventory.head(), some_edits(random, sorted(inventory.declared().vms), number)
         (draft, quick), (whole_draft, whole) = outcome(inventory, edits), without_outline(inventory, edits)
@@ -192,7 +203,7 @@ def compare(bring, seed, changes):
             assert draft.after.outline.vms == whole_draft.after.outline.vms
         seen["read"] += draft.after.nodes is draft.before.nodes
         commit, vms = inventory.write(draft, "", OPS1), [edit.host for edit in edits]
-        plan, wanted = planned([str(inventory.tree(commit) / "hosts")], vms, answers)
+        plan, wanted = planned(sources(inventory.settings, inventory.tree(commit)), vms, answers)
         if excerpt := inventory.excerpt(commit, vms):
             part, found = planned(excerpt, vms, answers)
             assert found == wanted, edits
@@ -210,6 +221,19 @@ def test_an_excerpt_gives_what_the_whole_inventory_gives(bring, seed):
     seen = compare(bring, seed, 15)
     assert min(seen["read"], seen["planned"]) > 3, seen
     assert seen["refused"], seen
+
+
+def test_the_logins_of_nodes_are_only_read_for_a_message(bring):
+    inventory, answers = bring({"hosts": plain(4)}), empty_nodes()
+    connect(inventory)
+    planner = Planner(inventory.excerpt(inventory.head(), ["vm0"]), ["vm0"], Loader(), check=True)
+    assert planner.inventory.vms.keys() == {"vm0", "vm3"}
+    assert (planner.inventory.nodes["node1"].user, planner.inventory.vms["vm0"].get("vm_wait")) == (None, 0)
+    assert planner.plan(answers | {"node2": {"unreachable": True, "msg": "Permission denied (publickey)."}}) is None
+    assert "root" in planner.problems.sentences()[0]
+    assert len(planner.inventory.vms) == 4
+    planner.close()
+    assert not list(inventory.settings.home.glob("inventory/plan-*"))
 
 
 def calls_of(work):

@@ -14,6 +14,7 @@ What the role `manager` sets up, as the user of the service and with its PYTHONP
 |---|---|
 | `git.py`, `trees.py`, `history.py` | the repository, checkouts, and what has to be remembered about changes |
 | `worker.py`, `reader.py` | Ansible and preflight's checks, in a process of their own |
+| `outline.py` | what is known of a commit, so that a change of VMs needs only an excerpt of it |
 | `files/` | where values stand, and how they are edited as text |
 | `networks/` | one network or security group: its edits, and its changes in words |
 | `inventory.py` | from an edit to a commit |

@@ -68,7 +68,8 @@ class Outline:
 
     def for_editor(self, edits: Sequence[Edit]) -> dict[str, Shortened]:
         """Return them with the edited VMs, and the last ones of their groups, whose style the editor follows."""
-        hosts, joined, last = {edit.host for edit in edits}, {edit.group for edit in edits if edit.new}, {}
+        hosts, joined = {edit.host for edit in edits}, {edit.group for edit in edits if edit.new}
+        last: dict[object, str] = {}
         for name, one in self.cuts.items():
             groups = {part.group for part in one.parts if part.host in hosts}
             near = (part for part in one.parts if part.host and (part.group in groups or part.group[-2] in joined))

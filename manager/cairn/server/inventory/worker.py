@@ -180,11 +180,13 @@ def with_vault() -> Loader:
     return loader
 
 
-def load(sources: Sequence[str], loader: Loader) -> tuple[InventoryManager, Hosts]:
+def load(
+    sources: Sequence[str], loader: Loader, kind: type[InventoryManager] = InventoryManager
+) -> tuple[InventoryManager, Hosts]:
     """Return an inventory, and the variables of its hosts."""
     for file in files_of(sources):
         check_limits(file)
-    found = InventoryManager(loader, sources=list(sources))
+    found = kind(loader, sources=list(sources))
     return found, Hosts(found, VariableManager(loader, found), loader)
 
 

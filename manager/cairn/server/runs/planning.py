@@ -11,6 +11,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from ansible.inventory.manager import InventoryManager
 from ansible_collections.cairn.hci.plugins.plugin_utils import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
@@ -41,6 +42,25 @@ class OwnProblems(Problems):
             super().warn(host, text)
 
 
+class WithoutLogins(InventoryManager):
+    """Keeps the nodes from the sources after the first, which say how the manager logs in to them.
+
+    Their templates take longer than all else about a node, and only the message about a silent one needs the result.
+    """
+
+    def parse_source(self, source: str, cache: bool = False) -> bool:
+        """Read one source."""
+        data = self._inventory
+        hosts, nodes = data.hosts, data.groups.get("nodes")
+        if nodes and source in self._sources[1:]:
+            names = {node.name for node in nodes.get_hosts()}
+            data.hosts = {name: host for name, host in hosts.items() if name not in names}
+        try:
+            return bool(super().parse_source(source, cache))
+        finally:
+            data.hosts = hosts
+
+
 class Planner:
     """Plans once. The plan is right for `vms` and for the VMs that share a constraint with them; it may lack others.
 
@@ -48,6 +68,7 @@ class Planner:
     inventory takes its place, with another `inventory`, `hostvars` and `problems`.
     """
 
+    @preflight.without_collector()
     def __init__(self, sources: Sequence[str] | Excerpt, vms: Collection[str], loader: Loader, *, check: bool) -> None:
         """Read the inventory. Raise Unreadable if that fails."""
         self.vms, self.options, self.loader = vms, preflight.Options(installing=True, check_mode=check), loader
@@ -55,11 +76,12 @@ class Planner:
         self._excerpt: Excerpt | None = None  # while it is in use, and lacks VMs
         if not isinstance(sources, Excerpt):
             self._read(sources)
-            return
-        self._read(self._lay_out(sources, sources.files))
-        self.inventory.others = footprint.machines(sources.others)
-        self._excerpt = sources if sources.others else None
-        self._widen()
+        elif not sources.others:
+            self._read(self._lay_out(sources, sources.whole))
+        else:
+            self._read(self._lay_out(sources, sources.files), WithoutLogins)
+            self.inventory.others, self._excerpt = footprint.machines(sources.others), sources
+            self._widen()
 
     def _lay_out(self, excerpt: Excerpt, files: Mapping[str, str | None]) -> list[str]:
         """Return sources with these files. They are beside the checkouts, because paths may be relative."""
@@ -67,9 +89,8 @@ class Planner:
         lay_out(excerpt.tree, files, Path(root))
         return [str(Path(root, excerpt.inventory)), *excerpt.more]
 
-    @preflight.without_collector()
-    def _read(self, sources: Sequence[str]) -> None:
-        found, self.hostvars = load(sources, self.loader)
+    def _read(self, sources: Sequence[str], kind: type[InventoryManager] = InventoryManager) -> None:
+        found, self.hostvars = load(sources, self.loader, kind)
         groups, self.problems = found.get_groups_dict(), OwnProblems(self.vms)
         if preflight.refused(self.hostvars, groups):
             raise Unreadable

@@ -9,7 +9,7 @@ from types import CodeType, FrameType
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, ip
 
 from .conftest import GIB, World, domain
 
@@ -48,6 +48,7 @@ def calls(image: Path, nodes: int, vms: int, *, running: bool) -> Counter[CodeTy
         found[frame.f_code] += 1
 
     ip._address.cache_clear()
+    addresses._in_storage_network.cache_clear()
     before = sys.getprofile()
     sys.setprofile(count)
     try:
