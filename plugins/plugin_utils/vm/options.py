@@ -549,6 +549,15 @@ def _check_name_servers(
                 problems.add(name, mistake("ansible_host", text))
 
 
+def _addresses_of_others(inventory: Inventory) -> Iterator[tuple[str, ip.Address]]:
+    """Those of the VMs that an excerpt leaves out, if some come from pools: no footprint can tell their conflicts."""
+    records = inventory.leases["vms"] if inventory.leases else {}
+    for name, vm in inventory.others.items() if records else ():
+        if vm.get("vm_state") == "present":
+            leased = (ip.address(one) for one in records.get(name, {}).values())
+            yield from ((name, one) for one in (vm.address, *leased) if one)
+
+
 def _check_addresses(
     inventory: Inventory, used: list[tuple[str, Object]], networks: VmNetworks, problems: Problems
 ) -> None:
@@ -573,7 +582,7 @@ def _check_addresses(
         taken.setdefault(ip.address(gateway), f"the gateway of {network}")
     addresses = [(vm.name, vm.address) for vm in inventory.present() if vm.address]
     addresses += [(name, ip.parse(nic["address"].partition("/")[0], name)) for name, nic in used if nic["address"]]
-    addresses += outside
+    addresses += [*outside, *_addresses_of_others(inventory)]
     # An isolated network may have the same range as one of the servers.
     inside = {ip.address(nic["lease"]) for _name, nic in used if nic["lease"]}
     taken = {**{one: owner for one, owner in _server_addresses(inventory) if one not in inside}, **taken}

@@ -223,6 +223,25 @@ def test_an_excerpt_gives_what_the_whole_inventory_gives(bring, seed):
     assert seen["refused"], seen
 
 
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"ansible_host": "192.0.2.205", "vm_nics": [{"network": "lan", "address": "192.0.2.99"}]},
+        {"vm_nics": [{"network": "lan", "gateway": "192.0.2.205"}]},
+        {"ansible_host": "192.0.2.205"},
+    ],
+)
+def test_an_address_that_a_distant_vm_has_from_a_pool_is_taken(bring, settings):
+    inventory, answers = bring({"hosts": plain(2) + "    leased:\n    last:\n"}), empty_nodes()
+    answers["node1"]["node"]["seed_addresses"] = {"vms/leased.seed": {"lan": "192.0.2.205"}}
+    commit = inventory.write(inventory.draft([Edit(host="vm0", settings=settings)]), "", OPS1)
+    excerpt = inventory.excerpt(commit, ["vm0"])
+    assert "leased" not in excerpt.files["hosts"]
+    (problem,) = planned(excerpt, ["vm0"], answers)[1]["problems"]
+    assert "leased" in problem
+    assert "192.0.2.205" in problem
+
+
 def test_the_logins_of_nodes_are_only_read_for_a_message(bring):
     inventory, answers = bring({"hosts": plain(4)}), empty_nodes()
     connect(inventory)
