@@ -13,6 +13,7 @@ import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 from _bench import INVENTORY, ROOT, Bench, play, repeat
 from _tasks import Tasks
@@ -122,20 +123,29 @@ class Site(Machines):
             return 100 * (self.ticks() - before) / (time.monotonic() - start)
 
 
-def many() -> list[float]:
-    """Return the milliseconds in which the cluster's page with 1,000 VMs is answered."""
-    code = Path(__file__).parent / "files/many_vms.py"
-    command = [sys.executable, str(code), str(NODES), str(VMS), str(REQUESTS)]
-    environment = os.environ | {"PYTHONPATH": f"{ROOT / 'collections'}{os.pathsep}{ROOT}"}
-    done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=True)
-    found: list[float] = json.loads(done.stdout)
-    return found
+def without_lab(name: str, *numbers: int) -> Any:
+    """Return what a program of the folder files prints."""
+    command = [sys.executable, str(Path(__file__).parent / "files" / name), *map(str, numbers)]
+    environment = os.environ | {
+        "PYTHONPATH": os.pathsep.join(str(ROOT / one) for one in ("collections", "manager", "."))
+    }
+    return json.loads(subprocess.run(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, check=True).stdout)
+
+
+def one_change(bench: Bench) -> None:
+    """Measure what the change of one VM costs among many."""
+    small, *larger = (without_lab("one_change.py", *size) for size in ((10, 300), (10, 3000), (100, 3000)))
+    for one in larger:
+        title = f"processor time of one change with {one['nodes']} nodes and 3,000 VMs, against 10 and 300"
+        bench.add(title, [one["seconds"]["all"] / small["seconds"]["all"]], "times as much", target="2")
+    bench.add("memory that a proposal keeps with 3,000 VMs", [larger[-1]["kept_mib"]], "MiB")
 
 
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("manager")
-    bench.add(f"cluster page with {VMS} VMs", many(), "ms", target="200 ms")
+    bench.add(f"cluster page with {VMS} VMs", without_lab("many_vms.py", NODES, VMS, REQUESTS), "ms", target="200 ms")
+    one_change(bench)
     with find_manager(INVENTORY).log_in() as cairn:
         site = Site(cairn)
         bench.add("load on a node that the manager watches", [site.watching()], "% of a core", target="2 %")
