@@ -212,7 +212,7 @@ class Changes:
     def unfinished(self, own: str) -> builtins.list[str]:
         """Return the VMs whose disks may still be in the trash or have an old name, but not for the change `own`."""
         merged = [one for one in self.history.list() if one.merged]
-        over, found = {own, *(one.reverts for one in merged)}, set()
+        over, found = {own, *(one.reverts for one in merged)}, set[str]()
         for one in merged:
             if progress.moves_disks(one) and one.id not in over and not one.applied:
                 run = self._run(one.run)
