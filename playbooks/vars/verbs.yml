@@ -25,14 +25,13 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: to, title: Node, type: node, help: Pacemaker chooses one by default., instead: another node}
       - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
-      - <<: &lock
-          name: cluster_lock
-          title: Respect the cluster's lock
-          type: bool
-          default: true
-          help: Only turn this off if the machine that holds the lock is gone.
-          advanced: true
+      - &claimed
+        name: cluster_lock
+        title: Respect the cluster's lock
+        type: bool
+        default: true
         help: It makes no difference here. This only waits for other work on the same VM.
+        advanced: true
 
   - name: cancel_migration
     title: Cancel the migration of VMs
@@ -58,7 +57,7 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: snapshot, title: Name, label: true, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
-      - &claimed {<<: *lock, help: It makes no difference here. This only waits for other work on the same VM.}
+      - *claimed
 
   - name: snapshots
     title: List snapshots with their space
@@ -113,7 +112,13 @@ verbs:
       - {name: point, title: Backup, type: point, help: "The newest one by default. A time such as 2026-12-24 means the newest one up to then.", own: true}
       - {name: new_name, title: Name of the new VM, help: "By default, the old name with -restored."}
       - {name: connected, title: Connect it to the network, type: bool, default: true}
-      - *lock
+      - &lock
+        name: cluster_lock
+        title: Respect the cluster's lock
+        type: bool
+        default: true
+        help: Only turn this off if the machine that holds the lock is gone.
+        advanced: true
 
   - name: restore_over
     title: Return a VM to a backup

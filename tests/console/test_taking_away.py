@@ -8,13 +8,13 @@ from .steps import Console
 
 
 def test_rename(console: Console, tmp_path: Path) -> None:
-    console.open("/vms/files1")
+    console.open("/vms/stage1")
     console.press("More", ".actions")
     console.press("Rename", ".actions")
     console.fill("#new-name", "db1")
     console.see("#problem-new-name", "has db1 already")
     console.fill("#new-name", "share1")
-    console.see("#outcome .effects", "files1 is shut down, and starts again as share1")
+    console.see("#outcome .effects", "stage1 is shut down, and starts again as share1")
     console.browser.save_screenshot(str(tmp_path / "rename.png"))
     console.apply("Rename")
     console.close()
