@@ -11,9 +11,11 @@ from functools import partial
 
 from _bench import INVENTORY, ROOT, Bench
 from cairn.client import Cairn
-from cairn.models import UNDER_WAY, ChangeState, Edit, NodeState, Run, RunState
+from cairn.models import UNDER_WAY, ChangeState, Edit, NodeState, Run, RunState, StoredImage
 
+from tests.lab.harness.basics import wait
 from tests.lab.harness.changes import predicted
+from tests.lab.harness.machines import Machines
 
 VM, CLONE, RENAMED = "bench-new", "bench-clone", "bench-renamed"
 # A guest that is still booting ignores the shutdown, and gets the shortest time for it.
@@ -22,6 +24,10 @@ SETTINGS = {"vm_disks": [{}], "vm_nics": [{"network": "lan"}], "vm_shutdown_time
 TARGETS = {"start": 1, "stop": 1, "snapshot": 1, "memory": 2, "disk": 2, "card": 2}
 TARGETS |= dict.fromkeys(("new VM", "remove", "clone", "rename", "rollback"), 3)
 LOOK_SECONDS = 0.05
+# Prints the seconds of each shutdown on a node.
+STOPS = (
+    r"sed -n 's/.*execd.* vm-bench-[a-z]* stop .*execution time \([0-9.]*\)s.*/\1/p' /var/log/pacemaker/pacemaker.log"
+)
 Task = Callable[[], tuple[float | None, float]]
 
 
@@ -40,6 +46,7 @@ class Tasks:
         """Use the tiny guest if the lab has it, whose boot leaves the processors to the tasks."""
         tiny = any(image.name == "tiny" for image in cairn.images())
         self.cairn, self.settings = cairn, SETTINGS | ({"vm_image": "tiny"} if tiny else {})
+        self.machines = Machines(INVENTORY)
         self.memory = 128 if tiny else 384
 
     def done(self, begin: Callable[[], Run]) -> float:
@@ -66,6 +73,28 @@ class Tasks:
         """Switch the VM as the console's buttons do."""
         return None, self.done(lambda: self.cairn.power([VM], state)[0])
 
+    def shutdowns(self) -> dict[str, list[str]]:
+        """Return how long the guests have taken to shut down so far, on each node."""
+        return {node: self.machines.ask(node, STOPS).split() for node in self.machines.nodes}
+
+    def timed(self, task: Task, known: dict[str, list[str]]) -> tuple[float | None, float]:
+        """Do a task, and leave out the shutdowns that are not `known` yet."""
+        prediction, seconds = task()
+        for node, stops in self.shutdowns().items():
+            # A node that reboots doesn't answer.
+            seconds -= sum(map(float, stops[len(known[node]) :]))
+            known[node] = stops or known[node]
+        return prediction, seconds
+
+    def empty_trash(self) -> tuple[float | None, float]:
+        """Delete the disks of the clone, which keep its origin from being removed."""
+
+        def own() -> list[StoredImage]:
+            return [one for one in self.cairn.stored_images() if one.trashed and one.name.startswith("bench-")]
+
+        wait(lambda: [] if any(one.name == f"{RENAMED}.disk0" for one in own()) else ["the trash is empty"], 120)
+        return None, sum(self.done(partial(self.cairn.delete_from_trash, one)) for one in own())
+
     def life(self) -> Iterator[tuple[str, Task]]:
         """Yield the tasks in an order that leaves nothing behind."""
         new, trash = self.settings | {"vm_memory": f"{self.memory}MiB"}, {"vm_delete_disks": True}
@@ -76,6 +105,7 @@ class Tasks:
         yield "clone", partial(self.edit, host=CLONE, new=True, settings=new | {"vm_from": f"{VM}@bench"})
         yield "rename", partial(self.edit, host=CLONE, new_name=RENAMED)
         yield "remove", partial(self.edit, host=RENAMED, remove=True, settings=trash)
+        yield "", self.empty_trash
         yield "disk", partial(self.edit, host=VM, settings={"vm_disks": [{}, {"size": "64MiB"}]})
         yield "card", partial(self.edit, host=VM, settings={"vm_nics": [{"network": "lan"}] * 2})
         yield "stop", partial(self.power, "stopped")
@@ -85,9 +115,10 @@ class Tasks:
     def alone(self, bench: Bench, rounds: int) -> dict[str, float]:
         """Measure each task, and return its usual seconds."""
         found: dict[str, list[tuple[float, float | None, float]]] = defaultdict(list)
+        known = self.shutdowns()
         for _round in range(rounds):
             for name, task in self.life():
-                found[name].append((ping(), *task()))
+                found[name].append((ping(), *self.timed(task, known)))
         bench.add("Ansible's ping", [one[0] for own in found.values() for one in own], "s")
         for name, target in TARGETS.items():
             if ratios := [seconds / unit for unit, seconds, _task in found[name] if seconds is not None]:
@@ -98,7 +129,8 @@ class Tasks:
 
     def beside_reboot(self, bench: Bench, alone: dict[str, float]) -> None:
         """Measure the same while the nodes reboot one after the other."""
-        reboot, ratios = self.cairn.start("rolling_reboot", {}), []
+        known, ratios = self.shutdowns(), []
+        reboot = self.cairn.start("rolling_reboot", {})
 
         def goes_on() -> bool:
             return self.cairn.run(reboot.id).state in UNDER_WAY
@@ -106,6 +138,7 @@ class Tasks:
         while goes_on() and all(node.state == NodeState.ONLINE for node in self.cairn.nodes()):
             time.sleep(1)
         while goes_on():
-            ratios += [task()[1] / alone[name] for name, task in self.life()]
+            times = [(name, self.timed(task, known)[1], goes_on()) for name, task in self.life()]
+            ratios += [seconds / alone[name] for name, seconds, beside in times if name and beside]
         self.done(lambda: self.cairn.run(reboot.id))
         bench.add("a task beside a rolling reboot, against the same alone", ratios, "times as long", target="1.5")

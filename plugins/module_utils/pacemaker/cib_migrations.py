@@ -29,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     DRAINING,
     STANDBY,
     TEMPLATE,
+    Wanted,
     ident,
     merge,
     nvpairs,
@@ -181,6 +182,16 @@ def overrides(cib: Element) -> dict[str, dict[str, str]]:
         for resource in cib.iterfind("configuration/resources/primitive")
         for own in resource.iterfind(f"meta_attributes/nvpair[@name='{SOURCE}']/..")
     }
+
+
+def keep_overrides(cib: Element, wanted: Wanted) -> Wanted:
+    """Give the resources of VMs the overrides that they have in a CIB; only the service may remove one."""
+    sets = cib.iterfind(f"configuration/resources/primitive/meta_attributes/nvpair[@name='{SOURCE}']/..")
+    found = {one.get("id"): one for one in sets}
+    for _section, resource in wanted if found else ():
+        if (own := found.get(ident("override", vm_of(resource.get("id", "")) or ""))) is not None:
+            resource.append(copy.deepcopy(own))
+    return wanted
 
 
 def overridden(cib: Element, vms: Collection[str], meta: Mapping[str, str] | None = None, node: str = "") -> Element:

@@ -63,6 +63,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     resource_id,
     vm_of,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import keep_overrides
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
@@ -82,7 +83,7 @@ NEVER = "{} can't run on {}, which can't provide the CPU model; remove vm_cpu_mo
 # Seconds that Pacemaker may take in addition to a guest's shutdown timeout.
 PATIENCE = 180.0
 # Seconds for which the load is measured before new VMs are placed.
-MEASURE = 2
+MEASURE = 0.5
 
 
 class RunningDomain(Domain):
@@ -404,7 +405,7 @@ class Vms(Domains):
             if item["state"] != "absent" and self.exists(name := item["name"], now)
         ]
         closed = {name: nodes for name, nodes in moves.closed_nodes(cib).items() if name not in listed}
-        return vm_elements(specs, closed)
+        return keep_overrides(cib, vm_elements(specs, closed))
 
     def exists(self, name: str, there: Container[str]) -> bool:
         """Whether constraints may refer to a VM: it is `there`, or is about to be. Others may have removed it."""

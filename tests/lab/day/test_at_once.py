@@ -20,7 +20,7 @@ from tests.lab.harness.changes import predicted
 pytestmark = [pytest.mark.lab("default"), pytest.mark.timeout(3600)]
 SEED, TASKS, USERS = int(os.environ.get("SEED") or 84), int(os.environ.get("TASKS") or 100), 4
 SHARED = ["shared1", "shared2", "shared3"]
-NEW = SMALL | {"ansible_user": "root", "vm_wait": 0, "vm_shutdown_timeout": 2, "vm_apart": ["some"]}
+NEW = SMALL | {"ansible_user": "root", "vm_wait": 0, "vm_shutdown_timeout": 2}
 PASSWORD = "a password of the lab"
 KINDS = ["running"] * 3 + ["stopped", "powered_off", "memory", "memory", "disk", "snapshot", "migrate", "own", "own"]
 
@@ -109,7 +109,8 @@ def test_random_tasks_of_four_users_at_once(lab, day, record_property):
     day.settle()
     cairn, office = day.cairn, Office(day)
     room = Edit(host="nodes", whole_group=True, settings={"libvirt_cpu_overcommit": 16})
-    day.apply(cairn.propose(room, *(Edit(host=vm, new=True, settings=NEW) for vm in SHARED)))
+    labels = {vm: {"vm_apart": ["pair"]} if vm in SHARED[:2] else {} for vm in SHARED}
+    day.apply(cairn.propose(room, *(Edit(host=vm, new=True, settings=NEW | labels[vm]) for vm in SHARED)))
     for number in range(USERS):
         cairn.add_account(NewAccount(name=f"user{number}", password=PASSWORD, role=Role.CHANGE))
     day.settle()

@@ -8,6 +8,7 @@ from contextvars import Context
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
 from ansible_collections.cairn.hci.plugins.plugin_utils import library
 
@@ -124,3 +125,13 @@ def test_the_vm_that_decides_about_a_label_changes_it_for_all(steps, then):
     for own in ({"apart_by": "domain", **APART}, then):
         steps(only="a", a=own, b=APART, c=APART)
         assert not steps(a=own, b=APART, c=APART)["changed"]
+
+
+def test_a_change_just_after_a_migration_keeps_its_override(steps):
+    """Without it, the declined move would count again, and the VM would be restarted."""
+    steps(a={"power": "running"})
+    cib = cli.query()
+    cli.patch(cib, cib_migrations.overridden(cib, ["a"], cib_migrations.FOLLOW, "node2"))
+    assert not steps(a={})["changed"]
+    assert steps(only="a", a={"priority": 3})["changed"]
+    assert list(cib_migrations.overrides(cli.query())) == ["a"]
