@@ -57,7 +57,7 @@ class Site:
         world.nodes |= variables.get("nodes", {})
         world.vms |= variables.get("vms", {})
         images = dict.fromkeys(["vms/base.debian-13.0123abcd", *DISKS], 1 << 30)
-        world.facts["node1"] |= {"images": images, "domains": [domain("web1"), domain("db1")]}
+        world.facts["node1"] |= {"images": images, "domains": [domain(vm, transient=True) for vm in ("web1", "db1")]}
         for facts in world.facts.values():
             facts |= {key: facts.get(key) for key in NOTHING}
             facts["interfaces"] += [facts["interfaces"][0] | {"name": "lan", "kind": "bridge", "addresses": []}]
@@ -157,6 +157,7 @@ def test_tasks_go_on_while_the_first_node_reboots(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")
     site.answers["192.0.2.12"]["node"]["images"] = site.answers["192.0.2.11"]["node"]["images"]
+    site.answers["192.0.2.12"]["node"]["domains"] = site.answers["192.0.2.11"]["node"]["domains"]
     site.answers["192.0.2.11"] = {}
     assert site.apply(change).state == RunState.DONE
     assert site.asked()[-1][:2] == ["perform", "192.0.2.12"]

@@ -83,7 +83,8 @@ class Change:
                 break
         if refused and self.order.check and self.planner(self.order.before).plan(refused[1]):
             raise self.task.refuse("\n".join(refused[0].sentences()), refused[0].records())
-        raise Uncertain("there is no plan")
+        codes = sorted({one["code"] for one in refused[0].records()}) if refused else ["no answers, or no network"]
+        raise Uncertain(f"there is no plan ({', '.join(codes)})")
 
     def lacks_network(self, planner: Planner, plan: Plan) -> bool:
         """Whether a VM needs a bridge or a pool that another run has yet to create."""

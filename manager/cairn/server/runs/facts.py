@@ -62,6 +62,9 @@ class Facts:
         merged = {}
         for name in inventory.nodes:
             facts = self.kept.get(name, {}) | {"locked_by": None} | fresh.get(name, {})
+            if name not in fresh:
+                # Pacemaker's VMs have left it.
+                facts["domains"] = [one for one in facts["domains"] if not one["transient"]]
             if whole and name in fresh:
                 facts["has_key"] = facts["images"] is not None
             merged[name] = {"node": facts | {key: cluster[key] if facts["has_key"] else None for key in NOTHING}}
