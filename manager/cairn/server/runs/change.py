@@ -146,14 +146,18 @@ class Change:
             raise Uncertain("no monitor answers")
         return sorted(able, key=rank)
 
-    def refuse_origins(self, plan: Plan, node: str) -> None:
-        """Refuse to remove a VM whose disks have clones, before it is shut down."""
-        if names := [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]:
-            call = checked("rbd_image_info", {"pool": plan["vm_pool"], "name": names}, check=True)
-            if (images := self.task.nodes.ask({node: call}, QUICK_SECONDS).get(node, {}).get("images")) is None:
-                raise Uncertain("Ceph doesn't tell of clones")
-            if text := clone_problem(images):
-                raise self.task.refuse(text)
+    def refuse_origins(self, plan: Plan, speakers: list[str]) -> str:
+        """Refuse to remove a VM whose disks have clones, before it is shut down. Return the speaker to go on with."""
+        if not (names := [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]):
+            return speakers[0]
+        call = checked("rbd_image_info", {"pool": plan["vm_pool"], "name": names}, check=True)
+        # One may just be shutting down.
+        for node in speakers:
+            if (images := self.task.nodes.ask({node: call}, QUICK_SECONDS).get(node, {}).get("images")) is not None:
+                if text := clone_problem(images):
+                    raise self.task.refuse(text)
+                return node
+        raise Uncertain("Ceph doesn't tell of clones")
 
     def require_sizes(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
         """No VM may start or get an interface before the rules of its network are there."""
@@ -226,8 +230,7 @@ class Change:
         pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
         absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
-        speaker = self.speakers(plan)[0]
-        self.refuse_origins(plan, speaker)
+        speaker = self.refuse_origins(plan, self.speakers(plan))
         if self.scope.ruled and not self.order.check:
             self.require_sizes(self.calls(planner, plan, speaker), only)
         copies = self.upload(plan, speaker)
