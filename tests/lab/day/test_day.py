@@ -35,15 +35,17 @@ def morning(request, lab, site, day):
     """The manager's inventory has backups, which no schedule starts meanwhile, and the tiny guest as its default."""
     if day.git("grep backup_window main"):
         return
-    request.session.shouldfail = "the lab could not be prepared"
-    calm_down(lab.inventory)
-    if "backup_repository" not in site.tree["nodes"]["vars"]:
-        Reader(site).follow("Back it up", until="site.yml")
-    hour = (datetime.now(UTC).hour + 12) % 24
-    site.tree["nodes"]["vars"]["backup_window"] = f"{hour:02}:00-{hour:02}:59"
-    site.tree["vms"]["vars"]["vm_image"] = "tiny"
-    site.succeed("site", manager_ignored=True)
-    request.session.shouldfail = False
+    try:
+        calm_down(lab.inventory)
+        if "backup_repository" not in site.tree["nodes"]["vars"]:
+            Reader(site).follow("Back it up", until="site.yml")
+        hour = (datetime.now(UTC).hour + 12) % 24
+        site.tree["nodes"]["vars"]["backup_window"] = f"{hour:02}:00-{hour:02}:59"
+        site.tree["vms"]["vars"]["vm_image"] = "tiny"
+        site.succeed("site", manager_ignored=True)
+    except BaseException:
+        request.session.shouldfail = "the lab could not be prepared"
+        raise
 
 
 def has_memory(day, vm, mebibytes):
@@ -133,8 +135,9 @@ def test_revert_a_change(user, day):
     user.read(MORE_MEMORY, "aside.job h2")
     user.click("Revert")
     user.predict("vm_memory: 128MiB")
-    user.confirm("Apply", lambda: has_memory(day, VM, 128))
+    user.confirm("Apply", lambda: day.latest().state == "applied")
     expect_direct(day)
+    assert has_memory(day, day.provide(VM), 128)
 
 
 def test_stop_and_start(user, day):
