@@ -23,6 +23,7 @@ from container import ContainerDriver
 from driver import Driver
 from plan import CLUSTER, MANAGEMENT, STORAGE, LabError, Machine, Node, Plan
 from qemu import QemuDriver
+from storage_server import StorageServerDriver
 from uml import UmlDriver
 
 DRIVERS: dict[str, type[Driver]] = {"container": ContainerDriver, "uml": UmlDriver, "qemu": QemuDriver}
@@ -57,11 +58,14 @@ class Lab:
         options = self.plan, self.state, os.environ.get("LAB_RELEASE", "trixie"), os.environ.get("LAB_OSD_SIZE", "8G")
         self.driver = DRIVERS[self.kind](*options)
         self.containers, self.qemu = ContainerDriver(*options), QemuDriver(*options)
+        self.storage = StorageServerDriver(*options)
 
     def driver_of(self, machine: Machine) -> Driver:
         """Return the driver of a machine: only QEMU boots an installer, and Ansible is slow in User Mode Linux."""
         if machine.empty:
             return self.qemu
+        if machine == self.plan.storage_server:
+            return self.storage
         return self.containers if self.kind == "uml" and machine in self.plan.managers else self.driver
 
     def _description(self) -> dict[str, str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
+import re
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
 from typing import Any
@@ -22,6 +23,8 @@ BMC_PORT = 6230
 IPMI_PORT = 623
 # Managers are numbered from here, so that a running lab can get more nodes.
 FIRST_MANAGER = 100
+STORAGE_SERVER = "storage-server"
+STORAGE_SERVER_NUMBER = 250
 
 
 class LabError(Exception):
@@ -83,6 +86,35 @@ class Node(Machine):
 
 
 @dataclass(frozen=True)
+class Target:
+    """An iSCSI target. Without a ``user``, it asks for no CHAP."""
+
+    name: str
+    wwids: tuple[str, ...]
+    user: str = ""
+    password: str = ""
+
+
+@dataclass(frozen=True)
+class StorageServer(Machine):
+    """The NAS and SAN of a lab. It has a disk for each share and LUN; ``storage_addresses`` are on ``nics[1]``."""
+
+    storage_addresses: tuple[str, ...]
+    shares: tuple[str, ...]
+    targets: tuple[Target, ...]
+
+
+def share_disk(number: int) -> str:
+    """Return the disk of a share in the storage server."""
+    return f"/dev/lab/share{number}"
+
+
+def lun_disk(wwid: str) -> str:
+    """Return the disk of a LUN in the storage server."""
+    return f"/dev/lab/{wwid}"
+
+
+@dataclass(frozen=True)
 class Plan:
     """All machines of a lab. ``addresses`` contains those of all hosts of the inventory in the management subnet.
 
@@ -94,14 +126,17 @@ class Plan:
     addresses: frozenset[ipaddress.IPv4Address]
     nodes: tuple[Node, ...]
     managers: tuple[Machine, ...] = ()
+    storage_server: StorageServer | None = None
 
     @property
     def machines(self) -> tuple[Machine, ...]:
-        """Nodes and managers."""
-        return (*self.nodes, *self.managers)
+        """The storage server, nodes and managers."""
+        return (*filter(None, [self.storage_server]), *self.nodes, *self.managers)
 
     def number(self, machine: Machine) -> int:
         """Return the number of a machine, which is part of the names of its links."""
+        if machine == self.storage_server:
+            return STORAGE_SERVER_NUMBER
         return [*self.nodes].index(machine) if machine in self.nodes else FIRST_MANAGER + self.managers.index(machine)
 
     @property
@@ -170,13 +205,17 @@ def _nics(host: str, variables: dict[str, Any]) -> tuple[Nic, ...]:
     return tuple(Nic(name, segment) for name, segment in segments.items())
 
 
+def _pools(variables: dict[str, Any], kind: str) -> list[dict[str, Any]]:
+    return [pool for pool in (variables.get("storage_pools") or {}).values() if pool.get("kind") == kind]
+
+
 def _disks(host: str, variables: dict[str, Any], count: int) -> tuple[str, ...]:
-    """Return device paths that match ``ceph_osd_devices``: one disk for a path, ``count`` disks for a pattern."""
+    """Return device paths that for OSDs and local pools: one disk for a path, ``count`` disks for a pattern."""
     devices = variables.get("ceph_osd_devices")
     if not isinstance(devices, list) or not all(isinstance(device, str) for device in devices):
         devices = [DEFAULT_DISK]
     disks: list[str] = []
-    for device in devices:
+    for device in (*devices, *(device for pool in _pools(variables, "local") for device in pool.get("devices", []))):
         stem = device.partition("*")[0]
         if not stem.startswith("/dev/") or any(mark in stem for mark in "?["):
             raise LabError(f"{host}: the lab cannot create a disk for {device!r}; use a path below /dev or one '*'")
@@ -216,6 +255,40 @@ def _managers(inventory: dict[str, Any], hostvars: dict[str, Any]) -> list[str]:
     others = {*group_hosts(inventory, "nodes"), *group_hosts(inventory, "vms")}
     hosts = [host for host in group_hosts(inventory, "manager") if host not in others]
     return [host for host in hosts if hostvars.get(host, {}).get("ansible_connection") != "local"]
+
+
+def _target(pool: dict[str, Any]) -> Target:
+    for wwid in pool["wwids"]:
+        if not re.fullmatch("36[0-9a-f]{31}", str(wwid)):
+            raise LabError(f"the lab cannot create a LUN with the WWID {wwid}; use 36 and 31 hexadecimal digits")
+    iscsi = pool["iscsi"]
+    return Target(iscsi["target"], tuple(pool["wwids"]), iscsi.get("user", ""), iscsi.get("password", ""))
+
+
+def _storage_server(variables: dict[str, Any], subnet: ipaddress.IPv4Network) -> StorageServer | None:
+    """Return the machine that serves a node's pools on NFS and iSCSI, if the inventory asks for one."""
+    if "lab_storage_server" not in variables:
+        return None
+    address = _address(STORAGE_SERVER, {"ansible_host": variables["lab_storage_server"]})
+    if address not in subnet:
+        raise LabError(f"lab_storage_server: {address} is outside {subnet}; use a free address there")
+    nfs, san = _pools(variables, "nfs"), [pool for pool in _pools(variables, "san") if "iscsi" in pool]
+    named = [pool["server"] for pool in nfs] + [one.partition(":")[0] for p in san for one in p["iscsi"]["portals"]]
+    further = sorted({_address(STORAGE_SERVER, {"ansible_host": one}) for one in named} - {address})
+    network = ipaddress.IPv4Network((variables.get("network_storage") or {}).get("cidr", subnet))
+    for one in further:
+        if one in subnet or one not in network:
+            raise LabError(f"storage_pools: the lab cannot serve {one}; use {address}, or the storage network")
+    shares, targets = tuple(dict.fromkeys(pool["path"] for pool in nfs)), tuple(map(_target, san))
+    return StorageServer(
+        name=STORAGE_SERVER,
+        address=f"{address}/{subnet.prefixlen}",
+        nics=(Nic(DEFAULT_NIC, MANAGEMENT), *([Nic("eno2", STORAGE)] if further else [])),
+        disks=(*map(share_disk, range(len(shares))), *(lun_disk(wwid) for one in targets for wwid in one.wwids)),
+        storage_addresses=tuple(f"{one}/{network.prefixlen}" for one in further),
+        shares=shares,
+        targets=targets,
+    )
 
 
 def build(inventory: dict[str, Any], name: str, disks: int = 1, prefix: int = 24) -> Plan:
@@ -258,7 +331,12 @@ def build(inventory: dict[str, Any], name: str, disks: int = 1, prefix: int = 24
         raise LabError("two nodes have the same address and port in ha_bmc; give each node its own")
     own = (Nic(DEFAULT_NIC, MANAGEMENT),)
     others = tuple(Machine(host, f"{addresses[host]}/{prefix}", own, ()) for host in managers)
-    return Plan(lab_id(name), subnet, frozenset(_inside(hostvars, subnet)), nodes, others)
+    taken = set(_inside(hostvars, subnet))
+    if server := _storage_server(hostvars.get(hosts[0], {}), subnet):
+        if (address := ipaddress.IPv4Interface(server.address).ip) in taken:
+            raise LabError(f"lab_storage_server: {address} belongs to a host; use a free address")
+        taken.add(address)
+    return Plan(lab_id(name), subnet, frozenset(taken), nodes, others, server)
 
 
 def _inside(hostvars: dict[str, Any], subnet: ipaddress.IPv4Network) -> Iterable[ipaddress.IPv4Address]:

@@ -127,11 +127,14 @@ class UmlDriver(Driver):
             "etc/udev/rules.d/90-lab-disks.rules": "".join([DISK_RULE, *names]),
         }
 
+    def _memory(self) -> str:
+        return os.environ.get("LAB_MEMORY", MEMORY)
+
     def _command(self, node: Machine, lower: Path) -> list[str]:
         """The kernel needs the C library of its own release. Its memory is a file in /tmp."""
         command = ["bwrap", "--ro-bind", str(lower), "/", "--bind", str(self.directory(node)), "/mnt"]
         command += ["--dev-bind", "/dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp"]
-        command += ["bash", "-c", START, "-", "uml_dir=/tmp", f"mem={os.environ.get('LAB_MEMORY', MEMORY)}"]
+        command += ["bash", "-c", START, "-", "uml_dir=/tmp", f"mem={self._memory()}"]
         command += [*KERNEL_OPTIONS.split(), "ubda=/mnt/system.img"]
         command += [f"{disk}=/mnt/disks/{number}" for number, disk in enumerate(DISKS[: len(node.disks)])]
         cards = [f"transport=tap,ifname={nic['link']},mtu={network.MTU},gro=1" for nic in self.cables(node)]

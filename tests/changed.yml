@@ -69,6 +69,7 @@ minutes:
   test-partial: 25
   test-passthrough: 130
   test-pci: 20
+  test-pools: 120
   test-random: 60
   test-reinstall: 25
   test-release: 25
@@ -165,6 +166,7 @@ first:
   - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
+  - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
