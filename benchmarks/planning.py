@@ -17,7 +17,9 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text, preflight, schema, specs
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import schema, specs
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
 from tests.unit.plugins.plugin_utils.conftest import device, facts
 

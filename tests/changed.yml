@@ -107,7 +107,7 @@ also:
     paths:
       - roles/*/*/*
       - plugins/module_utils/{formats,library}.py
-      - plugins/plugin_utils/{inherited,programs,renamed}.py
+      - plugins/plugin_utils/{common/renamed,planning/inherited,runs/programs}.py
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
       - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
 
@@ -140,7 +140,7 @@ first:
   - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,scheduler}.py"]}
   - what: what only unit tests check
     run: [lint, types, units]
-    paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{awx_project,job_templates}.*"]
+    paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{read/awx_project,job_templates}.*"]
   - {what: a long test, run: ["test-long:200_vms"], paths: [tests/lab/second_year/test_200_vms.py]}
   - {what: a long test, run: ["test-long:growth"], paths: [tests/lab/night/test_growth.py, tests/lab/inventories/growth.yml]}
   - {what: a long test, run: ["test-long:predictions"], paths: [tests/lab/manager/test_predictions.py]}
@@ -191,14 +191,14 @@ first:
     run: [test-adoption]
     paths:
       - playbooks/{adopt.yml,steps/adoption.yml,steps/consent.yml}
-      - plugins/*/{adoption,ceph_adoption*,ceph_ansible*}
+      - plugins/*/{adoption,planning/adoption.py,ceph_adoption*,ceph_ansible*}
       - roles/ceph/tasks/{adopt*,ceph_ansible.yml}
       - tests/lab/harness/adoption.py
   - what: the upgrade of Debian
     run: ["test-long:upgrade"]
     paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", plugins/modules/debian_release.py, plugins/module_utils/node/release.py]
-  - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/ceph.py, plugins/module_utils/ceph/owner.py]}
-  - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
+  - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/cluster/ceph.py, plugins/module_utils/ceph/owner.py]}
+  - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/cluster/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
   - what: the removal of nodes
     run: [test-removal]
     paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "plugins/modules/{ceph_host,ceph_purge}.py", "plugins/module_utils/ceph/host.py"]
@@ -209,7 +209,7 @@ first:
     paths: [roles/storage_vm, "playbooks/{storage_vm,steps/storage.yml,rolling/*storage_vm.yml}", "plugins/*/*/storage_vm*.py"]
   - what: PCI devices and emulated nodes
     run: [test-pci]
-    paths: ["plugins/*/pci*", "plugins/module_utils/node/{iommu.py,pci*}", tests/integration/targets/pci_device, "lab/{boot_disk,qemu,qmp}.py"]
+    paths: ["plugins/*/{pci*,planning/pci.py,node/iommu.py,node/pci*}", tests/integration/targets/pci_device, "lab/{boot_disk,qemu,qmp}.py"]
   - what: LVM and watchdogs
     run: [test-kernel]
     paths: ["plugins/module_utils/{disk/lvm*,osd/volumes.py,osd/db.py}", "roles/ha/{tasks/watchdog.yml,templates/sbd.j2}"]
@@ -217,14 +217,14 @@ first:
   # Networks
   - what: the networks that servers bring
     run: [test-brought]
-    paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/ansible_settings.py]
+    paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/runs/ansible_settings.py]
   - {what: changes of a running network, run: ["test-field:network"], paths: ["playbooks/{rolling,steps}/network.yml"]}
   - what: rules that stay loaded
     run: ["test-networks:rules"]
     paths: ["plugins/module_utils/{agent,network}/protection.py", plugins/module_utils/agent/ruleset.py, "roles/libvirt/*/*protection*"]
   - what: bridges, bonds and VLANs
     run: [test-vlans]
-    paths: [roles/network, "plugins/*/{network,networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
+    paths: [roles/network, "plugins/*/{network,cluster/networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
   - what: pools of addresses
     run: ["test-networks:pools"]
     paths: ["plugins/plugin_utils/guest_networks/pool*", plugins/lookup/pool_address.py, roles/vm/tasks/addresses.yml]
@@ -233,7 +233,7 @@ first:
     paths:
       - roles/{dns,ovn,vm/tasks/networks.yml}
       - playbooks/trace.yml
-      - plugins/{vars,*/ovn*,*/guest_networks,*/trace.py}
+      - plugins/{vars,*/ovn*,*/guest_networks,*/read/way.py,*/reports/guest_networks.py,*/trace.py}
       - lab/switch.py
       - tests/lab/harness/files/stand_in.py
 
@@ -306,7 +306,7 @@ first:
       - tests/lab/harness/{bad_line.py,injection.py,pauses.py,scenarios.py,trial.py,files/monitor.c}
   - what: rooms and witnesses
     run: [test-rooms]
-    paths: ["plugins/*/{ha/domains,ha/votes,ceph/crush,ceph_location}.py", "tests/lab/harness/{rooms,files/rbd_records}.py"]
+    paths: ["plugins/*/{ha/domains,cluster/votes,ceph/crush,ceph_location}.py", "tests/lab/harness/{rooms,files/rbd_records}.py"]
 
   # The operator's playbooks
   - what: drains, reboots and updates
@@ -327,7 +327,7 @@ first:
   # The manager
   - what: logins, certificates, uploads and alerts
     run: [test-servers]
-    paths: ["manager/cairn/server/{people,acme.py,uploads.py}", "plugins/*/*receivers.*", "roles/monitoring/*/{alertmanager*,mail.tmpl}"]
+    paths: ["manager/cairn/server/{people,acme.py,uploads.py}", "plugins/*/{,cluster/}*receivers.*", "roles/monitoring/*/{alertmanager*,mail.tmpl}"]
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
   - {what: the console, run: [console], paths: [manager/cairn/server/web]}
   - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models.py}"]}
@@ -339,7 +339,7 @@ first:
       - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
-      - plugins/*/{watch,manager.py,agent/*_metrics.py,vm/steps.py,operations}
+      - plugins/*/{watch,cluster/manager.py,agent/*_metrics.py,vm/steps.py,operations}
       - tests/lab/harness/changes.py
 
   # What every cluster uses
@@ -348,7 +348,8 @@ first:
     run: ["test-edits:bad_input"]
     paths:
       - roles/preflight
-      - plugins/plugin_utils/{duplicates,inventory,inventory_sources,ip,literals,nodes,notations,reader,schema,specs,values,variable_names,vars_files}.py
+      - plugins/plugin_utils/{cluster/{inventory,nodes},common/{ip,notations,schema,specs},planning/values}.py
+      - plugins/plugin_utils/read/{duplicates,inventory_sources,literals,reader,variable_names,vars_files}.py
   - {what: cloud-init, run: [test-evening], paths: ["plugins/*/{cloud_init_seed*,vm/cloud_init.py,rbd/seed.py}", lab/guest_image.py]}
   - what: what every cluster uses
     run: [test-wide]
@@ -357,6 +358,6 @@ first:
       - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support}
-      - plugins/plugin_utils/{*.py,actions,ha,storage,support,verbs,vm}
+      - plugins/plugin_utils/{actions,capacity,cluster,common,ha,planning,read,reports,runs,storage,support,verbs,vm}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

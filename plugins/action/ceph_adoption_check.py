@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import comparison, found
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 
 
 class ActionModule(Dialog):

@@ -10,7 +10,6 @@ from pathlib import Path
 from ansible.vars.plugins import get_vars_from_path
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import found, logins, proposal, variables
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import (
@@ -20,10 +19,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import 
     stop_at,
     tell,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.silence import complaint
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import nodes
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
 
 # Ansible's own variables, and those of this playbook.
 NOT_THEIRS = ("_", "ansible_", "inventory", "group_names", "groups", "playbook_dir", "cairn_", "discovered_", "omit")

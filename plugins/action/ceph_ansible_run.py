@@ -16,14 +16,15 @@ from ansible import constants, context
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import ceph_ansible, logins
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.plan import playbook_in
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.proposal import as_yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.adoption import playbook_in
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 
 # Its ansible.cfg would trust every host key, and use facts that are two hours old. Ours would hide its tasks.
 SETTINGS = {

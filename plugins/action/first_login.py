@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, login
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Denied, Login
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 LEAST = 3
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import PatientAction
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 # Ansible loads an action before it forks for each host, so the module's code is compiled once and not in every fork.
 library.entry_of("health_info")

@@ -13,8 +13,8 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import ownership
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 
 class ActionModule(LibraryAction):

@@ -19,8 +19,8 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import library, run_lock
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import PatientAction
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
 
 # Uses the persistent connection if there is one, but doesn't open one for tasks to share, because that might predate a
 # reboot or a network change.

@@ -12,13 +12,15 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text, preflight, reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.quick_hostvars import quick
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import quick
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
 ANSWER = "_preflight_node"
 

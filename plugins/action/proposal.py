@@ -9,13 +9,14 @@ import os
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller, ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, overview, proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.passthrough import Offer
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
 
 UNATTENDED = "-e confirm=true"
 QUESTION = 'Type "yes" to do this, "edit" to change the inventory first, or another address for the manager.'

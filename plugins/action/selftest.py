@@ -18,10 +18,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.steps import STEPS
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Request, make_plan, refusals
 

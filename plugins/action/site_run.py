@@ -13,10 +13,10 @@ from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ansible_settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import CLOCKS
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import PLAYBOOKS, called_by_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import CLOCKS
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import PLAYBOOKS, called_by_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import ansible_settings
 
 
 class ActionModule(Dialog):

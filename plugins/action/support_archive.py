@@ -15,9 +15,9 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.support.masking import Mask
-from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.support import controller
 from ansible_collections.cairn.hci.plugins.plugin_utils.support.report import WARNING, Report
 from ansible_collections.cairn.hci.plugins.plugin_utils.support.variables import Variables

@@ -9,9 +9,9 @@ from importlib import import_module
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.ansible_settings import advise
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import unread
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import unread
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs.ansible_settings import advise
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.checks import decide
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.context import run_of
 
@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
         found = unread(variables["hostvars"]._inventory)
         if source := self._templar.template(variables.get("awx_inventory_source")):
             # Only here, because it takes long to import.
-            project = import_module("ansible_collections.cairn.hci.plugins.plugin_utils.awx_project")
+            project = import_module("ansible_collections.cairn.hci.plugins.plugin_utils.read.awx_project")
             found += project.check(str(source), self._loader)
         if not found and "awx_job_id" not in variables:
             advise()

@@ -11,8 +11,8 @@ from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import now
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.overview import update_problems, verified
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems, verified
 
 
 class ActionModule(ActionBase):

@@ -11,9 +11,9 @@ from importlib import import_module
 
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import NoAnswer, patience
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import Part, parts_of, with_work
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.rehearsal import ROOT, Rehearsal
 

@@ -28,7 +28,7 @@ from typing import Any
 
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback.default import CallbackModule as Default
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 
 
 def _renamed(message: Any) -> Any:

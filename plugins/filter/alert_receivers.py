@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.receivers import receivers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers
 
 
 def alert_receivers(variables: Object) -> list[Object]:

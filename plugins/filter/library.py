@@ -10,7 +10,7 @@ from functools import cache
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.programs import launcher
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs.programs import launcher
 
 own_digest = cache(library.digest)
 

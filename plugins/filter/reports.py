@@ -13,14 +13,15 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import controller, reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve, overcommitted
-from ansible_collections.cairn.hci.plugins.plugin_utils.room import room_for_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve, overcommitted
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import room_for_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import needs_of
 
 LARGEST = 10

@@ -13,11 +13,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import cert
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils import silence
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.overview import overview, update_problems, verified
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import table
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview, update_problems, verified
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
 
 
 def status_table(

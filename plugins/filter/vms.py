@@ -15,9 +15,9 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import NODES, through
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, through
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, without

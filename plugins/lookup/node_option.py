@@ -50,9 +50,9 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils import node_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.checked import checked
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 
 
 class LookupModule(LookupBase):

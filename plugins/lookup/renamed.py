@@ -43,7 +43,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import rename_warnings, spellings, with_new_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import rename_warnings, spellings, with_new_names
 
 
 class LookupModule(LookupBase):

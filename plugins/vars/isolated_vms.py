@@ -39,7 +39,7 @@ from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import (
     FROM_POOL,
     NODES,
     login,

@@ -10,8 +10,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.ansible_settings import SETTINGS
-from ansible_collections.cairn.hci.plugins.plugin_utils.playbook_names import qualified
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import qualified
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs.ansible_settings import SETTINGS
 from packaging.requirements import Requirement
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import programs
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
@@ -34,23 +34,20 @@ LAYERS = (
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )
-# Code that runs on the controller. It may also import the nodes' code, of which it only runs pure functions.
+# Code that runs on the controller, under the same rule. It may also import the nodes' code, of which it only runs pure
+# functions.
 CONTROLLER = (
-    {
-        "plugin_utils",
-        "plugin_utils/actions",
-        "plugin_utils/adoption",
-        "plugin_utils/bootstrap",
-        "plugin_utils/guest_networks",
-        "plugin_utils/ha",
-        "plugin_utils/selftest",
-        "plugin_utils/storage",
-        "plugin_utils/services",
-        "plugin_utils/support",
-        "plugin_utils/verbs",
-        "plugin_utils/vm",
-        "plugin_utils/work",
-    },
+    {"plugin_utils/common"},
+    {"plugin_utils/capacity", "plugin_utils/cluster"},
+    {"plugin_utils/read"},
+    {"plugin_utils/reports", "plugin_utils/runs"},
+    {"plugin_utils/actions", "plugin_utils/ha", "plugin_utils/services"},
+    {"plugin_utils/vm"},
+    {"plugin_utils/guest_networks", "plugin_utils/storage"},
+    {"plugin_utils/planning"},
+    # One task each.
+    {"plugin_utils/bootstrap", "plugin_utils/selftest", "plugin_utils/support", "plugin_utils/verbs"},
+    {"plugin_utils/adoption", "plugin_utils/work"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
 
@@ -70,11 +67,9 @@ def imported(path: Path) -> Iterator[Path]:
 
 def allowed(own: str) -> set[str]:
     """Return the folders from which the files of a folder may import."""
-    if own in set().union(*CONTROLLER):
-        nodes: set[str] = set().union(*LAYERS[:-1])
-        return nodes | CONTROLLER[0]
-    below = next(number for number, layer in enumerate(LAYERS) if own in layer)
-    return {own, *set().union(*LAYERS[:below])} - {"modules"}
+    layers = (*LAYERS, *CONTROLLER)
+    below = next(number for number, layer in enumerate(layers) if own in layer)
+    return {own, *set().union(*layers[:below])} - {"modules", *CONTROLLER[-1]}
 
 
 def test_imports_run_downwards() -> None:

@@ -163,7 +163,7 @@ def owned_by_ceph(path: Path) -> bool:
 
 
 def report(root: Path = ROOT) -> Object:
-    """Describe what the node has of a cluster; `plugin_utils.ceph.decide` decides what to do about it."""
+    """Describe what the node has of a cluster; `plugin_utils.cluster.ceph.decide` decides what to do about it."""
     text = read_text(root / "etc/ceph/ceph.conf")
     conf = parse_conf(text)
     name = mon_store(root)

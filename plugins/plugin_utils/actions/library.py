@@ -16,7 +16,7 @@ from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library, run_lock
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
 
 # Values of ansible_python_interpreter that mean Debian's Python, which runs the library.
 USUAL_PYTHON = ("auto", "python3", "/usr/bin/")

@@ -16,8 +16,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import optio
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import options, proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 NETWORKS = {"address": ("storage_ip", "network_storage"), "cluster_address": ("cluster_ip", "network_cluster")}
 

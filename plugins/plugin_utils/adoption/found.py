@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import HARMLESS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 # Ceph's release in each of Debian's.
 RELEASES = {"12": "16", "13": "18"}

@@ -12,10 +12,10 @@ from ipaddress import ip_interface
 
 from ansible_collections.cairn.hci.plugins.module_utils.discovery.ports import KINDS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 
 def _links(server: Server) -> list[Object]:

@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.variables import grouped, matches
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.settings import DERIVED
 
 MEMORY, DISABLED, INSECURE = "osd_memory_target", "mgr_disabled_modules", "auth_allow_insecure_global_id_reclaim"

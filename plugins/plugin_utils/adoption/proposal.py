@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import options
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.links import network_variables
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 HEAD = "Written by playbooks/adopt.yml, and yours to edit. docs/variables.md lists all variables."
 FENCING = (

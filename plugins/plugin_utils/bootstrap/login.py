@@ -17,8 +17,8 @@ from subprocess import CompletedProcess
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.laptop import over_ssh
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import NODE_NAME
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NODE_NAME
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 SSH_FAILED = 255
 DENIED = re.compile(r"permission denied|too many authentication failures", re.IGNORECASE)

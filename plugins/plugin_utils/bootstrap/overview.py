@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 # With more servers, each gets a row instead of a column.
 MOST_COLUMNS = 4

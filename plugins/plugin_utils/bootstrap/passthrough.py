@@ -17,12 +17,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import o
 from ansible_collections.cairn.hci.plugins.module_utils.node import iommu, pci
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import GIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.storage_vms import ADDRESS_STEP, memory_for_osds
 
 # PCI's class of storage controllers, and the subclass for NVMe.

@@ -19,11 +19,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.discovery.neighbors impo
 from ansible_collections.cairn.hci.plugins.module_utils.disk.eligibility import same_disk, shared
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip, nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import nodes
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 GIB = 1 << 30
 SMALLEST_OSD, SMALLEST_SYSTEM = 100 * 10**9, 16 * 10**9

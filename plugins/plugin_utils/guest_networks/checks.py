@@ -20,8 +20,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks, listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import ENDS, parse_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import (
     plan_balancer,
@@ -31,9 +34,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan impo
     undeclared,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import protected_interfaces
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 VARIABLES = ("network_isolated", "network_routers", "network_security_groups", "network_balancers")

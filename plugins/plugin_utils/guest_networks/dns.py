@@ -14,16 +14,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import sam
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import label
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     attempt,
     check_once,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import DnsPlan, NodePlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import DnsPlan, NodePlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 DOMAIN = "internal"  # reserved for private use by ICANN

@@ -13,10 +13,10 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip, notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest
 
 # What the rules of each option call their other end.
 ENDS = {"allow": "from", "send": "to"}

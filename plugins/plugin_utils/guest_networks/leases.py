@@ -16,19 +16,19 @@ from typing import TypeAlias
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
     cluster_exists,
     first_pool,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import LeasePlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import homes, known_images, nic_names
 

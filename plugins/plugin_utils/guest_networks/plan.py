@@ -29,23 +29,23 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import existing_links, links_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import existing_links, links_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import (
+    DEFAULT_MTU,
+    VmNetworks,
+    listed,
+    narrowest,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import OvnPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.dns import dns_domain
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import (
     protected_interfaces,
     with_members_outside,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import (
-    DEFAULT_MTU,
-    VmNetworks,
-    listed,
-    narrowest,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import OvnPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 # Nodes that can run a router. Each sends a heartbeat to all others.

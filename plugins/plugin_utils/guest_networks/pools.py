@@ -14,11 +14,11 @@ from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip, notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetwork, VmNetworks, listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 
 @dataclass

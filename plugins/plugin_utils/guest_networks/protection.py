@@ -15,11 +15,11 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ProtectionPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, answers
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import ProtectionPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 FAMILIES = {4: "ip", 6: "ip6"}

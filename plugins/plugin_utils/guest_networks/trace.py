@@ -18,13 +18,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac, version_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import rule_text
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import rule_text
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 OUTSIDE = "the outside network"

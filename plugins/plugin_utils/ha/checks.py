@@ -14,17 +14,10 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import system_id
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, spare_capacity, ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
-    PORTS,
-    full_members,
-    levels,
-    node_ids,
-    protected,
-    watchdog,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import spare_capacity
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
@@ -34,8 +27,16 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     monitors,
     or_none,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, ups
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
+    PORTS,
+    full_members,
+    levels,
+    node_ids,
+    protected,
+    watchdog,
+)
 
 # A label is part of the IDs of the CIB.
 _LABEL = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)

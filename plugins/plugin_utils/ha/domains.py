@@ -13,16 +13,16 @@ from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import ROOT
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, watchdog
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     is_remote,
     monitors,
     or_none,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, watchdog
 
 # What CRUSH accepts, without the names of its OSDs.
 _BUCKET = re.compile(r"(?!osd\.)[A-Za-z0-9][A-Za-z0-9._-]*")

@@ -16,11 +16,11 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, is_remote, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FencingPlan, HaPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.votes import indispensable, spread_votes
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, is_remote, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import FencingPlan, HaPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
 
 STORAGE = "fence-storage"
 # The only name that pacemaker-fenced accepts for a watchdog (its daemons/fenced/fenced_commands.c).

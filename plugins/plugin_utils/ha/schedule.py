@@ -13,9 +13,9 @@ from collections.abc import Collection, Iterator
 from ansible_collections.cairn.hci.plugins.module_utils import hours
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, monitors, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, monitors, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 
 # The fewest full members of which one can sleep, and another one fail.
 VOTES = 5

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import failed, skipped
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import DEFAULT_MTU, VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import DEFAULT_MTU, VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import tagged
 
 GENEVE, VXLAN = 6081, 4789

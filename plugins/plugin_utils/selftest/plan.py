@@ -22,8 +22,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skip_part,
     skipped,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, is_remote, known
-from ansible_collections.cairn.hci.plugins.plugin_utils.receivers import receivers as declared_receivers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, is_remote, known
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers as declared_receivers
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.networks import guest_networks, storage_network
 
 CLEANUP = "cleanup"

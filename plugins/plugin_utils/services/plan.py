@@ -12,9 +12,9 @@ import zlib
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils import notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, first_pool, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import ServicesPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, first_pool, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ServicesPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (
     DATA_POOL,
     FILE_SYSTEM,

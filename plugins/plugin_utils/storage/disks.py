@@ -13,8 +13,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.disk.block_device import
 from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 
 def left_alone(node: Machine, fsid: str | None) -> list[str]:

@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,

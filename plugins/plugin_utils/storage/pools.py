@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd import capacity, sel
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
@@ -37,8 +37,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     first_pool,
     or_none,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import CephSettings
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import CephSettings
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import placement_groups, settings
 

@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import option_name
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import cluster_interface, storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import cluster_interface, storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     check_once,
     or_none,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 # The options that follow from other variables.
 DERIVED = frozenset(

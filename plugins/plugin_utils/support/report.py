@@ -22,7 +22,7 @@ from urllib.parse import quote
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.support.collect import Share
 from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, Mask
-from ansible_collections.cairn.hci.plugins.plugin_utils.silence import complaint
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
 
 # A node without one of these is only half installed, or has a reason.
 OF_A_NODE = ("ceph", "libvirt", "pacemaker")

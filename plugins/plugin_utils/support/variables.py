@@ -18,10 +18,10 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import EncryptedString
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, NAME, secrets_in
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, leaves, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import head
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Schema, secret
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Schema, secret
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import head
 
 CONNECTION = tuple(
     f"ansible_{name}"

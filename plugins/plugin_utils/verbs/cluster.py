@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import in_quorum, speaks_to_external
 

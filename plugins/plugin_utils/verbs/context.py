@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.template import Templar, trust_as_template
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 

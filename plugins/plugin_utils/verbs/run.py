@@ -15,7 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleValueOmittedError
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import HostVariables, node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, node_facts
 
 
 def comma_separated(value: Any) -> list[str]:

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is_true
 
 

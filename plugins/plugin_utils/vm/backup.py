@@ -16,10 +16,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.hours import is_daily
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import BackupPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import BackupPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
 
 REPOSITORY = re.compile(r"/.+|sftp:(//)?[^:/]+(:\d+)?[:/].+|rest:https?://.+|s3:[^/]*(//)?[^/]+/.+|nfs:[^/]+:/.*")

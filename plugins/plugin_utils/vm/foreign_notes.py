@@ -14,9 +14,9 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import SYSTEMS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import DESKTOP_SOCKETS, TOO_MANY_SOCKETS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import numbers_in

@@ -15,9 +15,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import nu
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import nearest, some
 
 # What vm_os chooses, unless the inventory sets it.
 SYSTEMS: dict[str, Object] = {

@@ -16,8 +16,8 @@ from contextlib import suppress
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, PORTABLE, TUNED
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, cluster_exists
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 

@@ -11,11 +11,11 @@ from __future__ import annotations
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import from_facts, reason_to_stay_off
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import MirrorPlan, MirrorSites
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import MirrorPlan, MirrorSites
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import vm_settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import login_keys
 

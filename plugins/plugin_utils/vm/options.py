@@ -15,14 +15,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import d
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
     cluster_interface,
     node_addresses,
     storage_interface,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     attempt,
@@ -31,12 +30,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import (
     or_none,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetwork, VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetwork, VmNetworks, listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, trunks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import VmNeeds
 
 
 def nic_names(nics: Iterable[Object]) -> list[str]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
 
 VM = "vm"
 BACKUP = "backup"

@@ -14,15 +14,15 @@ from collections.abc import Iterable
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import (
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
     ProtectedParts,
     StorageVmPlan,
     VmParts,
     VmSummary,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware

@@ -11,8 +11,8 @@ Private to the collection.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, first_pool
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import SecureBootPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import SecureBootPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images

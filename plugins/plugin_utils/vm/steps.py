@@ -13,8 +13,8 @@ from dataclasses import dataclass, field
 from typing import Any, cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 # In their order. The stage `node` runs on each node, and the others on the speaker.
 STAGES = DISKS, CLUSTER, NODE, REMOVE = ("disks", "cluster", "node", "remove")

@@ -16,10 +16,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.osd import selection
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.addresses import existing_links, storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, attempt, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import existing_links, storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 
 # Memory of a storage VM for its own system.
 SYSTEM_MEMORY = 1024 * MIB

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.archive import pack
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import pack
 from cairn.errors import Conflict
 from cairn.models import ChangeState, Edit, Role, User
 from cairn.server.changes.progress import describe

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.plugin_utils.archive import git_hash
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import git_hash
 
 from tests.unit.programs import ROOT, ansible
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import unread
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import unread
 
 from tests.unit.programs import ROOT, ansible
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 
 from tests.unit.last_release import RELEASES, ROOT, Release
 

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.cairn.hci.plugins.action.recovery import ActionModule
 from ansible_collections.cairn.hci.plugins.module_utils.formats import VERSIONS, UnknownFormat, understood, versioned
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import Held, held, record_text
-from ansible_collections.cairn.hci.plugins.plugin_utils.archive import RECOVERY
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import RECOVERY
 from cairn.server.inventory import Inventory
 from cairn.server.runs.past import Past
 from cairn.server.settings import Settings

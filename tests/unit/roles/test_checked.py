@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema, schema_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema, schema_of
 from jinja2 import Environment, nodes
 
 from tests.unit.programs import LOCAL, ROOT, run_playbook

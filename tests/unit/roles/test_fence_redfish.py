@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
 from ansible_collections.cairn.hci.plugins.module_utils.node import versions
-from ansible_collections.cairn.hci.plugins.plugin_utils import programs
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 SYSTEMS = "/redfish/v1/Systems"
 

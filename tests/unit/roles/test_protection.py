@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import own_tap
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.ip import address
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import protection
-from ansible_collections.cairn.hci.plugins.plugin_utils.ip import address
 from jinja2 import Environment
 
 TEMPLATE = Path(__file__).parents[3] / "roles/libvirt/templates/protection.nft.j2"

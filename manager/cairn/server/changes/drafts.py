@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 from cairn.errors import Conflict, Forbidden, Refused
 from cairn.models import Edit, Problem, User

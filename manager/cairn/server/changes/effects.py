@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import PurePath
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, Restart, Run
 from cairn.server.changes.foreign import image_of, is_foreign, named

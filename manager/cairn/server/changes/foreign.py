@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, Restart
 from cairn.server.inventory.history import Record

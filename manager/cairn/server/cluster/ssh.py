@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.programs import PACKAGE, needed
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs.programs import PACKAGE, needed
 
 # A node is silent after 4 s. The programs' answers can be as long as a large CIB.
 OPTIONS = {"BatchMode": "yes", "ConnectTimeout": 5, "ServerAliveInterval": 1, "ServerAliveCountMax": 3}

@@ -7,10 +7,11 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours, guest
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import written_disks
 
 from cairn.errors import Missing

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 from cairn.errors import Refused
 from cairn.models import Edit, Problem

@@ -8,7 +8,7 @@ from functools import lru_cache
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 
 from cairn.errors import Refused
 from cairn.models import Edit

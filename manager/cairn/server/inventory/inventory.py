@@ -11,10 +11,10 @@ from functools import cache, cached_property
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import MOST_HOSTS
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import with_new_names
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.footprint import packed
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import MOST_HOSTS
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import with_new_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import packed
 
 from cairn.errors import Conflict, Refused
 from cairn.limits import FILE_BYTES, flaw, too_large

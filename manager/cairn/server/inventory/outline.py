@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.footprint import Footprint, Others, related
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import Footprint, Others, related
 from pydantic import BaseModel
 
 from cairn.models import Edit

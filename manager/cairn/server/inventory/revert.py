@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 
 from cairn.models import Edit
 from cairn.server.inventory.git import Git

@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from typing import Any
 
 import yaml
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 
 from cairn.server.inventory.files.document import CannotEdit, parse
 from cairn.server.texts import HIDDEN, hide_logins

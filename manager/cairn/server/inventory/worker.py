@@ -30,15 +30,15 @@ from ansible.parsing.vault import AnsibleVaultError, EncryptedString, is_encrypt
 from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.plugin_utils import preflight
-from ansible_collections.cairn.hci.plugins.plugin_utils.checked import without_unset
-from ansible_collections.cairn.hci.plugins.plugin_utils.controller import schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory_sources import files_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.quick_hostvars import QuickHostVars
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.vars_files import SYNTAX, in_file
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.footprint import footprints
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.controller import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import footprints
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import without_unset
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import files_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import QuickHostVars
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.vars_files import SYNTAX, in_file
 from jinja2 import Environment, TemplateError, meta
 
 from cairn.limits import FILE_BYTES, BeyondLimit, check_yaml

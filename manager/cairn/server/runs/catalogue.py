@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import with_new_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import with_new_names
 
 from cairn.errors import Missing, Refused
 from cairn.models import Problem, Question, Verb

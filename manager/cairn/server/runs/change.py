@@ -10,9 +10,9 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.filter.vms import clone_problem, complete_seeds
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
 

@@ -14,8 +14,8 @@ from collections.abc import Callable
 
 from ansible import constants
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import ROLES
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import ROLES
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.private import write_private
 from cairn.server.runs import change, verbs

@@ -13,8 +13,9 @@ from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import NOTHING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library, node_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.private import write_private
 from cairn.server.runs.task import Task, checked

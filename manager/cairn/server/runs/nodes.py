@@ -13,7 +13,7 @@ from subprocess import DEVNULL, PIPE, Popen
 
 from ansible_collections.cairn.hci.plugins.module_utils.calls import SAYS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 # It names the version of the code that this process has loaded.
 COMMAND = library.command()

@@ -12,11 +12,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ansible.inventory.manager import InventoryManager
-from ansible_collections.cairn.hci.plugins.plugin_utils import preflight
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import Plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import footprint
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import footprint, preflight
 
 from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, lay_out, load

@@ -11,8 +11,8 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import WAITS_FOR
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.host_variables import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.server.runs.differences import STEPS, vms_in
 from cairn.server.runs.nodes import Nodes

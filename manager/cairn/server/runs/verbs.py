@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.library import step
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs.library import step
 
 from cairn.server.runs.shortcut import TRASH, Shortcut
 from cairn.server.runs.task import Task

@@ -11,8 +11,8 @@ from itertools import count
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import is_inside
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_inside
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
 
 from cairn.errors import Refused

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 
 from cairn.server.inventory.words import size
 from cairn.words import count

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.action import migration
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations
-from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 
 @pytest.mark.parametrize(("cancel", "check_mode", "processes"), [("yes", False, 1), (True, True, 0), (False, False, 0)])

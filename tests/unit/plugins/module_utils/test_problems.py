@@ -20,10 +20,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import fen
 from ansible_collections.cairn.hci.plugins.module_utils.problem import PAST, Problem, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import guest_uuid
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import node_headline
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import node_headline
 
 from tests.unit.programs import ROOT
 

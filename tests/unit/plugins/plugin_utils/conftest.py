@@ -14,10 +14,10 @@ from typing import Any
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.action.preflight import ActionModule
-from ansible_collections.cairn.hci.plugins.plugin_utils import preflight
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 
 BMCS = ip_address("192.0.2.200")
 GIB = 1024**3

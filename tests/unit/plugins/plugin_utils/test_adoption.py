@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import (
     proposal,
     variables,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 from tests.unit.programs import ROOT
 

@@ -8,7 +8,7 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.plugin_utils import archive
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import archive
 
 
 def fill(folder: Path, files: dict[str, bytes]) -> dict[str, Path]:

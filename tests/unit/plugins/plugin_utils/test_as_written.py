@@ -13,11 +13,12 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.cairn.hci.plugins.plugin_utils import inventory_sources, preflight, reader, values
-from ansible_collections.cairn.hci.plugins.plugin_utils.checked import checked
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, check_names
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, check_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight, values
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources, reader
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 from tests.unit.programs import ROOT

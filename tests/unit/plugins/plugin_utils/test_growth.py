@@ -9,7 +9,8 @@ from types import CodeType, FrameType
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import addresses, ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 
 from .conftest import GIB, World, domain
 

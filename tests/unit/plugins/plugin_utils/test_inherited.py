@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.plugin_utils import inherited
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import inherited
 
 FSID = "6f0f6c3e-0000-4000-8000-000000000000"
 GIB = 1024**3

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 
 
 @pytest.mark.parametrize(

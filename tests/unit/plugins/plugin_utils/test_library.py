@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import calls as on_node_calls
 from ansible_collections.cairn.hci.plugins.module_utils import library as on_node
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 CODE = Path(on_node.__file__).parent
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import networks
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 from .conftest import domain
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleLookupError
 from ansible_collections.cairn.hci.plugins.lookup.node_option import LookupModule
-from ansible_collections.cairn.hci.plugins.plugin_utils.node_options import base_lists
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.node_options import base_lists
 
 NODES = ["node1", "node2", "node3"]
 BASE = base_lists()

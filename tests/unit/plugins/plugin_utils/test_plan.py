@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.filter.vms import with_user_data
-from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
 from .conftest import GIB, REPORT, device, domain
 

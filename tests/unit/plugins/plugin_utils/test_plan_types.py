@@ -7,7 +7,7 @@ from functools import cache
 from types import UnionType
 from typing import Any, get_args, get_type_hints, is_typeddict
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_types import HaPlan, NodePlan, Plan, VmSummary
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import HaPlan, NodePlan, Plan, VmSummary
 
 from tests.unit.programs import ROOT
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.alert_receivers import alert_receivers
-from ansible_collections.cairn.hci.plugins.plugin_utils.receivers import check
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import check
 
 
 @pytest.mark.parametrize(

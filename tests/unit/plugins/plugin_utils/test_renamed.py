@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import RENAMED
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import RENAMED
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import guest_networks
 
 ROOT = Path(__file__).resolve().parents[4]
 VALUES = {"ha_domain": "east", "ha_token": 3000, "network_groups": {"web": {"allow": ["tcp/80"]}}}

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.plugin_utils import run_lock
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 
 def execute(command: str) -> int:

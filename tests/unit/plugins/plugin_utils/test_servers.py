@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_text import plan_lines
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.plan_text import plan_lines
 
 from .conftest import World, device
 

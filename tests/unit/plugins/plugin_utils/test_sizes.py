@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.plugin_utils import preflight
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.placement_groups import groups_for
 
 FSID = "6f0f6c3e-0000-4000-8000-000000000000"

@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import cert
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import status
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 
 GIB = 1024**3
 PLAN: dict[str, Any] = {"nodes": {}, "absent": {}, "vms": {}, "ha": None}

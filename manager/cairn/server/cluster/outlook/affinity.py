@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
 
 from cairn.server.cluster.news.known import Known
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import spare_capacity
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.spare_capacity import Affinity, Inseparable
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import spare_capacity
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity, Inseparable
 
 from cairn.server.cluster.outlook.room import Room
 

@@ -7,7 +7,7 @@ import logging
 import time
 from collections.abc import Callable
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
 
 from cairn.models import Loss
 from cairn.server.cluster.news import pacemaker

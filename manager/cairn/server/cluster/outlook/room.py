@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ident, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
 
 from cairn.server.cluster.news.pacemaker import Status
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import guest_networks
 
 from cairn.models import Networks, State
 from cairn.server.inventory.declared import Declared

@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve, overcommitted
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve, overcommitted
 
 from cairn.models import Bmc, Link, Node, NodeState
 from cairn.server.cluster.news.known import Known

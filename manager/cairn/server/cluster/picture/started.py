@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 
 from cairn.models import State, Vm, VmState
 from cairn.private import write_private

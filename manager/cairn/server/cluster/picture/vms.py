@@ -10,8 +10,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import THROUGH_NODES, is_inside, way
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import THROUGH_NODES, is_inside, way
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
 
 from cairn.models import Disk, Nic, Vm, VmState

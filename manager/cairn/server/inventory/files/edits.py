@@ -9,7 +9,7 @@ from functools import cache, cached_property
 from typing import Any
 
 import yaml
-from ansible_collections.cairn.hci.plugins.plugin_utils.renamed import new_name, spellings
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name, spellings
 
 from cairn.errors import Refused
 from cairn.models import Edit, Effect, Problem

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import LONGEST_NAME
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import LONGEST_NAME
 
 from cairn.errors import Refused
 from cairn.models import Edit, NetworkEdit, NetworkPart, Problem

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import ENDS
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
 
 from cairn.errors import Missing
 from cairn.models import NetworkKind, NetworkPart

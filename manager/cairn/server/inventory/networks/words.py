@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import FOR_VMS, listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import ENDS
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import FOR_VMS, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, NetworkKind
 from cairn.server.inventory.declared import Declared

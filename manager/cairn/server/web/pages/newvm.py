@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.networks import listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from fastapi import APIRouter
 from fastapi.responses import Response
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from fastapi import APIRouter
 from fastapi.responses import Response
 

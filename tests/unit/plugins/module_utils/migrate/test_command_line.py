@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
-from ansible_collections.cairn.hci.plugins.plugin_utils import programs
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 from tests.unit.programs import ROOT
 from tests.unit.store import Cluster

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node import sources
-from ansible_collections.cairn.hci.plugins.plugin_utils.nodes import explain_source
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import explain_source
 
 GOOD = "deb [trusted=yes] copy:{root}/repository ./\n"
 

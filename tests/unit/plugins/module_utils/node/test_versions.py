@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.node import versions
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils import programs
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 from tests.unit.programs import ROOT
 

@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import rename
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 DISKS = [{"name": "disk0", "pool": "vms"}]
 

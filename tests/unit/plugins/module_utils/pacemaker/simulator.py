@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
-from ansible_collections.cairn.hci.plugins.plugin_utils.reserve import advised_reserve
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve
 
 from ...plugin_utils.conftest import GIB, World
 

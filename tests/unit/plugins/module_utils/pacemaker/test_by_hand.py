@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import ha_problems
 from ansible_collections.cairn.hci.plugins.module_utils.look import pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import status
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 
 from .conftest import Build, Show
 from .simulator import Cluster

@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils import basics
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
-from ansible_collections.cairn.hci.plugins.plugin_utils import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from .test_vm import NODES, connections, site, switch
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, overview, proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 GIB, TB = 1 << 30, 10**12
 BY_ID = "/dev/disk/by-id/"

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.plan_text import plan_lines
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.plan_text import plan_lines
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.leases import complete_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
 
 from ..conftest import domain
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.status import network_tables
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import network_tables
 
 NODE: dict[str, Any] = {
     "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}, "lonely": {"cidr": ["10.2.0.0/24"]}},

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.modules import domain as domain_module
-from ansible_collections.cairn.hci.plugins.plugin_utils import plan_text
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
 from ..conftest import GIB, domain
 

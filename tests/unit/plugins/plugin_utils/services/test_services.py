@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNEC
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.services.s3_user import S3User
 from ansible_collections.cairn.hci.plugins.module_utils.services.share import CephShare
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.checks import check
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import ONE_CLIENT
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import UNITS

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.vms import restored_variables, with_user_data
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
 
 GOOD = {"backup_repository": "sftp:me@nas:/srv", "backup_password": "secret", "backup_window": "22:00-24:00"}

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import values
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import values
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import vm_settings
 
 FLAVOURS = {"small": {"vcpus": 2, "memory": "2g"}, "large": {"vcpus": 4, "memory": "8GiB"}}

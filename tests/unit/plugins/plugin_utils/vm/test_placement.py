@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.placement import NodeRoom, VmNeeds, place
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, place
 from hypothesis import given
 from hypothesis import strategies as st
 

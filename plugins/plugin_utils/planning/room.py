@@ -1,0 +1,251 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The room of the nodes for VMs, and whether the VMs fit into it. Pure.
+
+VMs should leave each node its advised reserve, and huge pages only count for the VMs that use them. If the VMs only fit
+into the least reserve, a cluster that exists, or one of small nodes, gets a warning and that room.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cache
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, place
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
+    GIB,
+    advised_reserve,
+    least_reserve,
+    overcommitted,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
+    Inventory,
+    Machine,
+    attempt,
+    cluster_exists,
+    monitors,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import check_room
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
+from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
+
+# Nodes with no more memory are for trying things out.
+SMALL_NODE = 32 * GIB
+PAGE = "docs/handbook/vms/sizes.md"
+
+
+@dataclass(frozen=True)
+class Placement:
+    """The node of each VM that is bound to one, the other VMs, and the room that is left for those."""
+
+    placed: dict[str, str]
+    free: list[VmNeeds]
+    left: list[NodeRoom]
+
+
+def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:
+    """The room for VMs of the inventory: a node's resources without its `reserve`, and without other domains."""
+    if node.get("ha_witness"):
+        return NodeRoom(node.name, 0, 0)
+    others = [domain for domain in facts["domains"] if domain["active"] and domain["name"] not in declared]
+    memory = facts["memory"] - reserve - sum(domain["memory"] + overhead() for domain in others)
+    vcpus = facts["cpus"] * node.get("libvirt_cpu_overcommit") - sum(domain["vcpus"] for domain in others)
+    return NodeRoom(node.name, memory, vcpus)
+
+
+def room_for_pacemaker(room: NodeRoom, inventory: Inventory) -> NodeRoom:
+    """Give back what Pacemaker's VMs outside the inventory take, because it counts them itself. They are transient."""
+    domains = (inventory.nodes[room.name].facts or {})["domains"]
+    own = [one for one in domains if one.get("transient") and one["name"] not in inventory.vms]
+    memory, vcpus = sum(one["memory"] + overhead() for one in own), sum(one["vcpus"] for one in own)
+    return NodeRoom(room.name, room.memory + memory, room.vcpus + vcpus)
+
+
+def huge_pages(node: Machine) -> dict[str, int]:
+    """The bytes that a node has reserved in huge pages, by their size."""
+    return {size: count * parse_size(size) for size, count in (node.facts or {}).get("hugepages", {}).items()}
+
+
+class Room:
+    """The VMs that should exist, and the nodes. `among` has the nodes that can run each VM, `devices` the OSDs."""
+
+    def __init__(
+        self, inventory: Inventory, among: dict[str, frozenset[str]], devices: dict[str, list[Object]]
+    ) -> None:
+        """Work out what each VM needs."""
+        self.inventory, vms, homes = inventory, inventory.vms, vm_options.homes(inventory)
+        self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
+        # The memory of a storage VM includes that of its OSDs.
+        self.osds = {
+            name: 0 if storage_vms.given_away(node) else sum(device["osds"] for device in devices[name])
+            for name, node in self.nodes.items()
+        }
+        self.real = {
+            name: (node.facts or {})["memory"] - least_reserve(node.vars, self.osds[name])
+            for name, node in self.nodes.items()
+            if node.get("libvirt_memory_overcommit") > 1
+        }
+        self.among = self.holding(among)
+        allowed = {name: nodes & {vms[name].get("vm_node")} or nodes for name, nodes in among.items()}
+        self.too_large = [vms[name] for name, nodes in allowed.items() if nodes.isdisjoint(self.among[name])]
+        self.free = {name for name in among if protected(vms[name], inventory)}
+        # A VM that can't move would keep its node from sleeping.
+        sleepers = {name for name, node in inventory.nodes.items() if node.get("ha_sleep")}
+        awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
+        self.needs = [
+            vm_options.needs_of(vms[name], homes[name], nodes, False)
+            if name in self.free
+            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
+            for name, nodes in self.among.items()
+        ]
+        self.page_of = {
+            name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
+        }
+        self.paged = {name: parse_size(vms[name].get("vm_memory")) for name in self.page_of}
+        self.with_devices = Counter[str]()
+        for vm in inventory.present():
+            if inventory.vm_devices.get(vm.name) and vm.name not in self.paged:
+                self.with_devices[vm.get("vm_node")] += parse_size(vm.get("vm_memory"))
+
+    def settle(self, problems: Problems) -> Placement | None:
+        """Place the VMs within the advised reserves if they fit, or else within the least ones."""
+        for vm in self.too_large:
+            problems.add(
+                vm.name,
+                mistake("vm_memory", f"vm_memory: {vm.get('vm_memory')} is more than any of its nodes has; lower it."),
+            )
+        if self.too_large:
+            return None
+        advised = self.advised_reserves()
+        short = Problems()
+        found = self.advised(advised, short)
+        if found is not None and not short:
+            return found
+        wrong = Problems()
+        least = {name: least_reserve(node.vars, self.osds[name]) for name, node in self.nodes.items()}
+        found = self.fit(self.rooms(least), self.needs, wrong)
+        problems.take(wrong)
+        if not wrong:
+            tell = problems.warn if cluster_exists(self.inventory) or self.is_small() else problems.add
+            tell("", self.shortage(short.sentences()[0], max(advised.values())))
+        return found
+
+    def holding(self, among: dict[str, frozenset[str]]) -> dict[str, frozenset[str]]:
+        """Those of each VM's nodes that really have its memory. Overcommitting only makes room for more VMs."""
+
+        @cache
+        def large_enough(nodes: frozenset[str], needed: int) -> frozenset[str]:
+            small = {name for name, room in self.real.items() if needed > room}
+            return nodes - small if small else nodes
+
+        if not self.real:
+            return among
+        needs = (vm_options.needs_of(self.inventory.vms[name], {}, nodes) for name, nodes in among.items())
+        return {vm.name: large_enough(among[vm.name], vm.memory) for vm in needs}
+
+    def is_small(self) -> bool:
+        """Whether a node that runs VMs is too small to expect the advised reserve of it."""
+        servers = [node for name, node in self.nodes.items() if name not in self.inventory.witnesses]
+        return any((node.facts or {})["memory"] <= SMALL_NODE for node in servers)
+
+    @staticmethod
+    def shortage(reason: str, reserve: int) -> str:
+        """The sentence about VMs that fit only into the least reserves."""
+        return (
+            f"The VMs leave the nodes less memory than their systems, Ceph and huge pages need (up to {human(reserve)} "
+            f"and the pages, see {PAGE}), so a full node may swap or kill a VM. With that reserve: {reason}"
+        )
+
+    def advised_reserves(self) -> dict[str, int]:
+        """What each node should keep from VMs, besides its huge pages."""
+        mons = [] if self.inventory.cluster("ceph_external") else monitors(self.inventory)
+        restic = restic_memory(self.inventory)
+        return {
+            name: advised_reserve(node.vars, self.osds[name], (node.facts or {})["memory"], monitor=name in mons)
+            + restic
+            for name, node in self.nodes.items()
+        }
+
+    def rooms(self, reserves: dict[str, int]) -> list[NodeRoom]:
+        """The room of each node beside these reserves and the services for others, with what it overcommits."""
+        declared, services, advised = set(self.inventory.vms), service_memory(self.inventory), self.advised_reserves()
+        found = []
+        for name, node in self.nodes.items():
+            served = services.get(name, 0)
+            more = overcommitted(node.vars, (node.facts or {})["memory"] - advised[name] - served - self.locked(node))
+            found.append(room_for_vms(node, node.facts or {}, reserves[name] + served - more, declared))
+        return found
+
+    def locked(self, node: Machine) -> int:
+        """The memory that never returns to a node: huge pages, and that of VMs with PCI devices, like storage VMs."""
+        return sum(huge_pages(node).values()) + self.with_devices[node.name]
+
+    def fit(self, rooms: list[NodeRoom], needs: list[VmNeeds], problems: Problems) -> Placement | None:
+        """Place VMs, and check that they also fit after a failure. The `rooms` lose what is bound to them."""
+        placed = attempt(problems, "", place, rooms, needs)
+        if placed is None:
+            return None
+        left = {room.name: room for room in rooms}
+        for vm in needs:
+            if vm.name not in self.free:
+                left[placed[vm.name]].take(vm)
+        free = [vm for vm in needs if vm.name in self.free]
+        check_room(self.inventory, free, rooms, problems)
+        return Placement({name: node for name, node in placed.items() if name not in self.free}, free, rooms)
+
+    def advised(self, reserves: dict[str, int], problems: Problems) -> Placement | None:
+        """Place the VMs in ordinary memory beside these reserves, and in huge pages of each size."""
+        reserves = {name: reserves[name] + sum(huge_pages(node).values()) for name, node in self.nodes.items()}
+        paged = self.paged
+        ordinary = [replace(vm, memory=vm.memory - paged[vm.name]) if vm.name in paged else vm for vm in self.needs]
+        found = self.fit(self.rooms(reserves), ordinary, problems)
+        if found is None:
+            return None
+        for size in sorted(set(self.page_of.values())):
+            self.add_pages(found, size, problems)
+        found = replace(found, free=[vm for vm in self.needs if vm.name in self.free])
+        problems.extend("", self.overfull(found))
+        return found
+
+    def add_pages(self, found: Placement, size: str, problems: Problems) -> None:
+        """Check the huge pages of one size. Pacemaker knows one kind of memory, and gets those that its VMs can use."""
+        needs = [
+            replace(vm, memory=self.paged[vm.name], vcpus=0, node=found.placed.get(vm.name))
+            for vm in self.needs
+            if self.page_of.get(vm.name) == size
+        ]
+        pages = {name: NodeRoom(name, huge_pages(node).get(size, 0), 0) for name, node in self.nodes.items()}
+        short = Problems()
+        self.fit(list(pages.values()), needs, short)
+        problems.extend("", (f"In huge pages of {size}: {sentence}" for sentence in short.sentences()))
+        wanted = Counter[frozenset[str] | None]()
+        for vm in needs:
+            wanted[vm.among] += vm.memory if vm.name in self.free else 0
+        for room in found.left:
+            usable = sum(memory for among, memory in wanted.items() if room.name in (among or pages))
+            room.memory += max(0, min(pages[room.name].memory, usable))
+
+    def overfull(self, found: Placement) -> Iterator[str]:
+        """The nodes that have less room than their VMs take now. Pacemaker would move or stop some of them."""
+        taken = dict.fromkeys(self.nodes, 0)
+        disks = {vm.name: len(vm_options.written_disks(self.inventory.vms[vm.name])) for vm in found.free}
+        for name, node in self.nodes.items():
+            for domain in (node.facts or {})["domains"]:
+                if domain["active"] and domain["name"] in disks:
+                    taken[name] += domain["memory"] + overhead(disks[domain["name"]])
+        for room in found.left:
+            if (excess := taken[room.name] - room.memory) > 0 and room.name not in self.inventory.witnesses:
+                yield f"{room.name} has {human(excess)} too little; move or shrink VMs, or lower ceph_osd_memory."

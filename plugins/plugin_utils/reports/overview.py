@@ -1,0 +1,132 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The status of the cluster, from the variables of its hosts and what the nodes have answered.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import UTC, datetime
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import NOTICE_DAYS, certificate_problems, silent
+from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import SILENT
+from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_hidden, through
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import network_tables
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import sleep_state, status
+
+Hosts = Mapping[str, Any]
+Groups = Mapping[str, list[str]]
+
+
+def login(host: Object, name: str, way: str) -> str:
+    """Return the ssh command that logs in to a host; `way` is the one that reaches a node first, if that is needed."""
+    key = host.get("ansible_ssh_private_key_file") or host.get("ansible_private_key_file")
+    user = host.get("ansible_user")
+    address = host.get("ansible_host", name)
+    proxy = ["-o", shlex.quote(f"ProxyCommand={way}")] if way else []
+    own = ["-i", os.path.relpath(key)] if key else []
+    return " ".join(["ssh", *own, *proxy, f"{user}@{address}" if user else address])
+
+
+def domain_facts(domain: Object) -> Object:
+    """Convert a result of domain_info to the form of node_info."""
+    power = domain["power"]
+    sizes = {"memory": parse_size(domain["memory"]), "vcpus": domain["vcpus"]}
+    return {"name": domain["name"], "active": power != "stopped", "paused": power == "paused", **sizes}
+
+
+def logins(name: str, node: Object, vms: Hosts) -> dict[str, str]:
+    """Return how to log in to each VM, if need be through a node."""
+    way, isolated = through(name, node), node.get("network_isolated") or {}
+    return {vm: login(own, vm, way if is_hidden(own, isolated) else "") for vm, own in vms.items()}
+
+
+def overview(
+    hostvars: Hosts, groups: Groups, nodes: Mapping[str, Object | None], answers: Sequence[Object], asked: Hosts
+) -> list[str]:
+    """Return the status of a cluster in any state.
+
+    `nodes` has the facts of each node, `asked` the results that should have brought them, and `answers` what
+    health_info has found out about the cluster on any of them.
+    """
+
+    def first(part: str) -> Any:
+        return next((one[part] for one in answers if one.get(part) is not None), None)
+
+    # A node without a quorum doesn't know the state of the cluster.
+    ha = next((one["ha"] for one in answers if one.get("ha") and one["ha"]["quorum"]), None) or first("ha")
+    name, vms = next(iter(nodes)), {vm: hostvars[vm] for vm in groups.get("vms", [])}
+    errors = [one.get("errors", {}) for one in answers]
+    members = ha["nodes"] if ha else {}
+    return [
+        *(
+            silent(node, members).text
+            for node, facts in nodes.items()
+            if not facts and members.get(node, {}).get("online")
+        ),
+        *silence.reasons(hostvars, {node: one for node, one in asked.items() if not sleep_state(node, ha)}),
+        *failure_lines(answers),
+        *certificate_lines(first("certificates"), (one.get("certificates") for one in errors)),
+        *([SILENT.text] if ha is None and any("ha" in one for one in errors) else []),
+        *status(nodes, first("ceph"), logins(name, hostvars[name], vms), ha),
+        *network_tables(hostvars[name], vms, first("ovn")),
+    ]
+
+
+def failure_lines(answers: Sequence[Object]) -> list[str]:
+    """Return why health_info has failed, if it has on all nodes. Otherwise, that would look like a stopped Ceph."""
+    if any("ceph" in one or "errors" in one for one in answers):
+        return []
+    failed = [one for one in answers if "msg" in one]
+    # The message of a node that is silent would say less.
+    best = next((one for one in failed if "node" in one), failed[-1] if failed else None)
+    return [f"No node could read the state of the cluster: {silence.complaint(best)}"] if best else []
+
+
+def certificate_lines(certificates: list[Object] | None, errors: Iterable[str | None]) -> list[str]:
+    """Return which certificates expire soon, or why no node could tell."""
+    if certificates is None:
+        return [f"The expiry dates of the certificates are unknown: {error}" for error in errors if error][:1]
+    now = datetime.now(UTC).replace(tzinfo=None)
+    return [one.text for one in certificate_problems(certificates, NOTICE_DAYS, now)]
+
+
+def verified(hostvars: Hosts, groups: Groups, state: Mapping[str, Any]) -> list[str]:
+    """Return the status at the end of a run. `state` has `ceph`, `ha`, and the `domains` that each node has now."""
+    nodes = {name: node_facts(hostvars[name]) for name in groups["nodes"]}
+    for name, domains in state["domains"].items():
+        nodes[name] = {
+            **(nodes.get(name) or node_facts(hostvars[name]) or {}),
+            "domains": [domain_facts(domain) for domain in domains],
+        }
+    name, vms = groups["nodes"][0], {vm: hostvars[vm] for vm in groups.get("vms", [])}
+    return status(nodes, state["ceph"], logins(name, hostvars[name], vms), state["ha"])
+
+
+def update_problems(plan: Object, hostvars: Hosts) -> list[Problem]:
+    """Return each kind of update that waits for an administrator, on nodes and storage VMs."""
+    # Only then can the nodes be updated one at a time without an outage.
+    rolling = plan["ha"] is not None and len(plan["nodes"]) > 1
+    remedy = "run playbooks/rolling_update.yml" if rolling else "run 'apt full-upgrade' on each node and reboot it"
+    hosts: dict[str, list[str]] = {}
+    for name in (*plan["nodes"], *plan["storage_vms"]):
+        if due := (node_facts(hostvars[name]) or {}).get("updates"):
+            reasons = [f"updates of {some(due['packages'])} are waiting"] if due["packages"] else []
+            reasons += due["reboot"]
+            reasons += ["some services still use files that an update has replaced"] if due["services"] else []
+            for reason in reasons:
+                hosts.setdefault(reason, []).append(name)
+    return [problem("updates", f"{some(names)}: {why}; {remedy}.", some(names)) for why, names in hosts.items()]

@@ -1,0 +1,132 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Formats the plan for the administrator. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
+    AdoptionPlan,
+    CephPlan,
+    HaPlan,
+    NodePlan,
+    Plan,
+    VmSummary,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
+
+# If there are more VMs, only those that change are shown.
+MANY = 30
+VENDORS = {"AuthenticAMD": "AMD", "GenuineIntel": "Intel"}
+
+
+def osd_column(node: NodePlan) -> str:
+    """The OSD disks of a node, and what happens to them."""
+    words = {"keep": "", "enrol": " new", "erase": " ERASED", "finish": " to finish"}
+    shown = [
+        f"{osd['path'].rpartition('/')[2]} {human(osd['size'])}{'' if osd['osds'] == 1 else ' x' + str(osd['osds'])}"
+        f"{words[osd['plan']]}"
+        for osd in node["osds"]
+    ]
+    where = f" in {node['storage_vm']}" if node["storage_vm"] and shown else ""
+    return f"{', '.join(shown) or '-'}{where}"
+
+
+def monitor_column(name: str, monitors: set[str], ceph: CephPlan) -> str:
+    """What happens to the monitor of a node."""
+    if name not in monitors or "external" in ceph:
+        return "removed" if name in ceph["old_monitors"] else "-"
+    return "new" if name in ceph["new_monitors"] else "exists"
+
+
+def fate(vm: VmSummary) -> str:
+    """What happens to a VM, as far as the facts tell."""
+    there = vm["defined_on"]
+    if vm["state"] == "absent":
+        return "removed" if there else "absent"
+    if not there:
+        return "new"
+    if vm["node"] not in there and not vm["ha"]:
+        return f"moves from {', '.join(there)}"
+    return f"changes {', '.join(vm['changes'])}" if vm["changes"] else "unchanged"
+
+
+def node_column(vm: VmSummary) -> str:
+    """The node of a VM; if the cluster chooses it, the one where the VM runs now."""
+    return vm["node"] or (", ".join(vm["defined_on"]) if vm["ha"] else "") or "-"
+
+
+def vendor_line(plan: Plan) -> list[str]:
+    """A line if the processors are of different vendors, because running VMs can't move between those."""
+    vendors: dict[str, list[str]] = {}
+    for name, node in plan["nodes"].items():
+        if node["domain_type"] == "kvm" and not node["witness"]:
+            vendors.setdefault(VENDORS.get(node["vendor"], node["vendor"]), []).append(name)
+    if plan["ha"] is None or len(vendors) < 2:
+        return []
+    groups = " and ".join(f"{vendor} ({some(names)})" for vendor, names in vendors.items())
+    return [f"Running VMs can't move between the processors of {groups}; after a failure, they start on any node."]
+
+
+def single_link(ha: HaPlan | None) -> list[str]:
+    """A warning if the members of the cluster see each other through one network only."""
+    if not ha or all(len(member["addresses"]) > 1 for member in ha["members"]):
+        return []
+    return [
+        "Storage and management share one network, and the cluster waits while that is down; network_storage adds a "
+        "second one, preferably on another network card."
+    ]
+
+
+def adoption_line(adoption: AdoptionPlan) -> list[str]:
+    """A line if Ceph comes from ceph-ansible."""
+    if adoption["checkout"]:
+        return [f"ceph-ansible ({adoption['checkout']}) installs Ceph; then cairn.hci adopts it."]
+    return [f"The Ceph of {some(adoption['nodes'])} is adopted, one node at a time."] if adoption["nodes"] else []
+
+
+def plan_lines(plan: Plan) -> list[str]:
+    """A table of the nodes, and one of the VMs."""
+    monitors = {monitor["name"] for monitor in plan["monitors"]}
+    ceph = plan["ceph"]
+    state = "external" if "external" in ceph else "exists" if ceph["exists"] else "new"
+    found = [f"Ceph cluster {plan['fsid']} ({state}), storage network {plan['storage_cidr']}"]
+    # Later, the storage network can't change.
+    found += [] if ceph["exists"] else single_link(plan["ha"])
+    if plan["unused_groups"]:
+        found.append(f"network_security_groups: no VM has {some(plan['unused_groups'])}.")
+    found += [*adoption_line(plan["adoption"]), *ceph.get("notes", []), *plan["disk_notes"], *plan["domain_notes"], ""]
+    found += table(
+        ("NODE", "ADDRESS", "STORAGE", "MONITOR", "GUESTS", "OSDS"),
+        [
+            (
+                name,
+                node["address"],
+                node["storage_ip"],
+                monitor_column(name, monitors, ceph),
+                "witness" if node["witness"] else node["domain_type"],
+                osd_column(node),
+            )
+            for name, node in plan["nodes"].items()
+        ],
+    )
+    found += [
+        f"{name} is down and not in the inventory; it stays a member, with its VMs, until playbooks/remove_node.yml "
+        "removes it."
+        for name in plan["absent"]
+    ]
+    found += vendor_line(plan)
+    rows = [
+        (name, node_column(vm), fate(vm), vm["vcpus"], vm["memory"], vm["address"] or "-")
+        for name, vm in plan["vms"].items()
+        if len(plan["vms"]) <= MANY or fate(vm) not in ("unchanged", "absent")
+    ]
+    if rows:
+        found += table(("VM", "NODE", "STATE", "VCPUS", "MEMORY", "ADDRESS"), rows)
+    hidden = len(plan["vms"]) - len(rows)
+    return [*found, f"{hidden} more VMs are unchanged."] if hidden else found[:-1]

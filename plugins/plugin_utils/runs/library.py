@@ -1,0 +1,126 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs modules from the library on a node, which spares packing, sending and compiling them. Pure.
+
+Whoever has a connection sends `request` to `command`, and reads the output with `results`.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import shlex
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.cairn.hci.plugins.module_utils import calls, library
+from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+
+MODULES = "ansible_collections.cairn.hci.plugins.modules"
+# Once, before Ansible forks for each task.
+DIGEST = library.digest()
+# The exit status of a node that doesn't have this version of the library. It has done nothing.
+MISSING = 97
+# With these keys, a node would give orders to Ansible.
+RESERVED = ("_ansible_", "ansible_facts", "add_host", "add_group")
+# The steps whose objects somebody needs. Those of the others would take long to return for a thousand VMs.
+RETURNED = {"vm": "vms", "domain": "domains", "restored_vm": "vms", "vm_backup": "backups"}
+# It reads all input first: if ssh can't get rid of that, Ansible calls the node unreachable.
+PROGRAM = f"""
+import json, sys
+request = sys.stdin.buffer.read()
+sys.path.insert(0, sys.argv[1])
+try:
+    from {calls.__name__} import prepare, serve
+    if not serve.__code__.co_filename.startswith(sys.argv[1]):
+        sys.exit({MISSING})
+    calls = prepare(json.loads(request))
+except Exception:
+    sys.exit({MISSING})
+serve(calls)
+"""
+
+
+@dataclass(frozen=True)
+class Call:
+    """One run of a module, with checked parameters."""
+
+    entry: Entry
+    params: Object
+    check_mode: bool
+    secrets: frozenset[str]
+
+
+def entry_of(module: str) -> Entry | None:
+    """What a module of the collection does; None if it can't run from the library."""
+    entry: Entry | None = getattr(importlib.import_module(f"{MODULES}.{module}"), "ENTRY", None)
+    return entry
+
+
+def call(module: str, arguments: Object, *, check_mode: bool) -> Call | None:
+    """The call of a module; None if only Ansible can run it, or say what is wrong with the arguments."""
+    if (entry := entry_of(module)) is None or _needs_the_shell(entry.options, arguments):
+        return None
+    checked = ArgumentSpecValidator(entry.options, **entry.rules).validate(arguments)
+    if checked.error_messages or checked._warnings or checked._deprecations:
+        return None
+    try:
+        json.dumps(checked.validated_parameters)
+    except TypeError:  # YAML has more types, such as dates.
+        return None
+    return Call(entry, checked.validated_parameters, check_mode, frozenset(checked._no_log_values))
+
+
+def step(module: str, arguments: Object) -> Object:
+    """The call of a module as a step for vm_steps. Raise ResourceError if an argument is wrong."""
+    if (entry := entry_of(module)) is None:
+        raise ResourceError(f"The module {module} can't be a step.")
+    checked = ArgumentSpecValidator(entry.options, **entry.rules).validate(plain(arguments))
+    if checked.error_messages:
+        raise ResourceError(f"{module}: {calls.masked(' '.join(checked.error_messages), checked._no_log_values)}")
+    found = _written(Call(entry, checked.validated_parameters, False, frozenset(checked._no_log_values)))
+    return found | {"module": module, "returns": RETURNED.get(module, "")}
+
+
+def _needs_the_shell(options: Object, arguments: object) -> bool:
+    """Whether a path has a ~ or a variable, which only the node can expand."""
+    if isinstance(arguments, list):
+        return any(_needs_the_shell(options, item) for item in arguments)
+    given = arguments.items() if isinstance(arguments, dict) else ()
+    return any(
+        any(sign in str(value) for sign in "~$")
+        if "path" in (options[name].get("type"), options[name].get("elements"))
+        else _needs_the_shell(options[name].get("options", {}), value)
+        for name, value in given
+        if name in options
+    )
+
+
+def command() -> str:
+    """The shell command that takes a request on a node."""
+    return shlex.join(["/usr/bin/python3", "-BI", "-c", PROGRAM, str(library.VERSIONS / DIGEST)])
+
+
+def _written(one: Call) -> Object:
+    """A call as a node gets it."""
+    names = {"work": calls.name_of(one.entry.work), "target": calls.name_of(one.entry.target)}
+    given = {"detail": one.entry.detail, "params": one.params, "check_mode": one.check_mode}
+    return names | given | {"secrets": sorted(one.secrets)}
+
+
+def request(wanted: Sequence[Call], environment: Mapping[str, str] | None = None) -> bytes:
+    """The input of `command`."""
+    return json.dumps([_written(one) | {"environment": dict(environment or {})} for one in wanted]).encode()
+
+
+def results(wanted: Sequence[Call], output: str) -> list[Object]:
+    """The results in the output of `command`. There are fewer than calls after a failure."""
+    lines = [line for line in output.splitlines() if line.startswith("{") and line.endswith("}")]
+    found = map(json.loads, lines[: len(wanted)])
+    return [{name: value for name, value in one.items() if not name.startswith(RESERVED)} for one in found]
