@@ -356,7 +356,7 @@ first:
       - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
       - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
-      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support}
+      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,store,support}
       - plugins/plugin_utils/{*.py,actions,ha,storage,support,verbs,vm}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

@@ -6,7 +6,8 @@ from contextlib import nullcontext
 from dataclasses import asdict
 from types import SimpleNamespace
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, store
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 
 from .ceph import Ioctx
 
@@ -15,7 +16,7 @@ class Cluster:
     """`meanwhile` is called whenever this process sleeps."""
 
     def __init__(self, monkeypatch):
-        self.store, self.now, self.alive = store.Store(Ioctx()), 1000.0, {}
+        self.store, self.now, self.alive = CephStore(Ioctx()), 1000.0, {}
         self.meanwhile = lambda: None
         clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.sleep)
         monkeypatch.setattr(claims, "time", clock)

@@ -20,6 +20,7 @@ LAYERS = (
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node", "module_utils/tiny"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
+    {"module_utils/store"},
     {"module_utils/operations"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/adoption", "module_utils/libvirt"},

@@ -24,8 +24,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     to_points,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import HOURLY
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 # What an hourly VM keeps, unless its vm_backup_keep has a number of hours.
 HOURS = 24

@@ -15,9 +15,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONN
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 
 
 def choose(settings: Settings, name: str, there: list[Object], wanted: list[str]) -> list[str]:

@@ -38,13 +38,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
     upkeep_due,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, is_admin
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": 60}
 # One job per node, whoever starts it.

@@ -16,9 +16,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import (
     read_settings,
     require_repository,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 GIB = 1 << 30

@@ -16,8 +16,8 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry, records, room
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import DAMAGED, LOCKED, RepositoryFault, Restic
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.hours import opened_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB

@@ -14,7 +14,8 @@ import errno
 import json
 import os
 import uuid
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -91,9 +92,15 @@ def read_omap(pool: Any, name: str, prefix: str = "") -> dict[str, bytes]:
         after = max(page)
 
 
-def write_omap(pool: Any, name: str, put: Mapping[str, str], remove: Collection[str] = ()) -> None:
-    """Write and remove keys of an object in one operation."""
+def write_omap(
+    pool: Any, name: str, put: Mapping[str, str], remove: Collection[str] = (), version: int | None = None
+) -> None:
+    """Write and remove keys of an object in one operation, which fails unless it has `version`. 0: it must be new."""
     with librados().WriteOpCtx() as operation:
+        if version:
+            operation.assert_version(version)
+        elif version == 0:
+            operation.new(librados().LIBRADOS_CREATE_EXCLUSIVE)
         if put:
             pool.set_omap(operation, tuple(put), tuple(text.encode() for text in put.values()))
         if remove:
@@ -240,6 +247,17 @@ class Cluster:
             raise ResourceError(f"Ceph has no pool {pool!r}: add it to ceph_pools and run the role ceph.") from error
         except rados.Error as error:
             raise ResourceError(f"The Ceph pool {pool!r} can't be opened as {self.client}: {error}") from error
+
+
+@contextmanager
+def private_part(cluster: Cluster, pool: str) -> Iterator[Any]:
+    """Open the nodes' own namespace in a pool."""
+    with cluster.ioctx(pool) as ioctx:
+        ioctx.set_namespace(PRIVATE)
+        try:
+            yield ioctx
+        except librados().Error as error:
+            raise ResourceError(f"The Ceph pool {pool!r} can't be used as {cluster.client}: {error}") from error
 
 
 class CephResource(Resource):

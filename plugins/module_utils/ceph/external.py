@@ -23,11 +23,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     Cluster,
     CommandError,
     librados,
+    private_part,
     read_omap,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import fenced
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets, secret_in
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.store import private_part
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 

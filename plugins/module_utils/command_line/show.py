@@ -39,9 +39,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
 
 # For one connection, and for all answers of one round.

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's certificate authority and the certificates of its nodes, kept in Ceph's config-key store.
+"""The cluster's certificate authority and the certificates of its nodes, kept among the store's secrets.
 
 The store is replicated by the monitors and readable only with administrative caps, so the authority survives the loss
 of any node, and the controller holds no secrets. Keys are ECDSA P-256, which libvirt's and QEMU's GnuTLS accept by
@@ -22,9 +22,8 @@ import datetime
 import ipaddress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.store import ENCRYPTED, load_secrets, save_secret
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, import_library
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, import_library
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 LIFETIME = datetime.timedelta(days=3650)
 # A year, because some clusters see no run for months.
@@ -185,7 +184,7 @@ def replaced(authority: Object, step: str | None, before: int) -> Object:
     return authority
 
 
-class TlsCertificate(CephResource):
+class TlsCertificate(Resource):
     """Certificates of hosts, signed by the cluster's own authority."""
 
     plural = "certificates"
@@ -193,13 +192,21 @@ class TlsCertificate(CephResource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.cluster.settings |= ENCRYPTED
+        self.store = connection(params, encrypted=True)
         self.stored: dict[str, Object] = {}
         self.old: Object = {}
 
+    def open(self) -> None:
+        """Connect."""
+        self.store.open()
+
+    def close(self) -> None:
+        """Disconnect."""
+        self.store.close()
+
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the stored certificates; one command for all."""
-        self.stored = load_secrets(self.cluster, f"{self.params['prefix']}/")
+        self.stored = self.store.secrets(f"{self.params['prefix']}/")
         names = set(self.stored) - {"ca"} if wanted is None else {item["name"] for item in wanted}
         if "ca" not in self.stored:
             return {}
@@ -234,7 +241,7 @@ class TlsCertificate(CephResource):
         """Issue a certificate for the host's key, or remove both."""
         name = wanted["name"]
         if wanted["state"] == "absent":
-            save_secret(self.cluster, f"{self.params['prefix']}/{name}", None)
+            self.store.save_secret(f"{self.params['prefix']}/{name}", None)
             return
         # With another authority, the old keys are no longer trusted.
         key = load_key(self.stored[name]["key"]) if current and current["trusted"] else new_key()
@@ -256,5 +263,5 @@ class TlsCertificate(CephResource):
 
     def store(self, name: str, pair: Object) -> None:
         """Store a certificate and its key."""
-        save_secret(self.cluster, f"{self.params['prefix']}/{name}", pair)
+        self.store.save_secret(f"{self.params['prefix']}/{name}", pair)
         self.stored[name] = pair

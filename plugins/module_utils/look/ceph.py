@@ -11,11 +11,11 @@ from __future__ import annotations
 import errno
 from datetime import UTC, datetime
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, backup_records
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, backup_records
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 

@@ -23,10 +23,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import de
 from ansible_collections.cairn.hci.plugins.module_utils.network import protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 
 def glance() -> Object:

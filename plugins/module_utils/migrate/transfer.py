@@ -39,9 +39,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import S
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 
 LOCAL = "qemu:///system"
 # Seconds between two looks at the status file, which add to the guest's pause, and at the statistics.

@@ -14,7 +14,6 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
@@ -44,6 +43,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 ADMIN: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.admin", "timeout": 30}
 # What is known of each mirrored VM, by name: `site` runs it, `at` is the time of its newest copy (null if there is none

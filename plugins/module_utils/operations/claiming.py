@@ -15,8 +15,9 @@ from contextvars import ContextVar
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, is_covered
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, covers
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, warn
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 # The run whose inventory the resources of this process carry out, if there is one.
 WISH: ContextVar[stamps.Wish | None] = ContextVar("wish", default=None)

@@ -26,8 +26,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
     covers,
     meeting,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store, StoreSilent, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell, warn
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 TABLE = "cairn.claims"
 # The claims that were taken from their holders, and for how long that is remembered.

@@ -16,7 +16,7 @@ import uuid
 from collections.abc import Collection
 from dataclasses import asdict, dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"

@@ -18,8 +18,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of, say_spared
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 
 def wish_of(params: Object) -> stamps.Wish:

@@ -30,12 +30,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, is_covered
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import (
-    TIMEOUT_SECONDS,
-    Store,
-    StoreSilent,
-    open_store,
-)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import (
     shutdown_seconds,
@@ -50,6 +44,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     converge,
     warn,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS, open_store
 
 # Seconds that Pacemaker may take in addition to the guests' time, and for the election of its coordinator.
 PATIENCE, ELECTION = 180.0, 10.0

@@ -26,7 +26,6 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
@@ -48,7 +47,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ONLY, WISH, ClaimsChanged
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cib_owners,
     cli,
@@ -68,6 +66,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners imp
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 Work: TypeAlias = "tuple[Object | None, Object, list[Change]]"
 COMMON: Object = {

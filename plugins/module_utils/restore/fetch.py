@@ -30,7 +30,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     read_omap,
     write_entry,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
@@ -42,6 +41,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     source,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 # The metadata of an image: the ID of the backup that it was made from.
 ORIGIN = "cairn.backup"

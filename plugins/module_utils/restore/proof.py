@@ -23,7 +23,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Rep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
@@ -34,6 +33,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import C
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 # Seconds that a guest may take to boot. An emulated one takes minutes.
 PATIENCE = 1800

@@ -28,7 +28,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     without_login,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
@@ -40,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Re
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import HELD, Fault, skip_part, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # How restic reports a write that it will repeat for 15 minutes, and how many of them show that it is no accident.

@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import lock
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -26,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import f
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
+from ansible_collections.cairn.hci.plugins.module_utils.store import ceph_lock as lock
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 # Ceph keeps the watch of a guest that has lost its node for 30 s.

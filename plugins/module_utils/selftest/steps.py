@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     alert,
@@ -29,6 +28,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 Step = Callable[[Guests, Sequence[Object]], Iterator[Object]]
 # The module of an interrupted run goes on until its step ends.

@@ -22,7 +22,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
@@ -43,6 +42,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import
     rename_image,
     turn,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 
 def renamed_cib(cib: ET.Element, old: str, new: str) -> ET.Element:

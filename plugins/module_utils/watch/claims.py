@@ -10,7 +10,8 @@ from contextlib import suppress
 from dataclasses import asdict, replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import under_way
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store, StoreSilent, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 

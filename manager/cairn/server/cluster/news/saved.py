@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import Any, TypeVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_record, moment
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_record, moment
 from pydantic import ValidationError
 
 from cairn.models import Backup, Saved, Snapshot

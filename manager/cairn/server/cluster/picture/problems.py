@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import health as ceph_health
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, nodes, pacemaker, vms
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC

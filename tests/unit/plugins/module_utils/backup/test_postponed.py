@@ -15,9 +15,9 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records, request, restic, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import upkeep_due
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults, is_damaged
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 from tests.unit.store import Cluster
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import damaged, records, request, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import is_damaged
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 
 from .nights import ROOT, Site
 

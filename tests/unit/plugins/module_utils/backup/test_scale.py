@@ -12,7 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job, records, room, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import backup_faults
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import read_manifest
 
 from .nights import CHUNKS, Site

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import (
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import (
     backup_faults,
     backup_record,
     backup_records,

@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
+from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import Encoding
@@ -35,8 +37,10 @@ class Store(monitors.Monitors):
         del self.values[command["key"]]
 
 
-def run(store: Store, *items: dict[str, Any], **options: Any) -> Any:
-    return monitors.run(certificate.TlsCertificate, store, *items, prefix="cairn/tls", **options)
+def run(store: Store, *items: dict[str, Any], check: bool = False, **options: Any) -> Any:
+    resource = certificate.TlsCertificate({**monitors.PARAMS, "prefix": "cairn/tls", **options})
+    resource.store = CephConnection(store)
+    return converge(resource, list(items), check)
 
 
 def test_a_certificate_is_issued_once_by_one_authority() -> None:

@@ -8,12 +8,12 @@ from types import SimpleNamespace
 
 import libvirt
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import guard, job, point, promote, record, sender
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import vm as mirrored
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 from tests.unit.store import Cluster
 

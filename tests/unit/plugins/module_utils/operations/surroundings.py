@@ -18,11 +18,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.backup import snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connection, release
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps, store
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, power
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, records, resource, rollback, still, take
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS
 from greenlet import getcurrent
 
 from .guests import LIBVIRT, Connection, Error, Status, definition, here, nothing
@@ -90,7 +92,7 @@ class Store:
         if (delay := here().host.cut_off_until - now()) > 0:
             kernel().sleep(min(delay, self.seconds))
             if delay > self.seconds:
-                raise store.StoreSilent("Ceph is silent")
+                raise StoreSilent("Ceph is silent")
 
     def read(self, table, keys=None):
         self.reach()
@@ -103,11 +105,11 @@ class Store:
         for key in remove:
             self.tables[table].pop(key, None)
         if here().loses_answer():
-            raise store.StoreSilent("the answer was lost")
+            raise StoreSilent("the answer was lost")
 
 
 @contextmanager
-def open_store(seconds=store.TIMEOUT_SECONDS):
+def open_store(seconds=TIMEOUT_SECONDS):
     opened = Store(seconds)
     opened.reach()
     yield opened

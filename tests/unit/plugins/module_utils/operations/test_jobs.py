@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import rename
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.plugin_utils import library
 
 DISKS = [{"name": "disk0", "pool": "vms"}]

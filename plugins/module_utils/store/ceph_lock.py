@@ -18,16 +18,12 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 OBJECT = "cairn.locks"
 # Seconds after which the lock of a dead process or node is free, and between renewals.
 DURATION, RENEWAL = 60, 15
 MAY_RENEW = 1
-
-
-class Taken(ResourceError):
-    """Somebody else holds the lock."""
 
 
 @contextmanager
