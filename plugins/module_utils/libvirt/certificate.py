@@ -192,21 +192,21 @@ class TlsCertificate(Resource):
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.store = connection(params, encrypted=True)
+        self.connection = connection(params, encrypted=True)
         self.stored: dict[str, Object] = {}
         self.old: Object = {}
 
     def open(self) -> None:
         """Connect."""
-        self.store.open()
+        self.connection.open()
 
     def close(self) -> None:
         """Disconnect."""
-        self.store.close()
+        self.connection.close()
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the stored certificates; one command for all."""
-        self.stored = self.store.secrets(f"{self.params['prefix']}/")
+        self.stored = self.connection.secrets(f"{self.params['prefix']}/")
         names = set(self.stored) - {"ca"} if wanted is None else {item["name"] for item in wanted}
         if "ca" not in self.stored:
             return {}
@@ -241,7 +241,7 @@ class TlsCertificate(Resource):
         """Issue a certificate for the host's key, or remove both."""
         name = wanted["name"]
         if wanted["state"] == "absent":
-            self.store.save_secret(f"{self.params['prefix']}/{name}", None)
+            self.connection.save_secret(f"{self.params['prefix']}/{name}", None)
             return
         # With another authority, the old keys are no longer trusted.
         key = load_key(self.stored[name]["key"]) if current and current["trusted"] else new_key()
@@ -263,5 +263,5 @@ class TlsCertificate(Resource):
 
     def store(self, name: str, pair: Object) -> None:
         """Store a certificate and its key."""
-        self.store.save_secret(f"{self.params['prefix']}/{name}", pair)
+        self.connection.save_secret(f"{self.params['prefix']}/{name}", pair)
         self.stored[name] = pair

@@ -39,7 +39,7 @@ class Store(monitors.Monitors):
 
 def run(store: Store, *items: dict[str, Any], check: bool = False, **options: Any) -> Any:
     resource = certificate.TlsCertificate({**monitors.PARAMS, "prefix": "cairn/tls", **options})
-    resource.store = CephConnection(store)
+    resource.connection = CephConnection(store)
     return converge(resource, list(items), check)
 
 
