@@ -16,12 +16,15 @@ PACKAGE = "ansible_collections.cairn.hci.plugins."
 # from the lines above its own.
 LAYERS = (
     {"module_utils"},
-    {"module_utils/balance", "module_utils/support"},
+    {"module_utils/balance", "module_utils/support", "module_utils/pools"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node", "module_utils/tiny"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
     {"module_utils/operations"},
     {"module_utils/osd", "module_utils/rbd"},
+    {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
+    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
     {"module_utils/migrate", "module_utils/services", "module_utils/snapshot"},
@@ -56,7 +59,9 @@ CONTROLLER = (
 
 
 def folder(path: Path) -> str:
-    """Return the folder of a file or package, relative to plugins/."""
+    """Return the folder of a file or package, relative to plugins/. The file that opens pools is above their kinds."""
+    if path.with_suffix("") == PLUGINS / "module_utils/pools/storage":
+        return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
 

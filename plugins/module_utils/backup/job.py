@@ -26,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import TIMER_SECONDS, Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP, BACKUP_NAME
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished

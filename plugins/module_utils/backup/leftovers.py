@@ -13,8 +13,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.job import claim_
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import BACKUP
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots

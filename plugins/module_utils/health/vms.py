@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.problem import WARNING, Problem
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import is_guest
 

@@ -30,10 +30,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take, utc_time
 
 # The variables with which a VM is declared, in the metadata of its first disk.

@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     sleep,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     Object,

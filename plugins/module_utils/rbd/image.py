@@ -17,11 +17,12 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import plan as rbd_plan
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import Header, decode_header, is_plain, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins, waves
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, UNFINISHED, path_of, shows_users
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import shows_users
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import check_source
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN, UNFINISHED, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 

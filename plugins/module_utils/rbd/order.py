@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 

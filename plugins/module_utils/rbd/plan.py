@@ -8,19 +8,9 @@ Private to the collection.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, ORIGIN, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, remove
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
-
-# An import writes to NAME.cairn-import and renames that when complete: images with this suffix are never complete.
-UNFINISHED = ".cairn-import"
-# While the disks of a VM are rolled back or renamed, their images have this suffix, so that nothing can start the VM.
-HELD = ".cairn-rollback"
-# Begins the name of a VM that tests a backup. All disks of such VMs are deleted after the test.
-PROOF = "cairn-proof-"
-CHECKSUM = "cairn.source_checksum"
-ORIGIN = "cairn.clone_of"
-# The version of the virtual hardware for which a VM's disk was made.
-HARDWARE = "cairn.hardware"
 
 # Bits of the feature mask, in the spelling of `rbd feature` (src/include/rbd/features.h).
 FEATURES = {
@@ -43,11 +33,6 @@ def feature_names(mask: int) -> list[str]:
 def feature_mask(names: list[str]) -> int:
     """Return the mask of the features `names`."""
     return sum(FEATURES[name] for name in names)
-
-
-def path_of(item: Object) -> str:
-    """Return the image in Ceph's notation: `pool/name`."""
-    return f"{item['pool']}/{item['name']}"
 
 
 def plan(current: Object | None, wanted: Object, parent_size: int | None = None) -> list[Change]:
@@ -86,12 +71,14 @@ def plan_absent(where: str, current: Object | None, trash: bool) -> list[Change]
     return remove()
 
 
+def describe_watcher(watcher: Object) -> str:
+    """Return a client that has an image open, for an error message."""
+    return f"{watcher['client']} at {watcher['address']}" + (f" ({watcher['host']})" if watcher.get("host") else "")
+
+
 def users(current: Object) -> str:
     """Return the clients that have the image open, for an error message."""
-    return ", ".join(
-        f"{watcher['client']} at {watcher['address']}" + (f" ({watcher['host']})" if watcher.get("host") else "")
-        for watcher in current["watchers"]
-    )
+    return ", ".join(map(describe_watcher, current["watchers"]))
 
 
 def refuse_clones(where: str, current: Object, snapshot: str) -> None:

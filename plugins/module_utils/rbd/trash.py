@@ -16,14 +16,8 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP, BACKUP_NAME, DEFINITION, HELD, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, clones_of
-
-# Before the name of a snapshot: the keys of its record, and of the VM's definition at that time. The first disk of a VM
-# has both in its metadata.
-RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."
-# The kind of a backup's snapshot, and its name.
-BACKUP, BACKUP_NAME = "backup", "backup-%Y%m%dT%H%M%S"
 
 
 def move_to_trash(pools: Pools, pool: str, name: str, delay: int = 0) -> None:

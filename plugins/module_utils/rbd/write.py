@@ -13,9 +13,10 @@ from contextlib import suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import copy_decoded, copy_raw, qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import split_snapshot
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import CHECKSUM, UNFINISHED, feature_mask, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import feature_mask
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError

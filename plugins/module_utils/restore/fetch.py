@@ -32,6 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
@@ -41,7 +42,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     secret_word,
     source,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 # The metadata of an image: the ID of the backup that it was made from.
 ORIGIN = "cairn.backup"

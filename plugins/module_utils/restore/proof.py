@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION

@@ -23,12 +23,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming impo
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 

@@ -13,8 +13,9 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, path_of, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN, path_of, plan_new
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import plan_new
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disk_of
@@ -23,7 +24,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
     list_snapshots,
     open_image,
     refuse_unfinished,
-    split,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_disks_of, take

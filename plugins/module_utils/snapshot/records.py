@@ -20,22 +20,13 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import trash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-# Before the name of a snapshot: the keys of its record, and of the VM's definition at that time.
-RECORD, DEFINITION = trash.RECORD, trash.DEFINITION
 # On each disk: when it was last rolled back or promoted. The next backup then doesn't rely on Ceph's map of changes.
 ROLLED_BACK = "cairn.rolled_back"
-
-
-def split(path: str) -> tuple[str, str]:
-    """Return pool and name of an image."""
-    pool, _slash, name = path.partition("/")
-    return pool, name
 
 
 def list_snapshots(pools: Pools, vms: Iterable[str] | None = None, *, space: bool = False) -> dict[str, list[Object]]:

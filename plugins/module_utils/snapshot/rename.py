@@ -26,15 +26,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.store import 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import INSTANCE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
-    RECORD,
     list_snapshots,
     open_image,
     refuse_unfinished,
-    split,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import (

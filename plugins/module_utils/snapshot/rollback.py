@@ -19,7 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, users
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import users
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -28,7 +29,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
     find_image,
     open_image,
     refuse_unfinished,
-    split,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import take, utc_time
 

@@ -18,19 +18,13 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import refuse_clones
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, clones_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
-    DEFINITION,
-    RECORD,
-    find_image,
-    list_snapshots,
-    open_image,
-    split,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, list_snapshots, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness
 
 # Seconds that a VM may stand still for its snapshots.

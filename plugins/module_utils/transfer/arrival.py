@@ -27,8 +27,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaCopy

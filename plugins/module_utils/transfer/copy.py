@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD, open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import DiskMove, discard_image
 
 

@@ -20,13 +20,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import ORIGIN
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 # The metadata key of an image that is, or was, being filled from another disk, whose place is its value.
 MOVED_FROM = "cairn.moved_from"

@@ -26,10 +26,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.vmdk import GRAIN,
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 

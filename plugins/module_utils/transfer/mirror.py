@@ -23,9 +23,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import split
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import DiskMove, discard_image, source_place
 
 # Seconds that the guest may be paused for the switch. Usually it takes a tenth of a second.

@@ -19,9 +19,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.copy import Copy
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
     DiskMove,

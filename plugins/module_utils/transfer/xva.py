@@ -19,8 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_s
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_vm import PoolVm
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva import open_xva
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import write_all
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError

@@ -13,8 +13,8 @@ from datetime import UTC, datetime
 from typing import Any, TypedDict
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import number_in
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import librbd
 
 # Begins the names of the images from which disks are cloned, and of CDs: base.debian-13.5f3a9c01.

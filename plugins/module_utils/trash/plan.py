@@ -11,7 +11,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, UNFINISHED, path_of, users
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import users
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import Trashed, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users

@@ -16,8 +16,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, MIGRATING, number_in
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError

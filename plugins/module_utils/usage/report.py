@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.figures import read_figures, write_figures
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.usage.growth import Trend, day_of, surplus_days

@@ -14,7 +14,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, PORTABLE, TUNED
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HARDWARE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDWARE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import Inventory, Machine, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems

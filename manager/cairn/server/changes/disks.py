@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
 
 from cairn.models import Effect, EffectCode

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD, PROOF, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, PROOF, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE, vm_of
 
 from cairn.models import StoredImage, Vm

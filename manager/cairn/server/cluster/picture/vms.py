@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.way import THROUGH_NODES, is_inside, way

@@ -34,7 +34,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
-from ..pools import Pools
+from ..pools.fake import Pools
 from .pool import Pool
 
 ROOT = Path(__file__).resolve().parents[5]

@@ -13,7 +13,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import ch
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
 
 from ....ceph import Opened
-from ..pools import Pools
+from ..pools.fake import Pools
 
 CHUNK = chunks.CHUNK
 Parts = list[tuple[int, int, bool]]

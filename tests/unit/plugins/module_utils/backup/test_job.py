@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import job
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
-from ..pools import Pools
+from ..pools.fake import Pools
 
 
 def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.backups import (
     is_late,
 )
 
-from ..pools import Silent
+from ..pools.fake import Silent
 
 NOW = datetime(2026, 3, 10, 12, 0, tzinfo=UTC)
 GOOD = {"at": "2026-03-10T02:04:00+00:00", "due": "2026-03-11T06:00:00Z", "problem": "", "points": []}

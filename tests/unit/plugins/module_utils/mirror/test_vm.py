@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import link_
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.vm import MirroredVms, plan_primary, plan_secondary
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-from ..pools import Silent
+from ..pools.fake import Silent
 
 VM: dict[str, Any] = {"name": "web1", "role": "primary", "there": "secondary", "at": None, "contact": True}
 

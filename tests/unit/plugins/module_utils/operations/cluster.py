@@ -10,8 +10,8 @@ from types import SimpleNamespace as Names
 from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import RECORD
 
 from tests.unit.roles.fencing.kernel import Kernel
 

@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connectio
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps, store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, power
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, records, resource, rollback, still, take
 from greenlet import getcurrent

@@ -22,9 +22,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import still
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import power_of
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import held_still

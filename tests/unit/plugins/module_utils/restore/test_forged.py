@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.repository impor
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import disks_to_make
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
-from ..pools import Pools
+from ..pools.fake import Pools
 
 CHUNK = 4 << 20
 DISK = {"folder": "disk0", "name": "root", "pool": "vms", "image": "vms/db1.root", "size": CHUNK, "chunks": [[0, 1, 7]]}

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import read_side, record_text
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, vms
 

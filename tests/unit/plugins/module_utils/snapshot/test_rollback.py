@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot import rollback
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 from ....ceph import rbd
-from ..pools import Pools
+from ..pools.fake import Pools
 
 
 def test_a_disk_that_still_needs_its_backup_keeps_its_name() -> None:

@@ -14,7 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as 
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill
 
-from ..pools import Pools
+from ..pools.fake import Pools
 
 
 def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest.MonkeyPatch) -> None:

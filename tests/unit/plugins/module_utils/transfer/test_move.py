@@ -7,8 +7,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import DEFINITION, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import copy
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 

@@ -10,13 +10,13 @@ import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import trash_table
 from ansible_collections.cairn.hci.plugins.module_utils import calls
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, CephResource
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.trash import contents, resource, users
 
 from ....ceph import Opened, rbd
 from ....store import Cluster
-from ..pools import Pools
+from ..pools.fake import Pools
 
 THEN = datetime(2026, 3, 1, tzinfo=UTC)
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
-from ...ceph import Ioctx, rados
+from ....ceph import Ioctx, rados
 
 
 class Pools(dict[str, Ioctx]):

@@ -1,0 +1,47 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What each kind of pool can do. Preflight refuses by this table, and the handbook shows it. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+
+@dataclass(frozen=True)
+class Capabilities:
+    """What a kind of pool can do. Code outside the kind's own package asks this, and never for the kind."""
+
+    title: str  # for messages: "a pool on a SAN"
+    disk_type: Literal["network", "file", "block"]  # of a disk in libvirt
+    format: Literal["raw", "qcow2"] = "raw"
+    shared: bool = False  # all nodes reach a volume, so its VM can fail over, and migrates without a copy
+    thin: bool = False  # a volume takes only the room of its data
+    snapshots: bool = False
+    linked_clones: bool = False  # a clone shares the data of its origin; otherwise it is a copy
+    instant_restore: bool = False  # a volume can be used while a restore or an import still fills it
+    changed_blocks: bool = False  # it knows what has changed between two snapshots
+    fences: bool = False  # the fence's mark stops a node's writes; otherwise that takes a BMC or a watchdog
+    mirroring: bool = False  # to a second cluster
+
+
+CEPH = "ceph"
+CAPABILITIES = {
+    CEPH: Capabilities(
+        "a pool in Ceph",
+        "network",
+        shared=True,
+        thin=True,
+        snapshots=True,
+        linked_clones=True,
+        instant_restore=True,
+        changed_blocks=True,
+        fences=True,
+        mirroring=True,
+    ),
+    "directory": Capabilities("a pool in a directory", "file", "qcow2", thin=True, snapshots=True),
+}

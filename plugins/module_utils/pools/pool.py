@@ -1,0 +1,213 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A pool of volumes, whatever its kind. tests/unit/plugins/module_utils/pools/contract.py says what each must do.
+
+A kind implements the abstract methods, and those that its capabilities promise. Every error is a ResourceError, and no
+call waits for ever.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import time
+from abc import ABC, abstractmethod
+from collections.abc import Iterable
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
+
+
+class Unsupported(ResourceError):
+    """This kind of pool can't do that."""
+
+    code = "pool_unsupported"
+
+
+class PoolSilent(ResourceError):
+    """The pool does not answer, or is not there. That says nothing about its volumes."""
+
+    code = "pool_silent"
+
+
+@dataclass(frozen=True)
+class Status:
+    """The bytes that a pool holds when it is full, and those that it can still take."""
+
+    size: int
+    free: int
+
+
+@dataclass(frozen=True)
+class QemuImage:
+    """A volume for QEMU's tools: `qemu-img convert -f FORMAT OPTIONS FILE ...`."""
+
+    file: str
+    format: str = "raw"
+    options: tuple[str, ...] = ()
+
+
+class Volume(ABC):
+    """An open volume, or one of its snapshots. Its notes are texts that follow it through renames, and go with it."""
+
+    def __init__(self, pool: Pool, name: str) -> None:
+        """Only :meth:`Pool.open` makes one."""
+        self.pool, self.name, self.path = pool, name, f"{pool.name}/{name}"
+
+    @abstractmethod
+    def size(self) -> int:
+        """Return the bytes that a guest sees."""
+
+    @abstractmethod
+    def grow(self, size: int) -> None:
+        """Make it at least this large; the new part reads as zeros. Never shrink it."""
+
+    @abstractmethod
+    def read(self, at: int, length: int) -> bytes:
+        """Return a part. Several threads may read and write at once."""
+
+    @abstractmethod
+    def write(self, at: int, data: bytes) -> None:
+        """Write a part."""
+
+    @abstractmethod
+    def flush(self) -> None:
+        """Wait until all that was written would survive a power cut."""
+
+    @abstractmethod
+    def extents(self) -> Iterable[tuple[int, int]]:
+        """Return place and length of the parts that may have data. All others read as zeros."""
+
+    @abstractmethod
+    def users(self) -> list[str]:
+        """Describe those who have it open for writing, for a message. Ask a volume that was opened `read_only`."""
+
+    @abstractmethod
+    def notes(self) -> dict[str, str]:
+        """Return all notes."""
+
+    @abstractmethod
+    def set_note(self, key: str, text: str) -> None:
+        """Write a note, entirely or not at all. In a pool with snapshots, it may be as long as a VM's definition."""
+
+    @abstractmethod
+    def remove_note(self, key: str) -> None:
+        """Remove a note, if it exists."""
+
+    def note(self, key: str) -> str | None:
+        """Return one note."""
+        return self.notes().get(key)
+
+    def await_owner(self) -> None:
+        """After an outage, give the VM time to come back, if a change of the volume would cut it off otherwise."""
+        return
+
+    def is_mirrored(self) -> bool:
+        """Whether it has a copy in another cluster, or is one."""
+        return False
+
+    # -- with the capability `snapshots`
+
+    def snapshots(self) -> dict[str, int]:
+        """Return the ID of each snapshot by name. A newer one has a higher ID."""
+        return {}
+
+    def take_snapshot(self, name: str) -> None:
+        """Take a snapshot."""
+        raise self.pool.unsupported(f"take the snapshot {name} of {self.name}")
+
+    def remove_snapshot(self, name: str) -> None:
+        """Remove a snapshot that exists, and has no clones."""
+        raise self.pool.unsupported(f"remove the snapshot {name} of {self.name}")
+
+    def roll_back(self, name: str) -> None:
+        """Give a volume that nobody uses the data and size of a snapshot. Notes and all snapshots stay."""
+        raise self.pool.unsupported(f"roll {self.name} back to {name}")
+
+    def held(self) -> dict[str, int]:
+        """Return the bytes that each snapshot holds and the next newer one doesn't share, as far as that is known."""
+        return {}
+
+    def clones(self, snapshot: str) -> list[str]:
+        """Return the paths of the linked clones that need a snapshot."""
+        return []
+
+
+class Pool(ABC):
+    """A pool, as this node sees it. Creating the object touches nothing."""
+
+    def __init__(self, name: str, can: Capabilities) -> None:
+        """Keep name and capabilities."""
+        self.name, self.can = name, can
+
+    @abstractmethod
+    def status(self) -> Status:
+        """Return its room. Raise PoolSilent within seconds if it does not answer."""
+
+    @abstractmethod
+    def volumes(self) -> dict[str, str]:
+        """Return the ID of each volume by name. A rename keeps the ID; a new volume of an old name has another one."""
+
+    @abstractmethod
+    def create(self, name: str, size: int) -> None:
+        """Create a volume of at least this size that reads as zeros. Raise ResourceError if the name is taken."""
+
+    @abstractmethod
+    def open(
+        self, name: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None
+    ) -> AbstractContextManager[Volume]:
+        """Open a volume or its snapshot, also while a VM runs on it; it is then not read or written.
+
+        `domain` is libvirt's, of that VM. Where only QEMU may change a volume that it has open, it is asked to.
+        """
+
+    @abstractmethod
+    def rename(self, name: str, to: str) -> None:
+        """Rename a volume with its notes and snapshots. Raise ResourceError if the new name is taken."""
+
+    @abstractmethod
+    def remove(self, name: str) -> None:
+        """Delete a volume with its notes and snapshots. Raise ResourceError if it is in use."""
+
+    @abstractmethod
+    def qemu_image(self, name: str, snapshot: str | None = None) -> AbstractContextManager[QemuImage]:
+        """Let QEMU's tools on this node write a volume that nobody uses, or read that or a snapshot."""
+
+    def acquire(self, name: str, *, incoming: bool = False) -> None:
+        """Make a volume ready for its VM on this node. With `incoming`, the node that the VM leaves still has it."""
+        return
+
+    def release(self, name: str) -> None:
+        """Give a volume up after its VM has ended here. Both can be repeated."""
+        return
+
+    def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
+        """Return the notes whose keys begin with `prefix`. It is asked of every volume, so a kind may be quicker."""
+        with self.open(name, read_only=True) as volume:
+            return {key: text for key, text in volume.notes().items() if key.startswith(prefix)}
+
+    def trash(self, name: str) -> None:
+        """Move a volume to the trash."""
+        self.rename(name, f"{name}{TRASHED}{int(time.time())}")
+
+    def is_filling(self, name: str) -> bool:
+        """Whether a volume can be used, but is still being copied from a backup or from another system."""
+        return False
+
+    def refuse_overfill(self, need: int, what: str) -> None:
+        """Raise ResourceError if `need` more bytes don't fit. `what` needs them, such as "Restoring web1"."""
+        if need > (free := self.status().free):
+            raise ResourceError(
+                f"{what} takes {human(need)}, but the pool {self.name} can take only {human(free)} more; delete data "
+                "or snapshots, or give it more room."
+            )
+
+    def unsupported(self, what: str) -> Unsupported:
+        """Return the error for what this kind can't do."""
+        return Unsupported(f"{self.name} is {self.can.title}, which can't {what}; move the disk to another pool.")

@@ -1,0 +1,148 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one way to a pool: by its name. A pool that this node's settings don't list as another kind is Ceph's.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph import connection
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
+
+# The options of a module that connects.
+CONNECTION = connection.CONNECTION
+# The pools outside Ceph: the settings of each by name, with its `kind`.
+SETTINGS = Path("/etc/cairn/pools.json")
+# What makes a pool of each kind from its name and settings.
+KINDS: dict[str, Callable[[str, Object], Pool]] = {}
+
+
+def declared() -> dict[str, Object]:
+    """Return the settings of the pools outside Ceph, by name."""
+    try:
+        return dict(json.loads(SETTINGS.read_bytes()))
+    except FileNotFoundError:
+        return {}
+    except (OSError, ValueError) as error:
+        raise ResourceError(f"{SETTINGS} can't be read ({error}); run site.yml.") from error
+
+
+class Storage:
+    """All pools of this node. A context manager; those outside Ceph also work without :meth:`open`."""
+
+    def __init__(self, params: Object | None = None) -> None:
+        """Take the options of CONNECTION."""
+        self.params, self.declared = params, declared()
+        # The connection to Ceph, which the store may share.
+        self.cluster: Any = None
+        self._ceph: Pools | None = None
+        self._pools: dict[str, Pool] = {}
+
+    @classmethod
+    def over(cls, pools: Pools) -> Storage:
+        """For code whose subject is Ceph: use its pools. Closing leaves the cluster connected."""
+        storage = cls()
+        storage.cluster, storage._ceph = pools.cluster, pools
+        return storage
+
+    def __enter__(self) -> Storage:
+        """Connect."""
+        return self.open()
+
+    def __exit__(self, *_error: object) -> None:
+        """Disconnect."""
+        self.close()
+
+    def open(self, *, cache: bool = True) -> Storage:
+        """Connect to Ceph. Without `cache`, an open image has none."""
+        if self.params is not None and self._ceph is None:
+            self.cluster = connection.Cluster(self.params).open()
+            try:
+                if not cache:
+                    self.cluster.rados.conf_set("rbd_cache", "false")
+                self._ceph = Pools(self.cluster)
+            except BaseException:
+                self.cluster.close()
+                raise
+        return self
+
+    def close(self) -> None:
+        """Disconnect; harmless when not connected."""
+        if self._ceph is not None:
+            self._ceph.close()
+        if self.params is not None and self.cluster is not None:
+            self.cluster.close()
+            self._ceph = None
+        self._pools.clear()
+
+    @property
+    def ceph(self) -> Pools:
+        """Ceph's pools, for the code that may import Ceph."""
+        if self._ceph is None:
+            raise ResourceError("There is no connection to a Ceph cluster.")
+        return self._ceph
+
+    @property
+    def names(self) -> set[str]:
+        """The names of all pools."""
+        return set(self.declared) | (set() if self._ceph is None else self._ceph.names)
+
+    def __getitem__(self, name: str) -> Pool:
+        """Return a pool. If it does not exist, its first use raises ResourceError."""
+        if name not in self._pools:
+            settings = self.declared.get(name)
+            if settings is not None and settings["kind"] not in KINDS:
+                raise ResourceError(f"The pool {name} has the unknown kind {settings['kind']}; run site.yml.")
+            self._pools[name] = KINDS[settings["kind"]](name, settings) if settings else CephPool(name, self.ceph)
+        return self._pools[name]
+
+    def homes(self) -> Iterator[tuple[str, dict[str, str]]]:
+        """Yield the pools that may have volumes of VMs, with the ID of each volume by name."""
+        yield from () if self._ceph is None else self._ceph.homes()
+        for name in sorted(self.declared):
+            yield name, self[name].volumes()
+
+    def volumes(self, pool: str) -> dict[str, str]:
+        """Return the ID of each volume by name; empty if there is no such pool."""
+        return self[pool].volumes() if pool in self.names else {}
+
+    def exists(self, path: str) -> bool:
+        """Whether there is a volume `pool/name`."""
+        pool, name = split(path)
+        return name in self.volumes(pool)
+
+    def volume(
+        self, path: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None
+    ) -> AbstractContextManager[Volume]:
+        """Open the volume `pool/name`; see :meth:`Pool.open`."""
+        pool, name = split(path)
+        return self[pool].open(name, snapshot=snapshot, read_only=read_only, domain=domain)
+
+
+class StorageResource(Resource):
+    """A kind of object that consists of volumes."""
+
+    def __init__(self, params: Object) -> None:
+        """Keep the parameters; :meth:`open` connects."""
+        super().__init__(params)
+        self.storage = Storage(params)
+
+    def open(self) -> None:
+        """Connect."""
+        self.storage.open()
+
+    def close(self) -> None:
+        """Disconnect."""
+        self.storage.close()
