@@ -262,7 +262,7 @@ first:
     run: ["test-disks:disks"]
     paths:
       - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
-      - plugins/module_utils/{image,snapshot,transfer}
+      - plugins/module_utils/{image,pools,snapshot,transfer}
       - plugins/*/{appliance_info.py,foreign*,import*,rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
   - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml}"]}
@@ -356,7 +356,7 @@ first:
       - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
       - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
-      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,support}
+      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,store,support}
       - plugins/plugin_utils/{*.py,actions,ha,storage,support,verbs,vm}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

@@ -14,15 +14,15 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import connection
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
-# The options of a module that connects.
-CONNECTION = connection.CONNECTION
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
 # What makes a pool of each kind from its name and settings.
@@ -43,9 +43,8 @@ class Storage:
     """All pools of this node. A context manager; those outside Ceph also work without :meth:`open`."""
 
     def __init__(self, params: Object | None = None) -> None:
-        """Take the options of CONNECTION."""
+        """Take the options of a connection to the store."""
         self.params, self.declared = params, declared()
-        # The connection to Ceph, which the store may share.
         self.cluster: Any = None
         self._ceph: Pools | None = None
         self._pools: dict[str, Pool] = {}
@@ -68,7 +67,7 @@ class Storage:
     def open(self, *, cache: bool = True) -> Storage:
         """Connect to Ceph. Without `cache`, an open image has none."""
         if self.params is not None and self._ceph is None:
-            self.cluster = connection.Cluster(self.params).open()
+            self.cluster = Cluster(self.params).open()
             try:
                 if not cache:
                     self.cluster.rados.conf_set("rbd_cache", "false")
@@ -93,6 +92,15 @@ class Storage:
         if self._ceph is None:
             raise ResourceError("There is no connection to a Ceph cluster.")
         return self._ceph
+
+    @property
+    def connection(self) -> Connection:
+        """The open connection to the stores, which is shared with the pools in Ceph."""
+        return CephConnection(self.ceph.cluster)
+
+    def store(self, home: str) -> Store:
+        """Return the store of a home, over that connection."""
+        return CephStore(self.ceph[home])
 
     @property
     def names(self) -> set[str]:
