@@ -262,7 +262,7 @@ first:
     run: ["test-disks:disks"]
     paths:
       - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
-      - plugins/module_utils/{image,snapshot,transfer}
+      - plugins/module_utils/{image,pools,snapshot,transfer}
       - plugins/*/{appliance_info.py,foreign*,import*,rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
   - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml}"]}

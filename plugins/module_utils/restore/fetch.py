@@ -31,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     write_entry,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
@@ -40,7 +41,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
     secret_word,
     source,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, split
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
