@@ -357,7 +357,7 @@ first:
       - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
       - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
-      - plugins/plugin_utils/{actions,capacity,cluster,common,ha,planning,read,reports,runs,storage,support,verbs,vm}
+      - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
       - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,store,support}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
 
 # Ansible's own variables, and those of this playbook.
@@ -91,7 +91,7 @@ class ActionModule(Dialog):
         names = {str(name) for host in hosts for name in HostVariables(hostvars, host).written}
         if checkout and not Path(checkout).is_dir():
             raise ResourceError(f"ceph_ansible: there is no folder {checkout}; correct it. {UNCHANGED}")
-        if checkout and (source := inventory_sources.manager_of(hostvars)):
+        if checkout and (source := manager_of(hostvars)):
             entities = [*source.groups.values(), *map(source.get_host, hosts)]
             names |= set(plain(list(get_vars_from_path(self._loader, checkout, entities, "task"))))
         return {name for name in names if not name.startswith(NOT_THEIRS) and name not in OPTIONS}

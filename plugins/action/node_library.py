@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.node.versions import pack
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import remote_folder
 
 
 class ActionModule(ActionBase):
@@ -21,7 +22,7 @@ class ActionModule(ActionBase):
         result: Object = super().run(tmp, task_vars)
         code = "" if self._task.check_mode else pack(Path(library.__file__).parent)
         result |= self._execute_module(module_args={"digest": library.digest(), "code": code}, task_vars=task_vars)
-        self._remove_tmp_path(self._connection._shell.tmpdir)
+        self._remove_tmp_path(remote_folder(self._connection))
         node = (task_vars or {}).get("ansible_facts", {}).get("cairn_node")
         if node and not result.get("failed") and not self._task.delegate_to:
             facts = {"cairn_node": {**node, "library": result["library"]}}

@@ -16,10 +16,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names im
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import quick
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
 ANSWER = "_preflight_node"

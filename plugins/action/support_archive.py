@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.support.masking import Mask
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.support import controller
@@ -44,7 +45,7 @@ def with_inventory(hostvars: Mapping[str, Any], groups: Object, variables: Varia
     hosts = {host: variables.of(host) for members in ours.values() for host in members}
     report = Report(Mask(variables.secrets))
     report.add_data("inventory.yml", {"groups": groups, "hosts": hosts})
-    source = inventory_sources.manager_of(hostvars)
+    source = manager_of(hostvars)
     for sentence in inventory_sources.unread(source) if source else []:
         report.lacks(f"a part of the inventory, whose secrets are only hidden by their shape: {sentence}")
     for what, names in variables.gaps.items():

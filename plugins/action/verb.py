@@ -9,6 +9,7 @@ from importlib import import_module
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import unread
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs.ansible_settings import advise
@@ -34,7 +35,7 @@ class ActionModule(ActionBase):
 
     def unread(self, variables: dict[str, Any]) -> list[str]:
         """Return what Ansible has not read of the inventory. If it is whole, say which settings are missing."""
-        found = unread(variables["hostvars"]._inventory)
+        found = unread(manager_of(variables["hostvars"]))
         if source := self._templar.template(variables.get("awx_inventory_source")):
             # Only here, because it takes long to import.
             project = import_module("ansible_collections.cairn.hci.plugins.plugin_utils.read.awx_project")

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cache
 from importlib import import_module
 
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import NoAnswer, patience
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import remember_hosts
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import Part, parts_of, with_work
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.rehearsal import ROOT, Rehearsal
@@ -39,8 +39,7 @@ class ActionModule(LibraryAction):
         tags = task_vars["ansible_run_tags"], task_vars["ansible_skip_tags"]
         parts = [part for part in every if part.is_selected(*tags)]
         before = self._task.args.get("speaker") or {}
-        # No variable changes in this process, and Ansible would copy all facts of a host for each look at it.
-        task_vars["hostvars"].raw_get = cache(task_vars["hostvars"].raw_get)
+        remember_hosts(task_vars["hostvars"])
         templar = self._templar.copy_with_new_env()
         rehearsal = Rehearsal(self._loader, templar, task_vars, self.ask, dict(before.get("shared", {})))
         idle = [] if self._task.args.get("unsure") else self.idle(parts, rehearsal, before.get("work", []))

@@ -29,6 +29,7 @@ from typing import Any
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import show_warnings
 
 
 def _renamed(message: Any) -> Any:
@@ -73,7 +74,7 @@ class CallbackModule(Default):
             del values["warnings"]
             for warning in warnings:
                 self._display.warning(warning)
-        super()._handle_warnings_and_exception(result)
+        show_warnings(super(), result)
 
     def _dump_results(self, result: Any, *others: Any, **options: Any) -> Any:
         """Leave out the records of problems without -v: the message has their sentences."""

@@ -41,7 +41,7 @@ LAYERS = (
 # Code that runs on the controller, under the same rule. It may also import the nodes' code, of which it only runs pure
 # functions.
 CONTROLLER = (
-    {"plugin_utils/common"},
+    {"plugin_utils/common", "plugin_utils/internals"},
     {"plugin_utils/capacity", "plugin_utils/cluster"},
     {"plugin_utils/read"},
     {"plugin_utils/reports", "plugin_utils/runs"},

@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import may_have_terminal, remote_folder
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
 
 # Values of ansible_python_interpreter that mean Debian's Python, which runs the library.
@@ -49,7 +50,7 @@ class LibraryAction(ActionBase):
         waits = self._task.async_val and not self._connection.has_native_async
         result: Object = self._execute_module(f"cairn.hci.{module}", arguments, task_vars=task_vars, wrap_async=waits)
         if not waits:
-            self._remove_tmp_path(self._connection._shell.tmpdir)
+            self._remove_tmp_path(remote_folder(self._connection))
         return result
 
     def of_run(self) -> dict[str, str]:
@@ -63,9 +64,7 @@ class LibraryAction(ActionBase):
         plain = python.startswith(USUAL_PYTHON) and not self._task.async_val and not any(self._task.environment or ())
         takes_input = not self._connection.become or self._connection.is_pipelining_enabled()
         # A terminal would repeat the input with its secrets, and never end it.
-        return (
-            plain and takes_input and self._connection.transport == "ssh" and not self._connection._is_tty_requested()
-        )
+        return plain and takes_input and self._connection.transport == "ssh" and not may_have_terminal(self._connection)
 
     def run_calls(self, calls: Sequence[library.Call]) -> list[Object]:
         """Return the results, up to the first failure; none if the node doesn't have this version of the library."""

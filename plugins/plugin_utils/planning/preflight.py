@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, leases
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, controller, inherited, pci, values
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster, plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room
@@ -88,7 +89,7 @@ def without_collector() -> Iterator[None]:
 
 def refused(hostvars: Mapping[str, Any], groups: Mapping[str, list[str]], answers: Iterable[Any] = ()) -> list[Problem]:
     """Why nothing is checked: the inventory is too large or half-read, or another run has the lock on a node."""
-    source = inventory_sources.manager_of(hostvars)
+    source = manager_of(hostvars)
     return (
         [Problem("too_large", text=text) for text in reader.too_large(groups)]
         or (inventory_sources.unread_parts(source) if source else [])

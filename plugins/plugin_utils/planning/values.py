@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NAME_IT, Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import SECTIONS
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.parsers import SECTIONS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init
 
 # No name in DNS or in SSH's configuration looks like this, so it is an address with a mistake.

@@ -19,6 +19,7 @@ from ansible.parsing.vault import EncryptedString
 from ansible.template import Templar
 from ansible.vars.hostvars import HostVarsVars
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import as_written, loader_of
 
 # The limits of one variable. YAML's aliases can make a few lines endless.
 MOST_LEVELS = 32
@@ -83,7 +84,7 @@ class HostVariables:
     def __init__(self, hostvars: Mapping[str, Any], host: str) -> None:
         """Take them from `hostvars`."""
         self.hostvars, self.own = hostvars, hostvars[host]
-        self.written: Mapping[str, Any] = self.own._vars if isinstance(self.own, HostVarsVars) else self.own
+        self.written = as_written(self.own)
         # Most hosts have the same ones, so what follows from them is looked up.
         self.names = tuple(self.written)
         # Those that `value` has found to be omit, which means that they are not set.
@@ -118,7 +119,7 @@ class HostVariables:
             if "hostvars" not in str(error):
                 raise
         others = getattr(self.hostvars, "whole", self.hostvars)
-        templar = Templar(getattr(self.hostvars, "_loader", None), {**self.written, "hostvars": others})
+        templar = Templar(loader_of(self.hostvars), {**self.written, "hostvars": others})
         return templar.template(self.written[name])
 
     @cached_property

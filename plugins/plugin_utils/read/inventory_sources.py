@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds the parts of an inventory that Ansible has not read. It only warns about them, and runs with the rest.
 
-Ansible has no public interface for this, so this file uses its inventory plugins from within.
-
 Private to the collection.
 """
 
@@ -12,27 +10,29 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible._internal._datatag._tags import Origin
-from ansible.inventory.data import InventoryData
-from ansible.inventory.manager import IGNORED, InventoryManager
+from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible.plugins.inventory.ini import InventoryModule as IniPlugin
-from ansible.plugins.inventory.yaml import InventoryModule as YamlPlugin
-from ansible.utils.path import unfrackpath
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import PREFIXES
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import (
+    folders_of,
+    is_ignored,
+    loader_of,
+    parsed_files,
+    sources_of,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.parsers import SECTIONS, ini_fault, yaml_fault
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.vars_files import in_file
 
 GROUPS = ("nodes", "vms", "storage_vms", "manager")
-SECTIONS = ("hosts", "vars", "children")
 YAML = (".yml", ".yaml", ".json")
 # Ansible's default, which need not exist.
 DEFAULT = "/etc/ansible/hosts"
@@ -44,29 +44,14 @@ _INVENTORY = re.compile(
 )
 
 
-def manager_of(hostvars: Mapping[str, Any]) -> InventoryManager | None:
-    """The inventory behind `hostvars`; None if they are a plain dictionary."""
-    return getattr(hostvars, "_inventory", None)
-
-
 def files_of(sources: Iterable[str]) -> Iterator[str]:
     """The files that Ansible tries to read for these sources."""
     for source in sources:
         if os.path.isdir(source):
-            names = [name for name in sorted(os.listdir(source)) if not IGNORED.search(os.fsencode(name))]
+            names = [name for name in sorted(os.listdir(source)) if not is_ignored(name)]
             yield from files_of(os.path.join(source, name) for name in names)
         else:
             yield source
-
-
-def sources_of(inventory: InventoryManager) -> list[str]:
-    """The files and folders that were given with -i."""
-    return [unfrackpath(one, follow=False) for one in inventory._sources if one and "," not in one]
-
-
-def folders_of(inventory: InventoryManager) -> list[str]:
-    """The folders in which Ansible looks for group_vars and host_vars."""
-    return sorted({one if os.path.isdir(one) else os.path.dirname(one) for one in sources_of(inventory)})
 
 
 def unread(inventory: InventoryManager) -> list[str]:
@@ -76,13 +61,13 @@ def unread(inventory: InventoryManager) -> list[str]:
 
 def unread_parts(inventory: InventoryManager) -> list[Problem]:
     """The same as records."""
-    given, read = sources_of(inventory), set(inventory._inventory.processed_sources)
+    given, read = sources_of(inventory), set(parsed_files(inventory))
     found: list[Problem] = []
     for file in files_of(given):
         if file in read:
             found += skipped(file, our_groups(inventory))
         elif (file != DEFAULT or os.path.exists(file)) and (file in given or is_inventory(file)) and not is_blank(file):
-            found.append(why_unread(file, inventory._loader))
+            found.append(why_unread(file, loader_of(inventory)))
     return [*found, *vars_files.unparsed(folders_of(inventory), inventory, GROUPS)]
 
 
@@ -183,60 +168,6 @@ def _is_login(key: Any) -> bool:
     return bool(key.value.startswith("ansible_"))
 
 
-class _Yaml(YamlPlugin):
-    """Ansible's reader of YAML inventories, which remembers the group or host that it has come to."""
-
-    at: Any = None
-
-    def _parse_group(self, group: Any, group_data: Any) -> Any:
-        sections = group_data.items() if isinstance(group_data, Mapping) else ()
-        wrong = (
-            key for key, value in sections if key in SECTIONS and not isinstance(value, (Mapping, str, type(None)))
-        )
-        self.at = next(wrong, group)
-        return super()._parse_group(group, group_data)
-
-    def _parse_host(self, host_pattern: Any) -> Any:
-        self.at = host_pattern
-        return super()._parse_host(host_pattern)
-
-
-def _yaml_fault(file: str, loader: DataLoader) -> tuple[int | None, str]:
-    """The line at which Ansible gives up on a YAML inventory, and why."""
-    plugin = _Yaml()
-    plugin.inventory = InventoryData()
-    try:
-        groups = loader.load_from_file(file, cache="none")
-        if not isinstance(groups, Mapping):
-            return 1, "it is not a dictionary of groups"
-        for name, group in groups.items():
-            plugin._parse_group(name, group)
-    except Exception as error:  # As Ansible does: its plugins raise whatever happens.
-        places = [getattr(error, "obj", None), plugin.at]
-        origins = [one if isinstance(one, Origin) else Origin.get_tag(one) for one in places]
-        reason = str(error)
-        if reason.startswith("Invalid data from file"):
-            reason = f"the variables of {plugin.at} are not a dictionary, such as {{ansible_host: 192.0.2.1}}"
-        return next((one.line_num for one in origins if one and one.line_num), None), reason
-    return None, ""
-
-
-def _ini_fault(file: str, loader: DataLoader) -> tuple[int | None, str]:
-    """The line at which Ansible gives up on an INI inventory, and why."""
-    plugin = IniPlugin()
-    plugin.inventory, plugin._origin = InventoryData(), Origin(path=file, line_num=0)
-    text = ""
-    try:
-        text = loader.get_text_file_contents(file)
-        plugin._parse(text.splitlines())
-    except Exception as error:  # As Ansible does: its plugins raise whatever happens.
-        if text.startswith("\ufeff["):
-            return 1, "it begins with a byte order mark, so save it as UTF-8 without one"
-        # The rest quotes the line, which may have a password.
-        return plugin._origin.line_num, re.sub(r", got: .*| '.*'(?=: No )", "", str(error))
-    return None, ""
-
-
 def _encoding_fault(file: str) -> tuple[int | None, str]:
     """The first line of a file that is not UTF-8."""
     try:
@@ -258,7 +189,7 @@ def why_unread(file: str, loader: DataLoader) -> Problem:
         )
     line, reason = None, ""
     if is_static(file):
-        line, reason = (_ini_fault if is_ini(file) else _yaml_fault)(file, loader)
+        line, reason = (ini_fault if is_ini(file) else yaml_fault)(file, loader)
         encoding = _encoding_fault(file)
         line, reason = encoding if encoding[0] and (line or 0) <= encoding[0] else (line, reason)
     reason = " ".join(reason.split()).rstrip(".") or "see its warning"

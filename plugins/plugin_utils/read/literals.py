@@ -17,11 +17,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
+from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals import places
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.places import Place, place_of
 
 # Texts that only name something else in the inventory, and work as long as they are misread alike.
 LABELS = {
@@ -51,37 +53,39 @@ class Literals:
         """Take the loader, which can open encrypted files."""
         self.loader = loader
         self.files: dict[str, list[str]] = {}
+        if not places.is_known():
+            Display().warning(places.why_unknown("find numbers that YAML misreads, such as 0100"))
 
-    def line(self, origin: Origin) -> str:
+    def line(self, origin: Place) -> str:
         """The line that a value comes from; empty if it is unknown."""
         if origin.path not in self.files:
             self.files[origin.path] = []
             with suppress(AnsibleError, OSError):
                 text = self.loader.get_text_file_contents(origin.path).removeprefix("\ufeff")
                 self.files[origin.path] = text.splitlines()
-        return "".join(self.files[origin.path][origin.line_num - 1 : origin.line_num])
+        return "".join(self.files[origin.path][origin.line - 1 : origin.line])
 
     def written(self, key: str, value: Any) -> tuple[str, str] | None:
         """The text of a number or date, and its place; None if they are unknown."""
-        origin = Origin.get_tag(value)
-        if not (origin and origin.path and origin.line_num):
+        origin = place_of(value)
+        if not (origin.path and origin.line):
             return None
         line = self.line(origin)
-        if origin.col_num:
-            found = _YAML_WORD.match(line, origin.col_num - 1)
+        if origin.column:
+            found = _YAML_WORD.match(line, origin.column - 1)
             text = found[1] if found and found[1][0] in "+-.0123456789" else None
         else:
             text = _in_ini(line, key, value)
-        return (text, f"{origin.path}, line {origin.line_num}") if text else None
+        return (text, f"{origin.path}, line {origin.line}") if text else None
 
     def comment(self, name: str, spec: Object, written: Any) -> Iterator[Finding]:
         """Find a comment that has become part of a text, as it does below [GROUP:vars] of an INI file."""
-        origin = Origin.get_tag(written) if isinstance(written, str) and re.search(r"\s[#;]", written) else None
-        if not (origin and origin.path and origin.line_num) or origin.col_num:
+        origin = place_of(written) if isinstance(written, str) and re.search(r"\s[#;]", written) else Place()
+        if not (origin.path and origin.line) or origin.column:
             return
         if self.line(origin).partition("=")[2].strip() == written:
             text = (
-                f"{name}: in an INI file ({origin.path}, line {origin.line_num}), the comment after a text is part of "
+                f"{name}: in an INI file ({origin.path}, line {origin.line}), the comment after a text is part of "
                 "it; move the comment to a line of its own, or put the whole value in quotes."
             )
             # A password may be meant like that, and an SSH key ends with a comment.

@@ -15,7 +15,6 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -30,10 +29,15 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import (
     with_new_names,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources, vars_files
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import (
+    folders_of,
+    loader_of,
+    manager_of,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.literals import Finding, Literals
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import quick
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.variable_names import Names
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import FROM_POOL
 
@@ -61,7 +65,7 @@ class Reader:
     def __init__(self, hostvars: Mapping[str, Any], known: Schema, problems: Problems) -> None:
         """Take what all hosts share."""
         self.hostvars, self.known, self.problems = quick(hostvars), known, problems
-        self.literals = Literals(getattr(hostvars, "_loader", None) or DataLoader())
+        self.literals = Literals(loader_of(hostvars))
         self.names = Names(known, hostvars, problems)
         self.hosts: dict[str, Machine] = {}
         self.wanted = cache(self._wanted)
@@ -172,8 +176,8 @@ class Reader:
                     self.names.note(name, HostVariables(self.hostvars, name))
         self.names.check_places(groups, self.hostvars)
         self.names.check_groups(groups)
-        if source := inventory_sources.manager_of(self.hostvars):
-            for sentence in vars_files.passed_over(inventory_sources.folders_of(source), source, self.known.options):
+        if source := manager_of(self.hostvars):
+            for sentence in vars_files.passed_over(folders_of(source), source, self.known.options):
                 self.problems.warn("", sentence)
 
 
@@ -206,7 +210,7 @@ def machines(
 
 def inventory_files(hostvars: Mapping[str, Any]) -> list[str]:
     """The inventory files that define the nodes and VMs."""
-    source = inventory_sources.manager_of(hostvars)
+    source = manager_of(hostvars)
     if source is None:
         return sorted({str(one["inventory_file"]) for one in hostvars.values() if one.get("inventory_file")})
     hosts = (host for name in ("nodes", "vms") if name in source.groups for host in source.groups[name].get_hosts())

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import CLUSTER_WIDE, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import AMERICAN, PREFIXES, Problems, Schema, slip
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import extra_variables
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
 
 VERBS = Path(__file__).resolve().parents[3] / "playbooks/vars/verbs.yml"
@@ -87,8 +88,7 @@ class Names:
     def __init__(self, known: Schema, hostvars: Mapping[str, Any], problems: Problems) -> None:
         """Start without hosts."""
         self.known, self.problems = known, problems
-        manager = getattr(hostvars, "_variable_manager", None)
-        self.extra: Mapping[str, Any] | None = manager.extra_vars if manager else None
+        self.extra = extra_variables(hostvars)
         self.near, self.sorted_out = cache(self._near), cache(self._sorted_out)
         # For each of our variables, the hosts that have it, with its value as it is written.
         self.holders: dict[str, dict[str, Any]] = {}

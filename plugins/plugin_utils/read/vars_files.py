@@ -13,12 +13,13 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path
 
-from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleParserError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted_file
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import loader_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.places import place_of
 
 FOLDER = re.compile(r"(group|host)s?[-_. ]?vars?", re.IGNORECASE)
 ENDINGS = (".yml", ".yaml", ".json")
@@ -39,8 +40,8 @@ def unparsed(folders: Iterable[str], inventory: InventoryManager, groups: Iterab
         for kind, there in names.items():
             place = Path(folder, f"{kind}_vars")
             for name in sorted({name for path in place.glob("*") for name in (path.name, path.stem)} & there):
-                for file in inventory._loader.find_vars_files(str(place), name):
-                    yield from _fault(file, inventory._loader)
+                for file in loader_of(inventory).find_vars_files(str(place), name):
+                    yield from _fault(file, loader_of(inventory))
 
 
 def _fault(file: str, loader: DataLoader) -> Iterator[Problem]:
@@ -53,7 +54,7 @@ def _fault(file: str, loader: DataLoader) -> Iterator[Problem]:
     except OSError as error:
         yield in_file(file, None, f"these variables can't be read ({error.strerror}); correct the file's permissions.")
     except AnsibleParserError as error:
-        line = error.obj.line_num if isinstance(error.obj, Origin) else None
+        line = place_of(error.obj).line or None
         reason = "it is not UTF-8" if "'utf-8' codec" in str(error) else " ".join(str(error).split()).rstrip(".")
         yield in_file(file, line, f"Ansible can't parse these variables ({reason}); correct them.")
     else:

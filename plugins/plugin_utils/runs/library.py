@@ -20,6 +20,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.module_utils import calls, library
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import has_remarks, secrets_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 
 MODULES = "ansible_collections.cairn.hci.plugins.modules"
@@ -68,13 +69,13 @@ def call(module: str, arguments: Object, *, check_mode: bool) -> Call | None:
     if (entry := entry_of(module)) is None or _needs_the_shell(entry.options, arguments):
         return None
     checked = ArgumentSpecValidator(entry.options, **entry.rules).validate(arguments)
-    if checked.error_messages or checked._warnings or checked._deprecations:
+    if checked.error_messages or has_remarks(checked):
         return None
     try:
         json.dumps(checked.validated_parameters)
     except TypeError:  # YAML has more types, such as dates.
         return None
-    return Call(entry, checked.validated_parameters, check_mode, frozenset(checked._no_log_values))
+    return Call(entry, checked.validated_parameters, check_mode, secrets_of(checked))
 
 
 def step(module: str, arguments: Object) -> Object:
@@ -83,8 +84,8 @@ def step(module: str, arguments: Object) -> Object:
         raise ResourceError(f"The module {module} can't be a step.")
     checked = ArgumentSpecValidator(entry.options, **entry.rules).validate(plain(arguments))
     if checked.error_messages:
-        raise ResourceError(f"{module}: {calls.masked(' '.join(checked.error_messages), checked._no_log_values)}")
-    found = _written(Call(entry, checked.validated_parameters, False, frozenset(checked._no_log_values)))
+        raise ResourceError(f"{module}: {calls.masked(' '.join(checked.error_messages), secrets_of(checked))}")
+    found = _written(Call(entry, checked.validated_parameters, False, secrets_of(checked)))
     return found | {"module": module, "returns": RETURNED.get(module, "")}
 
 

@@ -13,13 +13,13 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any
 
-from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import EncryptedString
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, NAME, secrets_in
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Schema, secret
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals import places
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import head
 
@@ -65,6 +65,7 @@ class Variables:
 
     def __init__(self, hostvars: Mapping[str, Any], known: Schema) -> None:
         """Take what all hosts share."""
+        places.require("keep the contents of encrypted files out of the report")
         self.hostvars, self.known = hostvars, known
         self.secrets: set[str] = set()
         self.gaps: dict[str, list[str]] = {}
@@ -108,11 +109,11 @@ class Variables:
         locked = None
         for key, leaf in named_leaves(name, value):
             try:
-                text, origin = str(plain(leaf)), Origin.get_tag(leaf)
+                text, origin = str(plain(leaf)), places.place_of(leaf)
             except AnsibleError as error:
                 locked = error
                 continue
-            in_vault = isinstance(leaf, str) and origin and origin.path and is_vault(origin.path)
+            in_vault = isinstance(leaf, str) and origin.path and is_vault(origin.path)
             if in_vault or isinstance(leaf, EncryptedString) or SECRET_NAME.search(key):
                 self.secrets.add(text)
             if name in FREE:

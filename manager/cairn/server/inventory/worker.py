@@ -32,12 +32,13 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import parsed_files
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import QuickHostVars
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.controller import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import footprints
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import without_unset
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import files_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import QuickHostVars
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.vars_files import SYNTAX, in_file
 from jinja2 import Environment, TemplateError, meta
 
@@ -208,7 +209,7 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
     hosts = {
         name: {"values": for_json(dict(describe(one))), "groups": order(found, name)} for name, one in machines.items()
     }
-    sources = list(filter(None, found._inventory.processed_sources))
+    sources = parsed_files(found)
     outline = {"footprints": footprints(inventory, str(root)), "sources": sources}
     preflight.check(inventory, options, problems)
     said = {"hosts": hosts, "problems": problems.listed(), "warnings": problems.warnings()}

@@ -12,9 +12,9 @@ import sys
 import traceback
 from collections.abc import Callable
 
-from ansible import constants
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import ROLES
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import use_local_folder
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.private import write_private
@@ -45,7 +45,7 @@ def main(order: Shortcut) -> None:
     """Do a task, or leave it to its playbook."""
     signal.signal(signal.SIGINT, signal.default_int_handler)
     # Ansible's folder for what the processes of one run share.
-    constants.DEFAULT_LOCAL_TMP = str(order.folder)
+    use_local_folder(str(order.folder))
     # As for ansible-playbook, because an inventory may have relative paths.
     os.chdir(ROLES.parent)
     task, status, reason = Task(order), 1, ""

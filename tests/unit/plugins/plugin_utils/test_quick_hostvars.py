@@ -11,7 +11,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.quick_hostvars import quick
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
 
 from .conftest import write_files
 

@@ -20,7 +20,7 @@ from ansible import constants
 from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.vars.hostvars import HostVars
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import folders_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import folders_of
 
 # The vars plugins that allow this. In a task, host_group_vars adds only the files in host_vars to a single host, and
 # isolated_vms adds nothing.
@@ -89,5 +89,6 @@ class QuickHostVars(HostVars):
 
 def quick(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return `hostvars` as QuickHostVars, for a task that reads all hosts. Any other mapping is returned as it is."""
-    plain = not isinstance(hostvars, HostVars) or isinstance(hostvars, QuickHostVars)
-    return hostvars if plain else QuickHostVars(hostvars)
+    slow = isinstance(hostvars, HostVars) and not isinstance(hostvars, QuickHostVars)
+    known = all(hasattr(hostvars, name) for name in ("_inventory", "_variable_manager", "_loader", "raw_get"))
+    return QuickHostVars(hostvars) if slow and known else hostvars
