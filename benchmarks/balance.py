@@ -16,9 +16,10 @@ from dataclasses import replace
 from pathlib import Path
 
 from _bench import Bench
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import ApartLabel, NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE, balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
 
 # Nodes, VMs and the number of clusters of each kind. hbal needs hours for the large ones.
 COMPARED = ((3, 30, 5), (5, 100, 3), (16, 320, 1))

@@ -8,39 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
-import heapq
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-
-@dataclass(frozen=True)
-class NodeSize:
-    """A node that can take VMs. `memory` and `vcpus` are what it has for them.
-
-    `load` is the number of its `cpus` that VMs outside the plan keep busy. `fails_with_domain` is ha_survive: domain.
-    """
-
-    name: str
-    memory: int
-    vcpus: int
-    cpus: int
-    domain: str
-    load: float = 0.0
-    fails_with_domain: bool = False
-
-
-@dataclass(frozen=True)
-class ApartLabel:
-    """A label of vm_apart."""
-
-    name: str
-    by_domain: bool = False
-    strict: bool = False
-
-    def place(self, node: NodeSize) -> tuple[str, str]:
-        """Return what a VM on this node occupies, so that no other VM with the label can."""
-        return self.name, node.domain if self.by_domain else node.name
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize, Rooms
 
 
 @dataclass(frozen=True)
@@ -106,19 +78,19 @@ class Failover:
             self.on[node].append(group)
             for label in group.apart:
                 self.taken[label.place(self.nodes[node])] = node
-        # Negative, because a heap returns the smallest first.
+        self.domains = {node.name: node.domain for node in nodes}
         self.free = sorted(
-            (sum(one.memory for one in on) - node.memory, sum(one.vcpus for one in on) - node.vcpus, node.name)
+            (node.name, node.memory - sum(one.memory for one in on), node.vcpus - sum(one.vcpus for one in on))
             for node, on in zip(nodes, self.on.values(), strict=True)
         )
 
     def stranded(self, lost: frozenset[str]) -> int:
         """Return the number of VMs for which the other nodes have no room."""
-        free = [entry for entry in self.free if entry[2] not in lost]
-        taken = {place for place, node in self.taken.items() if node not in lost}
+        rooms = Rooms([entry for entry in self.free if entry[0] not in lost], self.domains, spread=True)
+        rooms.taken = {place for place, node in self.taken.items() if node not in lost}
         groups = [group for node in sorted(lost) for group in self.on[node]]
         groups.sort(key=lambda group: (-group.memory, -group.vcpus))
-        return sum(len(group.names) for group in groups if not self._restart(group, free, taken))
+        return sum(len(one.names) for one in groups if not rooms.take(one.memory, one.vcpus, one.among, one.apart))
 
     def is_ample(self, lost: frozenset[str]) -> bool:
         """Whether the VMs of lost nodes would find room in any order, even if each were as large as the largest."""
@@ -128,24 +100,11 @@ class Failover:
         if len(set(strict)) < len(strict):
             return False
         memory, vcpus = max([1, *(one.memory for one in groups)]), max([1, *(one.vcpus for one in groups)])
-        free = (entry for entry in self.free if entry[2] not in lost)
-        slots = {name: max(min(-left // memory, -cpus // vcpus), 0) for left, cpus, name in free}
+        free = (entry for entry in self.free if entry[0] not in lost)
+        slots = {name: max(min(left // memory, cpus // vcpus), 0) for name, left, cpus in free}
 
         def admits(name: str, group: VmGroup) -> bool:
             places = (label.place(self.nodes[name]) for label in group.apart)
             return group.runs_on(name) and all(self.taken[place] in lost for place in places if place in self.taken)
 
         return all(sum(slots[name] for name in slots if admits(name, group)) >= len(groups) for group in groups)
-
-    def _restart(self, group: VmGroup, free: list[tuple[int, int, str]], taken: set[tuple[str, str]]) -> bool:
-        """Take room for VMs out of the heap `free`; false if there is none."""
-        aside, found = [], False
-        while not found and free and group.memory <= -free[0][0]:
-            memory, vcpus, name = heapq.heappop(free)
-            places = [label.place(self.nodes[name]) for label in group.apart if label.strict]
-            found = group.vcpus <= -vcpus and group.runs_on(name) and taken.isdisjoint(places)
-            aside.append((memory + group.memory, vcpus + group.vcpus, name) if found else (memory, vcpus, name))
-            taken.update(places if found else ())
-        for entry in aside:
-            heapq.heappush(free, entry)
-        return found

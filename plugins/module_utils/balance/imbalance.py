@@ -11,7 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import sqrt
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
 
 
 class Usage:

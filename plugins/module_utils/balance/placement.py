@@ -13,8 +13,9 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, NodeSize, VmGroup, failures
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, VmGroup, failures
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import EFFORT, Planner
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
 
 
 class ChosenNode(NamedTuple):

@@ -21,8 +21,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice, product
 from math import inf
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, NodeSize, VmGroup, failures
+from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, VmGroup, failures
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
 
 # The default imbalance that is left alone, in percentage points.
 TOLERANCE = 5.0

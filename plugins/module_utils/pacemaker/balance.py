@@ -14,15 +14,14 @@ from dataclasses import replace
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
-    ApartLabel,
     Failover,
-    NodeSize,
     VmGroup,
     domains_to_survive,
     failures,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of

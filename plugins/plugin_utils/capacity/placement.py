@@ -8,10 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from bisect import bisect_left, insort
-from collections.abc import Container, Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import Rooms
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Refusal
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -52,32 +52,9 @@ class NodeRoom:
         self.vcpus -= vm.vcpus
 
 
-class Rooms:
-    """Nodes in the order of their free memory, so that a VM is seldom compared with more than one."""
-
-    def __init__(self, nodes: Iterable[NodeRoom]) -> None:
-        """Copy the room of the nodes. Of two with the same room, the first is chosen."""
-        self.free = sorted((node.memory, node.vcpus, number, node.name) for number, node in enumerate(nodes))
-
-    def take(self, vm: VmNeeds, among: Container[str] | None, *, spread: bool) -> str | None:
-        """Reserve room on the node with the most free memory (`spread`), or where it fits most tightly."""
-        free = self.free
-
-        def first(places: Iterable[int]) -> int | None:
-            for at in places:
-                if vm.vcpus <= free[at][1] and (among is None or free[at][3] in among):
-                    return at
-            return None
-
-        places = range(bisect_left(free, (vm.memory,)), len(free))
-        chosen = first(reversed(places) if spread else places)
-        if chosen is None:
-            return None
-        if spread and chosen and free[chosen - 1][:2] == free[chosen][:2]:
-            chosen = first(range(bisect_left(free, free[chosen][:2]), chosen + 1)) or 0
-        memory, vcpus, number, name = free.pop(chosen)
-        insort(free, (memory - vm.memory, vcpus - vm.vcpus, number, name))
-        return name
+def rooms_of(nodes: Iterable[NodeRoom], domains: Mapping[str, str], *, spread: bool) -> Rooms:
+    """Copy the room of nodes, to fill it."""
+    return Rooms([(node.name, node.memory, node.vcpus) for node in nodes], domains, spread=spread)
 
 
 def check_sizes(nodes: list[NodeRoom], vms: list[VmNeeds]) -> list[str]:
@@ -132,8 +109,7 @@ def place(nodes: list[NodeRoom], vms: list[VmNeeds]) -> dict[str, str]:
         (vm for vm in vms if not (vm.node or vm.home in left)), key=lambda vm: (-vm.memory, -vm.vcpus, vm.name)
     )
     for spread in (True, False):
-        attempt = {name: NodeRoom(node.name, node.memory, node.vcpus) for name, node in left.items()}
-        found, homeless = _fill(attempt, rest, spread)
+        found, homeless = _fill(left, rest, spread)
         if not homeless:
             break
     errors += [
@@ -154,9 +130,9 @@ def _fill(left: dict[str, NodeRoom], vms: list[VmNeeds], spread: bool) -> tuple[
     """Place each VM on the node with the most free memory (`spread`), or where it fits most tightly."""
     placed: dict[str, str] = {}
     homeless = []
-    rooms = Rooms(left.values())
+    rooms = rooms_of(left.values(), {}, spread=spread)
     for vm in vms:
-        if node := rooms.take(vm, vm.among, spread=spread):
+        if node := rooms.take(vm.memory, vm.vcpus, vm.among):
             placed[vm.name] = node
         else:
             homeless.append(vm)

@@ -13,9 +13,10 @@ from dataclasses import dataclass, replace
 from functools import cache
 from itertools import islice
 
+from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, Rooms, VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, rooms_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 # Each further sentence would say the same, and cost another search.
@@ -143,47 +144,34 @@ def _hardest_first(found: list[Inseparable], nodes: list[NodeRoom]) -> list[Inse
     return sorted(found, key=lambda unit: (counts[unit.able], -unit.whole.memory, -unit.whole.vcpus, unit.whole.name))
 
 
-@dataclass
-class Untaken:
-    """The nodes that are `able` to run a group of VMs, without the places that other VMs with its labels have taken."""
-
-    able: frozenset[str]
-    taken: list[tuple[Affinity, set[str]]]
-    domains: dict[str, str]
-
-    def __contains__(self, node: object) -> bool:
-        """Whether the group can go to a node."""
-        return node in self.able and not any(_place(bond, str(node), self.domains) in used for bond, used in self.taken)
-
-
 class Packer:
     """Places groups of VMs on nodes, and keeps those apart that must be."""
 
     def __init__(self, bonds: list[Affinity], domains: dict[str, str]) -> None:
-        """Note the labels of each VM."""
+        """Note the labels of each VM, each with all its VMs."""
         self.domains = domains
-        self.labels: dict[str, list[Affinity]] = {}
+        self.labels: dict[str, list[tuple[ApartLabel, frozenset[str]]]] = {}
         for bond in (bond for bond in bonds if bond.apart):
+            label = ApartLabel(bond.label, bond.by_domain, strict=True)
             for name in bond.vms:
-                self.labels.setdefault(name, []).append(bond)
+                self.labels.setdefault(name, []).append((label, bond.vms))
 
     def fill(
         self, order: list[Inseparable], nodes: list[NodeRoom], staying: dict[str, str], *, spread: bool
     ) -> dict[str, str]:
         """Return the node of each VM that fits. `staying` has those of other VMs, whose room is already taken."""
-        rooms = Rooms(nodes)
+        rooms = rooms_of(nodes, self.domains, spread=spread)
         placed: dict[str, str] = {}
-        taken: dict[str, set[str]] = {}
+        seen: set[str] = set()
         for unit in order:
-            own = [bond for name in unit.names for bond in self.labels.get(name, ())]
-            for bond in own:
-                if bond.label not in taken:
-                    taken[bond.label] = {_place(bond, staying[vm], self.domains) for vm in bond.vms if vm in staying}
-            able = Untaken(unit.able, [(bond, taken[bond.label]) for bond in own], self.domains) if own else unit.able
-            if node := rooms.take(unit.whole, able, spread=spread):
+            own = [pair for name in unit.names for pair in self.labels.get(name, ())]
+            for label, vms in own:
+                if label.name not in seen:
+                    seen.add(label.name)
+                    there = [staying[vm] for vm in vms if vm in staying]
+                    rooms.taken.update(label.at(node, self.domains.get(node, node)) for node in there)
+            if node := rooms.take(unit.whole.memory, unit.whole.vcpus, unit.able, [label for label, _vms in own]):
                 placed |= dict.fromkeys(unit.names, node)
-                for bond in own:
-                    taken[bond.label].add(_place(bond, node, self.domains))
         return placed
 
 
@@ -213,11 +201,6 @@ def without_nodes(
                 f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
                 "add a node, or accept the risk with ha_spare: false."
             )
-
-
-def _place(bond: Affinity, node: str, domains: dict[str, str]) -> str:
-    """What the VMs of a label must not share: a node or a failure domain."""
-    return domains[node] if bond.by_domain else node
 
 
 def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str, str]]:
