@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.template import Templar, trust_as_template
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
@@ -19,6 +20,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 def run_of(variables: Mapping[str, Any], templar: Templar) -> Run:
     """Return the run. A variable whose template is undefined counts as null."""
     if "ansible_limit" in variables:
-        hosts = variables["hostvars"]._inventory.get_hosts("all", ignore_restrictions=True)
+        hosts = manager_of(variables["hostvars"]).get_hosts("all", ignore_restrictions=True)
         variables = {**variables, "_limited_to": [host.name for host in hosts]}
     return Run(variables, lambda name: plain(templar.evaluate_expression(trust_as_template(f"{name} | default(none)"))))
