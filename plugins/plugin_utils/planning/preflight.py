@@ -37,11 +37,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dn
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, controller, inherited, pci, values
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster, plan_osds
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
