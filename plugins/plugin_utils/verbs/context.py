@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 def run_of(variables: Mapping[str, Any], templar: Templar) -> Run:
     """Return the run. A variable whose template is undefined counts as null."""
-    if "ansible_limit" in variables:
-        hosts = manager_of(variables["hostvars"]).get_hosts("all", ignore_restrictions=True)
+    if "ansible_limit" in variables and (inventory := manager_of(variables["hostvars"])):
+        hosts = inventory.get_hosts("all", ignore_restrictions=True)
         variables = {**variables, "_limited_to": [host.name for host in hosts]}
     return Run(variables, lambda name: plain(templar.evaluate_expression(trust_as_template(f"{name} | default(none)"))))
