@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils import programs
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
@@ -16,12 +16,16 @@ PACKAGE = "ansible_collections.cairn.hci.plugins."
 # from the lines above its own.
 LAYERS = (
     {"module_utils"},
-    {"module_utils/balance", "module_utils/support"},
+    {"module_utils/balance", "module_utils/support", "module_utils/pools"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node", "module_utils/tiny"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
+    {"module_utils/store"},
     {"module_utils/operations"},
     {"module_utils/osd", "module_utils/rbd"},
+    {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
+    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
     {"module_utils/migrate", "module_utils/services", "module_utils/snapshot"},
@@ -34,29 +38,28 @@ LAYERS = (
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )
-# Code that runs on the controller. It may also import the nodes' code, of which it only runs pure functions.
+# Code that runs on the controller, under the same rule. It may also import the nodes' code, of which it only runs pure
+# functions.
 CONTROLLER = (
-    {
-        "plugin_utils",
-        "plugin_utils/actions",
-        "plugin_utils/adoption",
-        "plugin_utils/bootstrap",
-        "plugin_utils/guest_networks",
-        "plugin_utils/ha",
-        "plugin_utils/selftest",
-        "plugin_utils/storage",
-        "plugin_utils/services",
-        "plugin_utils/support",
-        "plugin_utils/verbs",
-        "plugin_utils/vm",
-        "plugin_utils/work",
-    },
+    {"plugin_utils/common", "plugin_utils/internals"},
+    {"plugin_utils/capacity", "plugin_utils/cluster"},
+    {"plugin_utils/read"},
+    {"plugin_utils/reports", "plugin_utils/runs"},
+    {"plugin_utils/actions", "plugin_utils/ha", "plugin_utils/services"},
+    {"plugin_utils/vm"},
+    {"plugin_utils/guest_networks", "plugin_utils/storage"},
+    {"plugin_utils/planning"},
+    # One task each.
+    {"plugin_utils/bootstrap", "plugin_utils/selftest", "plugin_utils/support", "plugin_utils/verbs"},
+    {"plugin_utils/adoption", "plugin_utils/work"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
 
 
 def folder(path: Path) -> str:
-    """Return the folder of a file or package, relative to plugins/."""
+    """Return the folder of a file or package, relative to plugins/. The file that opens pools is above their kinds."""
+    if path.with_suffix("") == PLUGINS / "module_utils/pools/storage":
+        return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
 
@@ -70,11 +73,9 @@ def imported(path: Path) -> Iterator[Path]:
 
 def allowed(own: str) -> set[str]:
     """Return the folders from which the files of a folder may import."""
-    if own in set().union(*CONTROLLER):
-        nodes: set[str] = set().union(*LAYERS[:-1])
-        return nodes | CONTROLLER[0]
-    below = next(number for number, layer in enumerate(LAYERS) if own in layer)
-    return {own, *set().union(*LAYERS[:below])} - {"modules"}
+    layers = (*LAYERS, *CONTROLLER)
+    below = next(number for number, layer in enumerate(layers) if own in layer)
+    return {own, *set().union(*layers[:below])} - {"modules", *CONTROLLER[-1]}
 
 
 def test_imports_run_downwards() -> None:

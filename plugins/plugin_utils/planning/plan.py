@@ -1,0 +1,194 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turns the inventory and the nodes' facts into the plan that all roles carry out. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
+    addresses,
+    kernel_options,
+    manager,
+    members,
+    networks,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import decide, decide_external
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
+    Inventory,
+    first_pool,
+    known,
+    monitors,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
+    CephCluster,
+    HaPlan,
+    NodePlan,
+    Plan,
+    StorageParts,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, protection
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import plan as guest_networks
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Placement, room_for_pacemaker
+from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
+
+
+def cluster(inventory: Inventory, new_fsid: str) -> CephCluster:
+    """The Ceph cluster that the nodes belong to or will form. Raise ResourceError if they belong to different ones."""
+    if inventory.cluster("ceph_external"):
+        return decide_external(inventory)
+    reports = {node.name: (node.facts or {}).get("ceph") for node in inventory.nodes.values()}
+    wipe = {node.name: node.get("ceph_osd_wipe") or [] for node in inventory.nodes.values()}
+    decided = decide(reports, monitors(inventory), wipe, adoption.begun_fsid(inventory) or new_fsid)
+    away = [node.name for node in inventory.nodes.values() if not decided["exists"] and storage_vms.has_disks(node)]
+    if away:
+        raise ResourceError(
+            mistake(
+                "",
+                f"{', '.join(away)}: a storage VM has the disks, but no node has a monitor store that knows its OSDs; "
+                "restore a monitor, or delete all data with playbooks/destroy.yml.",
+                about=", ".join(away),
+            )
+        )
+    return decided
+
+
+def expected_checks(inventory: Inventory) -> list[str]:
+    """Ceph's health checks that fail because of what the inventory says."""
+    pools = (inventory.cluster("ceph_pools") or {}).values()
+    single = any(pool.get("size") == 1 and pool.get("state") != "absent" for pool in pools)
+    return [*(members.ABSENCE if inventory.absent else ()), *(["POOL_NO_REDUNDANCY"] if single else [])]
+
+
+def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[str, NodePlan]:
+    """The plan of each node."""
+    planned = networks.plan(inventory)
+    vm_of = {vm.get("vm_node"): vm.name for vm in inventory.osd_vms()}
+    peers, links = known(inventory, "peers"), known(inventory, "links")
+    unused = members.unused(inventory, peers)
+    plans: dict[str, NodePlan] = {}
+    for name, node in inventory.nodes.items():
+        facts, own, kind = node.facts or {}, addresses.storage_interface(node), node.get("libvirt_domain_type")
+        address = str(addresses.management_address(node, links.get(name) or []))
+        plans[name] = {
+            "address": address,
+            "storage_address": str(own),
+            "storage_ip": str(own.ip),
+            "cluster_ip": str((addresses.cluster_interface(node) or own).ip),
+            "moved": members.readdressed(node, links, [str(own.ip), address]),
+            **planned[name],
+            "in_use": not unused and members.in_use(node, peers),
+            "member": members.member(node, peers),
+            "left_out": members.left_out(node, peers),
+            "domain_type": facts["domain_type"] if kind == "auto" else kind,
+            # The modules' `auto` creates the same VMs as `qemu` here, but leaves existing ones as they are.
+            "vm_domain_type": "kvm" if kind == "auto" and facts["domain_type"] == "kvm" else kind,
+            "witness": name in inventory.witnesses,
+            "vendor": facts["boot"]["vendor"],
+            "osds": devices[name],
+            "kernel": kernel_options.plan(node),
+            "storage_vm": vm_of.get(name),
+            "pci_devices": inventory.kept_devices.get(name, []),
+            "ceph": facts["ceph"],
+        }
+    return plans
+
+
+def plan_ha(inventory: Inventory, nodes: dict[str, NodePlan], where: Placement) -> HaPlan | None:
+    """The plan of high availability. Raise ResourceError for invalid Corosync IDs."""
+    addresses = {name: [node["storage_ip"], node["address"]] for name, node in nodes.items()}
+    return ha_plan.plan(
+        inventory, addresses, [room_for_pacemaker(one, inventory) for one in where.left], len(where.free)
+    )
+
+
+def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str:
+    """The node that acts for the cluster.
+
+    In check mode, a new monitor knows nothing. VMs get the machine type of its QEMU, which all nodes must have.
+    """
+    return min(
+        mons,
+        key=lambda name: (
+            name in new,
+            name in inventory.witnesses,
+            (inventory.nodes[name].facts or {}).get("version", "13"),
+        ),
+    )
+
+
+def _certificates(nodes: dict[str, NodePlan]) -> list[Object]:
+    """The certificates of the nodes."""
+    return [
+        {"name": name, "dns": [name], "addresses": list(dict.fromkeys([node["address"], node["storage_ip"]]))}
+        for name, node in nodes.items()
+    ]
+
+
+def _storage(inventory: Inventory, ceph: CephCluster, devices: dict[str, list[Object]]) -> StorageParts:
+    """The parts of the plan that are about Ceph and its networks."""
+    return {
+        "ceph": {**ceph, **PoolPlan(inventory, devices).parts()},
+        "adoption": adoption.plan(inventory, ceph, devices),
+        "disk_notes": disks.disk_notes(inventory, ceph["fsid"]),
+        "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
+        "cluster_cidr": settings.cluster_cidr(inventory),
+    }
+
+
+def build(
+    inventory: Inventory,
+    ceph: CephCluster,
+    devices: dict[str, list[Object]],
+    where: Placement,
+    among: dict[str, frozenset[str]],
+) -> Plan:
+    """The plan."""
+    nodes, mons = node_plans(inventory, devices), monitors(inventory)
+    vm_plan = VmPlan(inventory, where.placed, among)
+    everyone: dict[str, Mapping[str, Any]] = {
+        name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()
+    }
+    return {
+        "fsid": ceph["fsid"],
+        "secret_uuid": str(uuid.uuid5(uuid.UUID(ceph["fsid"]), "client.libvirt")),
+        **_storage(inventory, ceph, devices),
+        "domain_notes": domain_notes(inventory),
+        "nodes": nodes,
+        "absent": inventory.absent,
+        "in_memory": [name for name, node in inventory.nodes.items() if (node.facts or {}).get("in_memory")],
+        "expected_checks": expected_checks(inventory),
+        "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
+        "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
+        "speaker": choose_speaker(inventory, mons, ceph["new_monitors"]),
+        "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
+        "certificates": _certificates(nodes) + manager.certificates(inventory),
+        "vm_pool": first_pool(inventory),
+        "ssh_keys": inventory.ssh_keys,
+        "ha": plan_ha(inventory.with_others(), nodes, where),
+        "backup": backup.plan(inventory),
+        "services": services.plan(inventory),
+        "mirror": mirror.plan(inventory),
+        "ovn": guest_networks.plan(inventory),
+        "leases": inventory.leases,
+        "unused_groups": unused_groups(inventory),
+        "protection": protection.plan(inventory),
+        "dns": dns.plan(inventory, nodes),
+        **vm_plan.parts(),
+    }
