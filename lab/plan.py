@@ -262,7 +262,7 @@ def _target(pool: dict[str, Any]) -> Target:
         if not re.fullmatch("36[0-9a-f]{31}", str(wwid)):
             raise LabError(f"the lab cannot create a LUN with the WWID {wwid}; use 36 and 31 hexadecimal digits")
     iscsi = pool["iscsi"]
-    return Target(iscsi["target"], tuple(pool["wwids"]), iscsi.get("username", ""), iscsi.get("password", ""))
+    return Target(iscsi["target"], tuple(pool["wwids"]), iscsi.get("user", ""), iscsi.get("password", ""))
 
 
 def _storage_server(variables: dict[str, Any], subnet: ipaddress.IPv4Network) -> StorageServer | None:

@@ -27,7 +27,7 @@ nodes:
       san:
         kind: san
         wwids: [36001405ca1200000000000000000000a]
-        iscsi: {portals: [10.85.0.5, 10.85.1.5], target: "iqn.2027-01.test.cairn:san", username: cairn, password: Secret-of-the-san}
+        iscsi: {portals: [10.85.0.5, 10.85.1.5], target: "iqn.2027-01.test.cairn:san", user: cairn, password: Secret-of-the-san}
     ceph_osd_devices: [/dev/disk/by-id/nvme-*]
     ceph_osd_memory: 1GiB
     libvirt_reserved_memory: 1GiB

@@ -10,7 +10,7 @@ import storage_server
 
 WWID = "36001405ca1200000000000000000000a"
 NAS = {"kind": "nfs", "server": "10.10.0.5", "path": "/srv/vms"}
-ISCSI = {"portals": ["192.0.2.5", "10.10.0.5:3260"], "target": "iqn.2027-01.t:s", "username": "u", "password": "p"}
+ISCSI = {"portals": ["192.0.2.5", "10.10.0.5:3260"], "target": "iqn.2027-01.test:san", "user": "u", "password": "p"}
 SAN = {"kind": "san", "wwids": [WWID], "iscsi": ISCSI}
 
 
