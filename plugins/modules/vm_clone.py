@@ -78,10 +78,10 @@ clones:
     - {name: web5, vm: web1, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 DISK = {
     "name": {"type": "str", "required": True},

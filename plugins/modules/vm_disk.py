@@ -102,8 +102,8 @@ vms:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 
 DISK = {

@@ -66,10 +66,11 @@ files:
 
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
 
 OPTIONS = {
@@ -84,9 +85,9 @@ OPTIONS = {
 def find_and_export(options: Object, check_mode: bool) -> Object:
     """Export a VM; in check mode, only find it."""
     files = []
-    with Cluster(options) as cluster:
-        pool, _nodes = cluster_settings(cluster.pool_names())
-        with VmFinder(cluster, options["pool"] or pool, options["nodes"]) as finder:
+    with Storage(options) as storage:
+        pool, _nodes = cluster_settings(storage.connection.homes())
+        with VmFinder(storage, options["pool"] or pool, options["nodes"]) as finder:
             if check_mode:
                 finder.get(options["name"])
             else:

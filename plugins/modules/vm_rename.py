@@ -64,11 +64,11 @@ vms:
     - {name: web1, state: absent, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import VmRenames
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

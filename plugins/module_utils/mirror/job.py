@@ -38,10 +38,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import switch
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
@@ -88,8 +88,8 @@ def run_job(settings: Object) -> None:
 
 def run_round(settings: Object) -> None:
     """Copy the VMs, and report on them. Raise Taken if another node does that."""
-    with Cluster(ADMIN) as cluster, VmFinder(cluster, settings["pool"]) as finder:
-        pool = finder.pools[settings["pool"]]
+    with Storage(ADMIN) as storage, VmFinder(storage, settings["pool"]) as finder:
+        pool = finder.storage.ceph[settings["pool"]]
         with exclusive(pool, "mirror"):
             here = read_side(pool)
             old = {name: json.loads(value) for name, value in read_omap(pool, STATE).items()}
@@ -109,7 +109,7 @@ def run_round(settings: Object) -> None:
                 states = send_all(Mirror(finder, settings, other), here, there)
             finally:
                 other.close()
-            states |= receive_all(finder.pools, settings, here)
+            states |= receive_all(finder.storage.ceph, settings, here)
             write_states(pool, {vm: state for vm, state in states.items() if vm in here}, old)
 
 

@@ -31,12 +31,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     record_text,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import go_back
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK, open_image
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import go_back
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
 
 # The notes of promotions that have begun, by VM.

@@ -31,10 +31,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take, utc_time
 
 # The variables with which a VM is declared, in the metadata of its first disk.
@@ -48,8 +48,8 @@ class Mirror:
     def __init__(self, finder: VmFinder, settings: Object, other: Cluster) -> None:
         """Take the VMs of this cluster, the settings, and the connection to the other cluster."""
         self.finder = finder
-        self.pools = finder.pools
-        self.rbd = finder.pools.rbd
+        self.pools = finder.storage.ceph
+        self.rbd = finder.storage.ceph.rbd
         self.settings = settings
         self.there = Pools(other)
 
@@ -59,7 +59,7 @@ class Mirror:
         vm = vm.including(f"{self.settings['pool']}/{disk.image}" for disk in disks)
         if outside := [path for path in vm.images if split(path)[0] != self.settings["pool"]] or vm.local:
             raise ResourceError(f"its disk {outside[0]} is not in the pool {self.settings['pool']}; move it there")
-        refuse_unfinished(self.pools, vm.images)
+        refuse_unfinished(self.finder.storage, vm.images)
         names = [split(path)[1] for path in vm.images]
         here, known = [], {disk.image for disk in disks if set(disk.images) == set(names)}
         for path in vm.images:
@@ -131,7 +131,7 @@ class Mirror:
             return
         vm, point = replace(now, images=vm.images), POINT + utc_time()
         take(self.finder, vm, point, kind="mirror", reason=f"copy for {self.settings['peer']}")
-        remove_snapshots(self.pools, vm.name, old)
+        remove_snapshots(self.finder.storage, vm.name, old)
         self.push(vm, point)
 
     def push(self, vm: FoundVm, point: str) -> None:
@@ -151,4 +151,4 @@ class Mirror:
                     old = list(points(image))
                     image.mirror_image_disable(False)
                     image.metadata_remove(RECORD)
-                remove_snapshots(self.pools, disk.vm, old)
+                remove_snapshots(self.finder.storage, disk.vm, old)

@@ -32,9 +32,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECON
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 # The VMs whose disks here are being given up, from before the first one until all are marked.
 RESYNCS = "cairn.resyncs"

@@ -8,7 +8,9 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+import re
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # An import writes to NAME.cairn-import and renames that when complete: volumes with this suffix are never complete.
 UNFINISHED = ".cairn-import"
@@ -41,3 +43,9 @@ def split(path: str) -> tuple[str, str]:
     """Return pool and name of a volume."""
     pool, _slash, name = path.partition("/")
     return pool, name
+
+
+def check_name(pool: str, name: str) -> None:
+    """Raise ResourceError for a name that no volume may have."""
+    if not name or re.search(r"[/@]", name) or name.endswith(UNFINISHED):
+        raise ResourceError(f"Image {pool}/{name}: a name must not be empty, contain / or @, or end with {UNFINISHED}.")

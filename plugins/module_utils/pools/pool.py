@@ -18,10 +18,15 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, TRASHED, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
+
+# Stands for the domain of a VM that runs on a node whose libvirt does not answer.
+UNREACHABLE = object()
 
 
 class Unsupported(ResourceError):
@@ -34,6 +39,14 @@ class PoolSilent(ResourceError):
     """The pool does not answer, or is not there. That says nothing about its volumes."""
 
     code = "pool_silent"
+
+
+class VolumeMissing(ResourceError):
+    """There is no such volume."""
+
+
+class VolumeBusy(ResourceError):
+    """Somebody still uses the volume."""
 
 
 @dataclass(frozen=True)
@@ -108,6 +121,14 @@ class Volume(ABC):
         """After an outage, give the VM time to come back, if a change of the volume would cut it off otherwise."""
         return
 
+    def lock(self) -> None:
+        """Until it is closed, keep a VM that starts from writing to it, if the pool can."""
+        return
+
+    def origin(self) -> str | None:
+        """Return the snapshot of which it is a clone, as `pool/name@snapshot`."""
+        return self.note(ORIGIN)
+
     def is_mirrored(self) -> bool:
         """Whether it has a copy in another cluster, or is one."""
         return False
@@ -164,7 +185,7 @@ class Pool(ABC):
     ) -> AbstractContextManager[Volume]:
         """Open a volume or its snapshot, also while a VM runs on it; it is then not read or written.
 
-        `domain` is libvirt's, of that VM. Where only QEMU may change a volume that it has open, it is asked to.
+        `domain` is libvirt's of that VM, or UNREACHABLE. Where only QEMU may change its open volume, it is asked to.
         """
 
     @abstractmethod
@@ -173,7 +194,7 @@ class Pool(ABC):
 
     @abstractmethod
     def remove(self, name: str) -> None:
-        """Delete a volume with its notes and snapshots. Raise ResourceError if it is in use."""
+        """Delete a volume with its notes and snapshots. Raise VolumeBusy or VolumeMissing."""
 
     @abstractmethod
     def qemu_image(self, name: str, snapshot: str | None = None) -> AbstractContextManager[QemuImage]:
@@ -193,8 +214,35 @@ class Pool(ABC):
             return {key: text for key, text in volume.notes().items() if key.startswith(prefix)}
 
     def trash(self, name: str) -> None:
-        """Move a volume to the trash."""
+        """Move a volume to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, f"{name}{TRASHED}{int(time.time())}")
+
+    @property
+    def bin(self) -> Trash:
+        """Its trash."""
+        return Trash(self)
+
+    def clone(self, name: str, origin: str, size: int) -> None:
+        """Make a linked clone of at least this size from `pool/name@snapshot`. It may inherit the notes."""
+        raise self.unsupported(f"make {name} a linked clone of {origin}")
+
+    def copy_from(self, source: Volume, name: str) -> None:
+        """Make a copy of an open volume that nobody uses, with its notes and snapshots."""
+        raise self.unsupported(f"copy {source.path} with its snapshots")
+
+    def clear_unfinished(self, name: str, seconds: int) -> bool:
+        """Remove what an import has left, or wait for one that is under way. Return whether it was completed."""
+
+        def settled() -> bool:
+            try:
+                if name + UNFINISHED in self.volumes():
+                    self.remove(name + UNFINISHED)
+            except (VolumeBusy, VolumeMissing):
+                return False
+            return True
+
+        wait(settled, seconds, f"Another import of {self.name}/{name} did not end")
+        return name in self.volumes()
 
     def is_filling(self, name: str) -> bool:
         """Whether a volume can be used, but is still being copied from a backup or from another system."""

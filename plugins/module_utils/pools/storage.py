@@ -14,7 +14,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
@@ -37,6 +37,11 @@ def declared() -> dict[str, Object]:
         return {}
     except (OSError, ValueError) as error:
         raise ResourceError(f"{SETTINGS} can't be read ({error}); run site.yml.") from error
+
+
+def is_served(pool: str) -> bool:
+    """Whether a pool belongs to a storage client, so that nothing in it is a part of a VM."""
+    return pool.startswith(SERVED)
 
 
 class Storage:

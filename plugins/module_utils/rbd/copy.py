@@ -9,18 +9,17 @@ Private to the collection.
 from __future__ import annotations
 
 import os
-from collections import deque
-from collections.abc import Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
+from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import used_parts
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
+from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
 
 # Measured: as fast as blocks of 4 MiB, with 30 MB less memory.
 BLOCK = 1024 * 1024
-WRITERS = 8
 
 
 def data_blocks(handle: int, length: int) -> Iterator[tuple[int, bytes]]:
@@ -38,25 +37,13 @@ def data_blocks(handle: int, length: int) -> Iterator[tuple[int, bytes]]:
             at += len(data)
 
 
-def write_all(writes: Iterator[tuple[Any, int, bytes]]) -> None:
-    """Write bytes at offsets of open RBD images, several at a time."""
-    pending: deque[Future[Any]] = deque()
-    with ThreadPoolExecutor(WRITERS) as pool:
-        for image, offset, data in writes:
-            pending.append(pool.submit(image.write, data, offset))
-            if len(pending) > 2 * WRITERS:
-                pending.popleft().result()
-        while pending:
-            pending.popleft().result()
-
-
 def copy_raw(source: Source, image: Any) -> None:
     """Copy a raw file into an open, empty RBD image."""
 
-    def writes() -> Iterator[tuple[Any, int, bytes]]:
+    def writes() -> Iterator[Callable[[], object]]:
         for offset, data in data_blocks(source.handle, source.length):
             source.remaining()
-            yield image, offset, data
+            yield partial(image.write, data, offset)
 
     write_all(writes())
     image.flush()

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import check_source
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, check_name, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -29,8 +29,7 @@ def split_snapshot(text: str, pool: str) -> tuple[str, str, str]:
 def normalise(wanted: Object) -> Object:
     """Return the options in the units and spelling in which images are read. Raise ResourceError for invalid ones."""
     where = f"Image {path_of(wanted)}"
-    if not wanted["name"] or re.search(r"[/@]", wanted["name"]) or wanted["name"].endswith(UNFINISHED):
-        raise ResourceError(f"{where}: a name must not be empty, contain / or @, or end with {UNFINISHED}.")
+    check_name(wanted["pool"], wanted["name"])
     if wanted.get("source") and wanted.get("clone_of"):
         raise ResourceError(f"{where}: source and clone_of are mutually exclusive.")
     source, checksum = wanted.get("source"), wanted.get("checksum")

@@ -15,13 +15,15 @@ import re
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from functools import partial
 from types import ModuleType
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, CephResource, Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy, VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import MIGRATING
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import RETURN, owner_answers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import endangered, feature_names
@@ -66,7 +68,9 @@ class Pools:
         try:
             yield
         except self.rbd.ImageBusy as error:
-            raise ResourceError(f"Image {where} has come into use; see 'rbd status {where}'.") from error
+            raise VolumeBusy(f"Image {where} has come into use; see 'rbd status {where}'.") from error
+        except self.rbd.ImageNotFound as error:
+            raise VolumeMissing(f"Image {where}: {error}") from error
         except (self.rbd.Error, librados().Error) as error:
             if "errno 110" in str(error):
                 message = f"Image {where}: Ceph did not answer within {self.cluster.timeout} s; see 'ceph status'."
@@ -181,6 +185,17 @@ class Pools:
         return {
             ip: entry["hostname"] for entry, text in addresses for ip in re.findall(r"v[12]:\[?([^,\]/]+)\]?:", text)
         }
+
+
+@contextmanager
+def open_image(pools: Pools, path: str, *, snapshot: str | None = None, read_only: bool = False) -> Iterator[Any]:
+    """Open an image, or its snapshot. Errors name it, also those that follow while it is open."""
+    pool, name = split(path)
+    opened = partial(read_only_image, pools.rbd) if read_only else pools.rbd.Image
+    with pools.explained(path), opened(pools[pool], name, snapshot=snapshot) as image:
+        if not (read_only or snapshot):
+            pools.await_owner(pool, image)
+        yield image
 
 
 def watchers(image: Any) -> list[Object]:

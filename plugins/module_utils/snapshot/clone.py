@@ -9,27 +9,34 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, path_of, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import plan_new
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, check_name, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disk_of
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     find_image,
     list_snapshots,
-    open_image,
     refuse_unfinished,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_disks_of, take
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
 # State outside the disks: UEFI variables and the TPM. A guest whose disk is encrypted needs it.
 STATE = ("nvram", "tpm")
+
+
+@dataclass(frozen=True)
+class NewDisk:
+    """A disk of a clone. `origin` is `pool/name@snapshot`; without a `size`, it has that of its origin."""
+
+    path: str
+    origin: str
+    size: int | None
 
 
 class VmClones(ClaimsChanged, FinderResource):
@@ -58,10 +65,10 @@ class VmClones(ClaimsChanged, FinderResource):
         found = {
             item["name"]: {"name": item["name"], "vm": item["vm"]}
             for item in items
-            if find_image(finder.pools, image_of(item, item["disks"][0]))
+            if find_image(finder.storage, image_of(item, item["disks"][0]))
         }
         origins = {item["vm"] for item in items if item["name"] not in found}
-        self.records = list_snapshots(finder.pools, origins) if origins else {}
+        self.records = list_snapshots(finder.storage, origins) if origins else {}
         self.vms = finder.find(origins) if origins else {}
         return found
 
@@ -79,17 +86,17 @@ class VmClones(ClaimsChanged, FinderResource):
                 raise ResourceError(f"{name} can't be cloned: no node that answers has a VM {vm}; see vm_from.")
             check_disks_of(self.vms[vm])
             disks = list(self.vms[vm].images)
-        refuse_unfinished(self.connected().pools, disks)
+        refuse_unfinished(self.connected().storage, disks)
         for image in self.images(wanted, disks, snapshot or "new"):
-            self.creation(image)
-        return [Change("disks", None, [path_of(image) for image in self.images(wanted, disks, "new")], "create")]
+            self.size_of(image)
+        return [Change("disks", None, [image.path for image in self.images(wanted, disks, "new")], "create")]
 
     def record(self, vm: str, name: str) -> Object | None:
         """Return the record of a snapshot."""
         return next((one for one in self.records.get(vm, []) if one["name"] == name), None)
 
-    def images(self, wanted: Object, disks: list[str], snapshot: str) -> list[Object]:
-        """Return the options of the images to create, the first disk last."""
+    def images(self, wanted: Object, disks: list[str], snapshot: str) -> list[NewDisk]:
+        """Return the disks to create, the first disk last."""
         origins = {disk_of(wanted["vm"], path): path for path in disks}
         own = [disk for disk in wanted["disks"] if disk["name"] in origins]
         own += [{"name": name, "pool": split(origins[name])[0]} for name in STATE if name in origins]
@@ -98,33 +105,43 @@ class VmClones(ClaimsChanged, FinderResource):
                 f"{wanted['name']} can't be cloned: {wanted['vm']} has no disk {wanted['disks'][0]['name']}, only "
                 f"{', '.join(origins)}; name the disks of {wanted['name']} like these in vm_disks."
             )
+        for disk in own:
+            check_name(disk["pool"], f"{wanted['name']}.{disk['name']}")
         return [
-            rbd_options.normalise(
-                {
-                    "pool": disk["pool"],
-                    "name": f"{wanted['name']}.{disk['name']}",
-                    "size": disk.get("size"),
-                    "clone_of": f"{origins[disk['name']]}@{snapshot}",
-                }
+            NewDisk(
+                path := image_of(wanted, disk),
+                f"{origins[disk['name']]}@{snapshot}",
+                None if disk.get("size") is None else parse_size(disk["size"], f"Image {path}: size"),
             )
             for disk in reversed(own)
         ]
 
-    def creation(self, image: Object) -> list[Change]:
-        """Return the changes that create an image. Raise ResourceError if it would be smaller than its origin."""
-        with open_image(self.connected().pools, image["parent"].partition("@")[0], read_only=True) as origin:
-            return plan_new(f"Image {path_of(image)}", image, origin.size())
+    def size_of(self, image: NewDisk) -> int:
+        """Return the size of a new disk. Raise ResourceError if it would be smaller than its origin."""
+        with self.storage.volume(image.origin.partition("@")[0], read_only=True) as origin:
+            least = origin.size()
+        if image.size and image.size < least:
+            raise ResourceError(
+                f"Image {image.path}: {format_size(image.size)} is smaller than {image.origin}, the snapshot to clone "
+                f"({format_size(least)}): set at least that size."
+            )
+        return image.size or least
+
+    def origin_of(self, path: str) -> str:
+        """Return the snapshot of which a volume is a clone; empty if it is none."""
+        with self.storage.volume(path, read_only=True) as volume:
+            return volume.origin() or ""
 
     def own_snapshot(self, wanted: Object) -> str:
         """Return the name of the snapshot to take, or of that from which an interrupted run has made disks.
 
         An earlier VM of the same name may have left one, with old data.
         """
-        pools, name = self.connected().pools, f"clone-{wanted['name']}"
+        name = f"clone-{wanted['name']}"
         there = {one["name"] for one in self.records.get(wanted["vm"], [])}
         for image in self.images(wanted, list(self.vms[wanted["vm"]].images), name):
-            if find_image(pools, path_of(image)):
-                begun = (pools.parent_of(image) or "").rpartition("@")[2]
+            if find_image(self.storage, image.path):
+                begun = self.origin_of(image.path).rpartition("@")[2]
                 return begun if begun in there else name
         return next(
             one for one in (name, *(f"{name}-{number}" for number in range(2, len(there) + 3))) if one not in there
@@ -138,16 +155,12 @@ class VmClones(ClaimsChanged, FinderResource):
             finder, finder.get(vm), snapshot, reason=f"{wanted['name']} is its clone"
         )
         for image in self.images(wanted, one["disks"], snapshot):
-            parent = image["parent"].partition("@")[0]
-            with open_image(finder.pools, parent) as origin:
-                if not origin.is_protected_snap(snapshot):
-                    origin.protect_snap(snapshot)
-            if not find_image(finder.pools, path_of(image)):
-                with finder.pools.explained(path_of(image)):
-                    Maker(finder.pools).create(image, self.creation(image), None)
-            elif finder.pools.parent_of(image) != image["parent"]:
-                raise ResourceError(f"Image {path_of(image)} already exists; remove it, or choose another name.")
-            with open_image(finder.pools, path_of(image)) as clone:
+            pool, name = split(image.path)
+            if not find_image(self.storage, image.path):
+                self.storage[pool].clone(name, image.origin, self.size_of(image))
+            elif self.origin_of(image.path) != image.origin:
+                raise ResourceError(f"Image {image.path} already exists; remove it, or choose another name.")
+            with self.storage.volume(image.path) as clone:
                 forget_past(clone)
 
 
@@ -156,8 +169,8 @@ def image_of(item: Object, disk: Object) -> str:
     return f"{disk['pool']}/{item['name']}.{disk['name']}"
 
 
-def forget_past(clone: Any) -> None:
+def forget_past(clone: Volume) -> None:
     """Remove what a clone has inherited: notes about the snapshots, backups and copies of its origin."""
-    for key, _value in list(clone.metadata_list()):
+    for key in clone.notes():
         if key.startswith("cairn.") and key != ORIGIN:
-            clone.metadata_remove(key)
+            clone.remove_note(key)

@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import NOTED_POOL, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -25,10 +24,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import noted_home
 
 OWN = "qemu:///system"
 # The image with the state of a VM's TPM; its definition doesn't mention it.
@@ -45,7 +46,7 @@ def cluster_settings(pools: Sequence[str]) -> tuple[str, list[str]]:
     try:
         settings = json.loads(Path(cli.SETTINGS).read_text(encoding="utf-8"))
     except FileNotFoundError:
-        return read_text(NOTED_POOL).strip() or next((name for name in pools if name not in CEPH_POOLS), "vms"), []
+        return noted_home() or next((name for name in pools if name not in CEPH_POOLS), "vms"), []
     return settings["pool"], list(settings["nodes"])
 
 
@@ -53,8 +54,8 @@ def cluster_settings(pools: Sequence[str]) -> tuple[str, list[str]]:
 class FoundVm:
     """One VM.
 
-    `text` is its definition, `images` are the RBD images that it writes to (`pool/name`, the first one has the records
-    of its snapshots), `local` its writable disks that are not in RBD. `node` runs it (None: it is off), `domain` is
+    `text` is its definition, `images` are the volumes that it writes to (`pool/name`, the first one has the records
+    of its snapshots), `local` its writable disks that are in no pool. `node` runs it (None: it is off), `domain` is
     libvirt's (None also if the node's libvirt does not answer). `managed`: Pacemaker decides where it runs.
     """
 
@@ -66,13 +67,18 @@ class FoundVm:
     domain: Any = None
     managed: bool = False
 
+    @property
+    def guest(self) -> Any:
+        """What a pool is told as `domain`."""
+        return UNREACHABLE if self.node is not None and self.domain is None else self.domain
+
     def including(self, images: Iterable[str]) -> FoundVm:
         """Return the VM with these images, too, even if they are detached."""
         return replace(self, images=tuple(dict.fromkeys((*self.images, *images))))
 
 
 def disks_in(text: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return the RBD images that a domain writes to, and its other writable disks."""
+    """Return the volumes that a domain writes to, and its other writable disks."""
     root = ET.fromstring(text)
     images, local = [], []
     for disk in root.iterfind("devices/disk"):
@@ -100,11 +106,10 @@ class VmFinder:
     only this node is asked.
     """
 
-    def __init__(self, cluster: Cluster, pool: str, nodes: Iterable[str] = ()) -> None:
-        """Use a connected cluster."""
-        self.cluster = cluster
+    def __init__(self, storage: Storage, pool: str, nodes: Iterable[str] = ()) -> None:
+        """Use the open `storage`."""
+        self.storage = storage
         self.pool = pool
-        self.pools = Pools(cluster)
         self.own = os.uname().nodename
         self.nodes = set(nodes) | {self.own}
         # Why nodes can't be asked.
@@ -121,11 +126,15 @@ class VmFinder:
         self.close()
 
     def close(self) -> None:
-        """Disconnect from libvirt and close the pools; the cluster stays connected."""
+        """Disconnect from libvirt; the storage stays open."""
         for connection in self._connections.values():
             connection.close()
         self._connections.clear()
-        self.pools.close()
+
+    @property
+    def store(self) -> Store:
+        """The store of the VMs' pool."""
+        return self.storage.store(self.pool)
 
     def connection(self, node: str) -> Any:
         """Return the connection to the libvirt of a node."""
@@ -141,7 +150,7 @@ class VmFinder:
         """Return the VMs that exist among `names`; None: all."""
         wanted = None if names is None else set(names)
         managed = self._registered()
-        self._images = set(self.pools.images(self.pool)) if self.pool in self.pools.names else set()
+        self._images = set(self.storage.volumes(self.pool))
         homes, online = self._homes()
         asked = {home for name, home in homes.items() if home and (wanted is None or name in wanted)}
         domains = self._domains(asked if wanted and wanted <= managed.keys() else asked | online)
@@ -182,9 +191,9 @@ class VmFinder:
 
     def _registered(self) -> dict[str, str]:
         """Return the definitions of the VMs that Pacemaker manages."""
-        if self.pool not in self.pools.names:
+        if self.pool not in self.storage.names:
             return {}
-        return registry.read(self.pools[self.pool])[0]
+        return registry.read(self.storage.ceph[self.pool])[0]
 
     def _domains(self, nodes: set[str]) -> dict[str, dict[str, Any]]:
         """Return the domains of these nodes by name and node."""

@@ -11,7 +11,6 @@ from __future__ import annotations
 import copy
 import json
 from contextlib import suppress
-from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
@@ -26,12 +25,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, re
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
-    list_snapshots,
-    open_image,
-    refuse_unfinished,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import (
     hold_images,
@@ -107,7 +103,7 @@ class VmRenames(ClaimsFirst, FinderResource):
         """Return the VMs that still have something under their old name, or are half renamed."""
         finder, items = self.connected(), wanted or []
         self.images = {}
-        for pool, images in finder.pools.homes():
+        for pool, images in finder.storage.homes():
             for image in images:
                 self.images.setdefault(image.removesuffix(HELD).rpartition(".")[0], []).append(f"{pool}/{image}")
         self.vms = finder.find([name for item in items for name in (item["name"], item["to"])])
@@ -139,8 +135,8 @@ class VmRenames(ClaimsFirst, FinderResource):
                     f"{old} can't be renamed, because the name of its disk {path} has a further dot; stop the VM, run "
                     "'rbd rename', and change vm_disks to match."
                 )
-        refuse_unfinished(self.connected().pools, self.images.get(old, []))
-        list_snapshots(self.connected().pools, [old])  # It refuses records of a newer format.
+        refuse_unfinished(self.connected().storage, self.images.get(old, []))
+        list_snapshots(self.connected().storage, [old])  # It refuses records of a newer format.
         if any(map(self.is_mirrored, self.images.get(old, []))):
             raise ResourceError(
                 f"{old} is mirrored, and the second cluster would run it under that name. Under its old name, set "
@@ -150,9 +146,8 @@ class VmRenames(ClaimsFirst, FinderResource):
 
     def is_mirrored(self, path: str) -> bool:
         """Whether an image has a copy in another cluster, or is one."""
-        pools = self.connected().pools
-        with open_image(pools, path, read_only=True) as image:
-            return bool(image.mirror_image_get_info()["state"] == pools.rbd.RBD_MIRROR_IMAGE_ENABLED)
+        with self.storage.volume(path, read_only=True) as image:
+            return image.is_mirrored()
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Stop the VM, and rename everything in an order in which an interruption leaves nothing that could start."""
@@ -160,17 +155,17 @@ class VmRenames(ClaimsFirst, FinderResource):
         if old in self.vms:
             turn(self.params, {old: "stopped"})
         confirm(old)
-        hold_images(finder.pools, [path for path in self.images.get(old, []) if not path.endswith(HELD)])
+        hold_images(finder.storage, [path for path in self.images.get(old, []) if not path.endswith(HELD)])
         for path in self.images.get(old, []):
             pool, name = split(path.removesuffix(HELD))
-            rename_image(finder.pools, f"{pool}/{name}{HELD}", f"{pool}/{new}{name.removeprefix(old)}{HELD}")
+            rename_image(finder.storage, f"{pool}/{name}{HELD}", f"{pool}/{new}{name.removeprefix(old)}{HELD}")
         if old in self.vms:
             self.define(old, new)
         self.read([wanted])
         for path in self.held(new):
-            with open_image(finder.pools, path) as image:
+            with finder.storage.volume(path) as image:
                 rename_notes(image, old, new, seed=path.endswith(f".seed{HELD}"))
-        let_start(finder.pools, [path.removesuffix(HELD) for path in self.held(new)])
+        let_start(finder.storage, [path.removesuffix(HELD) for path in self.held(new)])
         pass_stamps_on(old, new)
 
     def define(self, old: str, new: str) -> None:
@@ -181,7 +176,7 @@ class VmRenames(ClaimsFirst, FinderResource):
                 cib = cli.query()
                 cli.patch(cib, renamed_cib(cib, old, new))
             text = renamed_definition(vm.text, old, new)
-            registry.write_definitions(finder.cluster, finder.pool, {new: text}, [old])
+            registry.write_definitions(finder.storage.cluster, finder.pool, {new: text}, [old])
             return
         libvirt = binding()
         for node, domain in finder.definitions(old).items():
@@ -191,13 +186,13 @@ class VmRenames(ClaimsFirst, FinderResource):
                 finder.connection(node).defineXML(renamed_definition(text, old, new))
 
 
-def rename_notes(image: Any, old: str, new: str, *, seed: bool) -> None:
+def rename_notes(image: Volume, old: str, new: str, *, seed: bool) -> None:
     """Change the records of snapshots. A seed keeps its instance, or the first boot would be repeated."""
-    notes = dict(image.metadata_list())
+    notes = image.notes()
     if seed and INSTANCE not in notes:
-        image.metadata_set(INSTANCE, instance_id(old))
+        image.set_note(INSTANCE, instance_id(old))
     for key, value in notes.items():
         if key.startswith(RECORD):
             record = json.loads(value)
             disks = [f"{pool}/{new}{name.removeprefix(old)}" for pool, name in map(split, record["disks"])]
-            image.metadata_set(key, json.dumps(record | {"vm": new, "disks": disks}))
+            image.set_note(key, json.dumps(record | {"vm": new, "disks": disks}))

@@ -9,12 +9,10 @@ Private to the collection.
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
     Object,
@@ -42,7 +40,7 @@ THREADS = 8
 FINDER: Object = {"pool": {"type": "str"}, "nodes": {"type": "list", "elements": "str", "default": []}}
 
 
-class FinderResource(CephResource):
+class FinderResource(StorageResource):
     """Something that belongs to VMs, wherever they run."""
 
     def __init__(self, params: Object) -> None:
@@ -52,11 +50,11 @@ class FinderResource(CephResource):
         self.vms: dict[str, FoundVm] = {}
 
     def open(self) -> None:
-        """Connect to Ceph."""
+        """Connect."""
         super().open()
-        pool, nodes = cluster_settings(self.cluster.pool_names())
+        pool, nodes = cluster_settings(self.storage.connection.homes())
         self.params |= {"pool": self.params["pool"] or pool, "nodes": self.params["nodes"] or nodes}
-        self.finder = VmFinder(self.cluster, self.params["pool"], self.params["nodes"])
+        self.finder = VmFinder(self.storage, self.params["pool"], self.params["nodes"])
 
     def close(self) -> None:
         """Disconnect."""
@@ -71,7 +69,7 @@ class FinderResource(CephResource):
         return self.finder
 
 
-class SnapshotsByVm(CephResource):
+class SnapshotsByVm(StorageResource):
     """The snapshots of each VM, with the space that they hold. They can only be read."""
 
     plural = "vms"
@@ -79,8 +77,7 @@ class SnapshotsByVm(CephResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs that have snapshots."""
         names = None if wanted is None else [item["name"] for item in wanted]
-        with closing(Pools(self.cluster)) as pools:
-            there = list_snapshots(pools, names, space=True)
+        there = list_snapshots(self.storage, names, space=True)
         return {vm: {"name": vm, "snapshots": snapshots} for vm, snapshots in there.items()}
 
 
@@ -101,7 +98,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the snapshots that exist. Find the VMs of new ones, so that the plan can refuse."""
         finder = self.connected()
-        there = list_snapshots(finder.pools, {item["vm"] for item in wanted or []})
+        there = list_snapshots(finder.storage, {item["vm"] for item in wanted or []})
         found = {self.identity(one): one for snapshots in there.values() for one in snapshots}
         new = [item["vm"] for item in wanted or [] if self.identity(item) not in found and item["state"] == "present"]
         self.vms = finder.find(new) if new else {}
@@ -136,7 +133,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
             raise ResourceError(
                 f"{vm} can't be rolled back to {name}: not all of {', '.join(current['disks'])} have this snapshot."
             )
-        refuse_unfinished(self.connected().pools, current["disks"])
+        refuse_unfinished(self.connected().storage, current["disks"])
         if sum(item["vm"] == vm and item["state"] == "rolled_back" for item in self.wanted) > 1:
             raise ResourceError(f"{vm} can only be rolled back to one snapshot.")
         return [Change("state", "present", "rolled_back", "roll back")]
@@ -167,7 +164,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         """Take or remove one snapshot. What an interrupted run left is taken again."""
         finder, vm, name = self.connected(), wanted["vm"], wanted["name"]
         if current:
-            remove_snapshots(finder.pools, vm, [name])
+            remove_snapshots(finder.storage, vm, [name])
         if wanted["state"] == "present":
             found = self.vms.get(vm) or finder.get(vm)
             one = take(finder, found, name, by=self.params["by"] or "", reason=wanted["reason"] or "")

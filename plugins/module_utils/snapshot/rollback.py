@@ -12,22 +12,19 @@ Private to the collection.
 from __future__ import annotations
 
 import json
-from contextlib import closing, suppress
-from typing import Any
+from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import users
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, watchers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     ROLLED_BACK,
     find_image,
-    open_image,
     refuse_unfinished,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import take, utc_time
@@ -36,72 +33,57 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import tak
 NOTE = "cairn.rollback"
 
 
-def interrupted_rollback(pools: Pools, path: str) -> Object | None:
+def interrupted_rollback(storage: Storage, path: str) -> Object | None:
     """Return the note of an interrupted rollback on a VM's first disk."""
-    actual = find_image(pools, path)
+    actual = find_image(storage, path)
     if actual is None:
         return None
-    with open_image(pools, actual, read_only=True) as image, suppress(KeyError):
-        note: Object = json.loads(image.metadata_get(NOTE))
-        return note
-    return None
+    with storage.volume(actual, read_only=True) as image:
+        text = image.note(NOTE)
+    return None if text is None else dict(json.loads(text))
 
 
-def put_note(pools: Pools, path: str, note: Object | None) -> None:
+def put_note(storage: Storage, path: str, note: Object | None) -> None:
     """Write or remove the note."""
-    with open_image(pools, find_image(pools, path) or path) as image:
+    with storage.volume(find_image(storage, path) or path) as image:
         if note is not None:
-            image.metadata_set(NOTE, json.dumps(note))
+            image.set_note(NOTE, json.dumps(note))
         else:
-            with suppress(KeyError):
-                image.metadata_remove(NOTE)
+            image.remove_note(NOTE)
 
 
-def hold_images(pools: Pools, paths: list[str]) -> None:
+def hold_images(storage: Storage, paths: list[str]) -> None:
     """Rename images so that nothing can start their VM. Raise ResourceError if one is in use."""
-    refuse_unfinished(pools, paths)
+    refuse_unfinished(storage, paths)
     for path in paths:
-        if find_image(pools, path) == path:
-            with open_image(pools, path, read_only=True) as image:
-                used = {"watchers": watchers(image)}
-            if used["watchers"]:
-                raise ResourceError(f"Image {path} is still in use by {users(used)}; stop that, then run this again.")
+        if find_image(storage, path) == path:
+            with storage.volume(path, read_only=True) as image:
+                users = ", ".join(image.users())
+            if users:
+                raise ResourceError(f"Image {path} is still in use by {users}; stop that, then run this again.")
     for path in paths:
-        if find_image(pools, path) == path:
-            rename_image(pools, path, path + HELD)
+        if find_image(storage, path) == path:
+            rename_image(storage, path, path + HELD)
 
 
-def let_start(pools: Pools, paths: list[str]) -> None:
+def let_start(storage: Storage, paths: list[str]) -> None:
     """Give images their names back."""
     for path in paths:
-        if find_image(pools, path) == path + HELD:
-            rename_image(pools, path + HELD, path)
+        if find_image(storage, path) == path + HELD:
+            rename_image(storage, path + HELD, path)
 
 
-def rename_image(pools: Pools, before: str, after: str) -> None:
+def rename_image(storage: Storage, before: str, after: str) -> None:
     """Rename an image within its pool."""
     pool, name = split(before)
-    with pools.explained(before):
-        pools.rbd.RBD().rename(pools[pool], name, split(after)[1])
+    storage[pool].rename(name, split(after)[1])
 
 
-def return_image(pools: Pools, path: str, snapshot: str) -> None:
+def return_image(storage: Storage, path: str, snapshot: str) -> None:
     """Roll an image back."""
-    with open_image(pools, path) as image:
-        image.metadata_set(ROLLED_BACK, utc_time())
-        go_back(pools.rbd, image, snapshot)
-
-
-def go_back(rbd: Any, image: Any, snapshot: str) -> None:
-    """Roll an open image back.
-
-    That also rolls back Ceph's map of what has changed, which then misses what was written since. A second cluster only
-    gets what the map has, and would keep a mixture of both. So the map of a mirrored disk is made again.
-    """
-    image.rollback_to_snap(snapshot)
-    mirrored = image.mirror_image_get_info()["state"] == rbd.RBD_MIRROR_IMAGE_ENABLED
-    if mirrored and image.features() & rbd.RBD_FEATURE_OBJECT_MAP:
-        image.rebuild_object_map()
+    with storage.volume(path) as image:
+        image.set_note(ROLLED_BACK, utc_time())
+        image.roll_back(snapshot)
 
 
 def turn(params: Object, powers: dict[str, str]) -> None:
@@ -125,7 +107,7 @@ class Rollback:
     def __init__(self, finder: VmFinder, params: Object, snapshots: list[Object]) -> None:
         """Take the options of the module."""
         self.finder = finder
-        self.pools = finder.pools
+        self.storage = finder.storage
         self.params = params
         self.snapshots = {one["vm"]: one for one in snapshots}
 
@@ -152,9 +134,9 @@ class Rollback:
         for name, snapshot in self.snapshots.items():
             first, power = snapshot["disks"][0], power_of(found.get(name))
             if power == "stopped":
-                power = (interrupted_rollback(self.pools, first) or {}).get("power", power)
+                power = (interrupted_rollback(self.storage, first) or {}).get("power", power)
             confirm(name)
-            put_note(self.pools, first, {"to": snapshot["name"], "power": power})
+            put_note(self.storage, first, {"to": snapshot["name"], "power": power})
             powers[name] = power
         return powers
 
@@ -163,11 +145,11 @@ class Rollback:
         whole = {name: self.snapshots[name]["disks"] for name in powers if self.is_whole(name)}
         turn(self.params, {name: powers[name] for name in whole if powers[name] != "stopped"})
         for disks in whole.values():
-            put_note(self.pools, disks[0], None)
+            put_note(self.storage, disks[0], None)
 
     def is_whole(self, name: str) -> bool:
         """Whether all disks have their names, so that the VM can start."""
-        return all(find_image(self.pools, path) == path for path in self.snapshots[name]["disks"])
+        return all(find_image(self.storage, path) == path for path in self.snapshots[name]["disks"])
 
     def roll_back(self, name: str, snapshot: Object) -> None:
         """Save the present state of the disks, unless they are half rolled back; then roll them back."""
@@ -178,8 +160,8 @@ class Rollback:
             vm = self.finder.get(name).including(paths)
             take(self.finder, vm, saved, kind="rollback", by=self.params["by"] or "", reason=reason)
         confirm(name)
-        hold_images(self.pools, paths)
+        hold_images(self.storage, paths)
         for path in paths:
             confirm(name)
-            return_image(self.pools, path + HELD, snapshot["name"])
-        let_start(self.pools, paths)
+            return_image(self.storage, path + HELD, snapshot["name"])
+        let_start(self.storage, paths)

@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in, read_header
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
@@ -159,7 +160,7 @@ class ArrivingImages(RbdResource):
             raise ResourceError(f"{self.params['machine']}: either all of its disks have the format xva, or none.")
         self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
         disks = [item | {"metadata": {SOURCE: source_name(item)}} for item in new]
-        XvaCopy(self.pools, self.params["machine"], disks).run(self.params["xapi"])
+        XvaCopy(Storage.over(self.pools), self.params["machine"], disks).run(self.params["xapi"])
 
     def show(self, url: str) -> None:
         """Start the server, at the address that images already know."""

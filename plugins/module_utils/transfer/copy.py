@@ -13,7 +13,6 @@ import re
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import DiskMove, discard_image
 
 
@@ -22,20 +21,19 @@ class Copy(DiskMove):
 
     def run(self) -> None:
         """Copy under another name, which the VM can't have, then change the definition."""
-        (pool, name), api = split(self.new), self.rbd.RBD()
-        ioctx = self.finder.pools[pool]
-        with open_image(self.finder.pools, self.old) as image:
+        pool, name = split(self.new)
+        with self.storage.volume(self.old) as image:
             # A VM that starts meanwhile can't write to the old disk, and waits.
-            image.lock_acquire(self.rbd.RBD_LOCK_MODE_EXCLUSIVE)
+            image.lock()
             # The VM may have run since an earlier attempt.
             for left in (name + UNFINISHED, *([name] if self.begun() else [])):
-                discard_image(self.finder.pools, f"{pool}/{left}")
+                discard_image(self.storage, f"{pool}/{left}")
             self.check_room()
-            image.deep_copy(ioctx, name + UNFINISHED)
+            self.storage[pool].copy_from(image, name + UNFINISHED)
             self.put_marks(name + UNFINISHED)
             confirm(self.vm.name)
             self.check_still_off()
-            api.rename(ioctx, name + UNFINISHED, name)
+            self.storage[pool].rename(name + UNFINISHED, name)
             self.define()
         self.correct_records()
         self.finish()
@@ -51,7 +49,7 @@ class Copy(DiskMove):
     def correct_records(self) -> None:
         """Write the disk's new place into the records of the VM's snapshots, which the image of its first disk has."""
         first = self.new if self.vm.images[0] == self.old else self.vm.images[0]
-        with open_image(self.finder.pools, first) as image:
-            for key, value in list(image.metadata_list()):
+        with self.storage.volume(first) as image:
+            for key, value in image.notes().items():
                 if key.startswith((RECORD, DEFINITION)) and self.old in value:
-                    image.metadata_set(key, re.sub(f"(?<=['\"]){re.escape(self.old)}(?=['\"])", self.new, value))
+                    image.set_note(key, re.sub(f"(?<=['\"]){re.escape(self.old)}(?=['\"])", self.new, value))

@@ -12,21 +12,17 @@ from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import DISK_ALIAS, disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
-from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy, VolumeMissing
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 
 # The metadata key of an image that is, or was, being filled from another disk, whose place is its value.
 MOVED_FROM = "cairn.moved_from"
@@ -39,21 +35,19 @@ def source_place(disk: Object) -> str:
     return f"{disk['pool']}/{disk['image']}" if disk.get("image") else disk.get("file") or disk.get("device") or ""
 
 
-def read_mark(pools: Pools, path: str) -> str:
+def read_mark(storage: Storage, path: str) -> str:
     """Return from where an image is being filled, or was until a moment ago; empty if it isn't, or doesn't exist."""
-    pool, name = split(path)
-    if pool not in pools.names or name not in pools.images(pool):
+    if not storage.exists(path):
         return ""
-    with open_image(pools, path, read_only=True) as image:
-        return str(dict(image.metadata_list()).get(MOVED_FROM, ""))
+    with storage.volume(path, read_only=True) as image:
+        return image.notes().get(MOVED_FROM, "")
 
 
-def discard_image(pools: Pools, path: str) -> None:
+def discard_image(storage: Storage, path: str) -> None:
     """Delete an unfinished image with its snapshots, if it exists."""
     pool, name = split(path)
-    if name in pools.images(pool):
-        with pools.explained(path):
-            delete_image(pools.rbd, pools[pool], name)
+    if name in storage[pool].volumes():
+        storage[pool].remove(name)
 
 
 class DiskMove:
@@ -62,19 +56,15 @@ class DiskMove:
     def __init__(self, finder: VmFinder, vm: FoundVm, old: str, disk: Object) -> None:
         """Keep what to move."""
         self.finder, self.vm, self.old, self.disk = finder, vm, old, disk
-        self.rbd = finder.pools.rbd
+        self.storage = finder.storage
         self.new = f"{disk['pool']}/{disk['image']}"
-
-    def pool(self, path: str) -> Any:
-        """Return the pool of an image."""
-        return self.finder.pools[split(path)[0]]
 
     def begun(self) -> bool:
         """Whether an earlier run has begun to fill the new image. Raise ResourceError if it is something else."""
         pool, name = split(self.new)
-        if name not in self.finder.pools.images(pool):
+        if name not in self.storage[pool].volumes():
             return False
-        if read_mark(self.finder.pools, self.new) != self.old:
+        if read_mark(self.storage, self.new) != self.old:
             raise ResourceError(
                 f"{self.vm.name}: its disk {self.disk['name']} can't move to {self.new}, because there is another "
                 "image of this name; rename or remove that one."
@@ -83,23 +73,18 @@ class DiskMove:
 
     def put_marks(self, name: str) -> None:
         """Mark a new image as unfinished, and note from which image the inventory would have cloned it."""
-        with self.rbd.Image(self.pool(self.new), name) as image:
-            image.metadata_set(MOVED_FROM, self.old)
+        with self.storage[split(self.new)[0]].open(name) as image:
+            image.set_note(MOVED_FROM, self.old)
             if self.disk.get("clone_of"):
-                image.metadata_set(ORIGIN, self.disk["clone_of"])
+                image.set_note(ORIGIN, self.disk["clone_of"])
 
     def check_room(self, used: int = 0) -> None:
-        """Raise ResourceError if the disk doesn't fit into its new pool. `used` are the bytes of one outside Ceph."""
-        parts = [used]
-
-        def note(_at: int, length: int, there: bool) -> None:
-            parts.append(length if there else 0)
-
+        """Raise ResourceError if the disk doesn't fit into its new pool. `used` are the bytes of one in no pool."""
         if not self.old.startswith("/"):
-            with read_only_image(self.rbd, self.pool(self.old), split(self.old)[1]) as image:
-                image.diff_iterate(0, image.size(), None, note, include_parent=True, whole_object=True)
+            with self.storage.volume(self.old, read_only=True) as image:
+                used += sum(length for _at, length in image.extents())
         what = f"Moving the disk {self.disk['name']} of {self.vm.name}"
-        refuse_overfill(self.finder.cluster, split(self.new)[0], sum(parts), what)
+        self.storage[split(self.new)[0]].refuse_overfill(used, what)
 
     def define(self) -> None:
         """Change the definition of the VM: from now on, the new image is its disk."""
@@ -110,7 +95,7 @@ class DiskMove:
         child(element, "alias", name=DISK_ALIAS + self.disk["name"])
         text = ET.tostring(root, "unicode")
         if self.vm.managed:
-            registry.write_definitions(self.finder.cluster, self.finder.pool, {self.vm.name: text}, [])
+            registry.write_definitions(self.storage.cluster, self.finder.pool, {self.vm.name: text}, [])
         else:
             self.domain().connect().defineXML(text)
 
@@ -127,17 +112,17 @@ class DiskMove:
     def finish(self) -> None:
         """Move the old image to the trash, and remove the mark of the new one. Files of a node are left alone."""
         if not self.old.startswith("/"):
+            wait(self.trashed, FORGET, f"{self.old}, the old disk of {self.vm.name}, did not come out of use")
+        with self.storage.volume(self.new) as image:
+            image.remove_note(MOVED_FROM)
 
-            def trashed() -> bool:
-                try:
-                    move_to_trash(self.finder.pools, *split(self.old))
-                except self.rbd.ImageNotFound:
-                    return True
-                except (self.rbd.ImageBusy, self.rbd.ImageHasSnapshots):
-                    return False
-                return True
-
-            with self.finder.pools.explained(self.old):
-                wait(trashed, FORGET, f"{self.old}, the old disk of {self.vm.name}, did not come out of use")
-        with self.rbd.Image(self.pool(self.new), split(self.new)[1]) as image, suppress(KeyError):
-            image.metadata_remove(MOVED_FROM)
+    def trashed(self) -> bool:
+        """Move the old image to the trash; return whether it is gone."""
+        pool, name = split(self.old)
+        try:
+            self.storage[pool].trash(name)
+        except VolumeMissing:
+            return True
+        except VolumeBusy:
+            return False
+        return True

@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import IO, Any
+from typing import IO
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
@@ -27,10 +27,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image, refuse_unfinished
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -46,13 +46,13 @@ LONGEST = 7 * 86400
 def held_still(finder: VmFinder, vm: FoundVm) -> Iterator[None]:
     """Keep a snapshot of the VM for as long as it is read."""
     with claim({vm.name: Operation.SNAPSHOT}):
-        remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
+        remove_snapshots(finder.storage, vm.name, [SNAPSHOT])
         take(finder, finder.get(vm.name).including(vm.images), SNAPSHOT, kind=KIND)
     try:
         yield
     finally:
         with suppress(Busy):
-            remove_snapshots(finder.pools, vm.name, [SNAPSHOT])
+            remove_snapshots(finder.storage, vm.name, [SNAPSHOT])
 
 
 def guest_disks(vm: FoundVm) -> dict[str, str]:
@@ -72,7 +72,7 @@ def export_vm(finder: VmFinder, vm: FoundVm, folder: Path, kind: str) -> list[st
     disks = guest_disks(vm)
     if vm.local or not disks:
         raise ResourceError(f"{vm.name}: not all of its disks are in the cluster, so it can't be exported.")
-    refuse_unfinished(finder.pools, disks.values())
+    refuse_unfinished(finder.storage, disks.values())
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     with held_still(finder, vm):
         if kind == "ova":
@@ -102,10 +102,9 @@ def write_whole(path: Path, write: Callable[[Path], None]) -> str:
 def convert(finder: VmFinder, image: str, kind: str, path: Path) -> None:
     """Write one disk with qemu-img, which leaves out zeros."""
     pool, name = split(image)
-    source = qemu_target(finder.cluster, pool, name)
-    head, colon, options = source.partition(":id=")
-    source = f"{head}@{SNAPSHOT}{colon}{options}"
-    qemu_img("convert", "-f", "raw", "-O", kind, "-W", "-m", "8", source, str(path), seconds=LONGEST)
+    with finder.storage[pool].qemu_image(name, SNAPSHOT) as source:
+        words = ("-f", source.format, *source.options, "-O", kind, "-W", "-m", "8", source.file, str(path))
+        qemu_img("convert", *words, seconds=LONGEST)
 
 
 class Archive:
@@ -151,7 +150,7 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         archive = Archive(file)
         archive.add(f"{vm.name}.ovf", iter([bytes(room)]))
         for disk, image in zip(machine["disks"], disks.values(), strict=True):
-            with open_image(finder.pools, image, snapshot=SNAPSHOT, read_only=True) as source:
+            with finder.storage.volume(image, snapshot=SNAPSHOT, read_only=True) as source:
                 disk["size"] = -(-source.size() // GRAIN) * GRAIN
                 parts = vmdk_parts(disk["file"], source.size(), source.read, spans(source).__contains__)
                 disk["length"] = archive.add(disk["file"], parts)
@@ -164,13 +163,6 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         file.write(bytes(2 * BLOCK))
 
 
-def spans(source: Any) -> set[int]:
+def spans(source: Volume) -> set[int]:
     """Return the beginnings of the parts of a disk that have data."""
-    found: set[int] = set()
-
-    def note(at: int, length: int, exists: bool) -> None:
-        if exists:
-            found.update(range(at // SPAN * SPAN, at + length, SPAN))
-
-    source.diff_iterate(0, source.size(), None, note, include_parent=True, whole_object=True)
-    return found
+    return {start for at, length in source.extents() for start in range(at // SPAN * SPAN, at + length, SPAN)}

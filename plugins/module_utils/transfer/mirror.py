@@ -103,12 +103,11 @@ class LiveMove(DiskMove):
         """Create the new image and begin to copy."""
         libvirt, (pool, name) = binding(), split(self.new)
         if self.begun():
-            discard_image(self.finder.pools, self.new)
+            discard_image(self.storage, self.new)
         size, used, _physical = self.vm.domain.blockInfo(target)
         self.check_room(used if self.old.startswith("/") else 0)
-        with self.finder.pools.explained(self.new):
-            self.rbd.RBD().create(self.finder.pools[pool], name, size, old_format=False)
-            self.put_marks(name)
+        self.storage[pool].create(name, size)
+        self.put_marks(name)
         element = ET.Element("disk", {"device": "disk"})
         child(element, "driver", name="qemu", type="raw")
         put_source(element, self.disk)

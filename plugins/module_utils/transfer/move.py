@@ -14,12 +14,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
@@ -43,7 +43,7 @@ def partners(wanted: list[Object], current: list[Object]) -> list[tuple[Object, 
     return [(disk, names.get(disk["name"]) or (unnamed.pop(0) if unnamed else None)) for disk in wanted]
 
 
-class DiskPlaces(ClaimsChanged, CephResource):
+class DiskPlaces(ClaimsChanged, StorageResource):
     """Where the disks of VMs are."""
 
     plural = "vms"
@@ -56,9 +56,8 @@ class DiskPlaces(ClaimsChanged, CephResource):
 
     def open(self) -> None:
         """Connect."""
-        super().open()
-        self.cluster.rados.conf_set("rbd_cache", "false")
-        self.finder = VmFinder(self.cluster, self.params["pool"], self.params["nodes"])
+        self.storage.open(cache=False)
+        self.finder = VmFinder(self.storage, self.params["pool"], self.params["nodes"])
 
     def close(self) -> None:
         """Disconnect."""
@@ -79,22 +78,21 @@ class DiskPlaces(ClaimsChanged, CephResource):
     def describe(self, vm: FoundVm, images: list[str]) -> Object:
         """Describe a VM. `moved` has the old place of each new image, until the move is finished."""
         disks = [disk for disk, _element in disks_of(ET.fromstring(vm.text))]
-        there = list_snapshots(self.finder.pools, [vm.name]).get(vm.name, [])
+        there = list_snapshots(self.storage, [vm.name]).get(vm.name, [])
         return {
             "name": vm.name,
             "running": vm.node is not None,
             "disks": disks,
             "snapshots": [one["name"] for one in there if one["kind"] == PRECIOUS],
-            "moved": {path: mark for path in images if (mark := read_mark(self.finder.pools, path))},
+            "moved": {path: mark for path in images if (mark := read_mark(self.storage, path))},
             "left": sorted(self.left_of(images, {source_place(disk) for disk in disks})),
         }
 
     def left_of(self, images: list[str], places: set[str]) -> Iterator[str]:
         """Yield what is left of moves to other pools that were interrupted and are no longer wanted."""
-        pools = self.finder.pools
-        for pool, there in pools.homes():
+        for pool, there in self.storage.homes():
             paths = {f"{pool}/{split(image)[1]}" for image in images if split(image)[1] in there}
-            yield from (path for path in paths - {*images, *places} if read_mark(pools, path) in places)
+            yield from (path for path in paths - {*images, *places} if read_mark(self.storage, path) in places)
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Move each disk that is elsewhere. Raise ResourceError if that would lose somebody's snapshot."""
@@ -124,7 +122,7 @@ class DiskPlaces(ClaimsChanged, CephResource):
         for change in changes:
             if change.action == "discard":
                 stop_copy(vm, change.field)
-                discard_image(self.finder.pools, change.field)
+                discard_image(self.storage, change.field)
                 continue
             disk = options[change.field.removeprefix("disks.")] | self.access()
             if change.action == "finish":

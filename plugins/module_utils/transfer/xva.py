@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy the disks in an XVA into new RBD images, from a file or from a pool.
+"""Copy the disks in an XVA into new volumes, from a file or from a pool.
 
 An XVA can only be read from its beginning, so the images can't be used before they are complete. In return, it needs
 no room on the node.
@@ -11,22 +11,21 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import ExitStack, closing, suppress
-from typing import Any
+from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_sectors
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_vm import PoolVm
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva import open_xva
-from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import write_all
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 Block = tuple[str, int, bytes]
-# A pool doesn't say exactly how much data a disk has, so the room in Ceph is checked again after this many bytes.
+# A pool doesn't say exactly how much data a disk has, so the room here is checked again after this many bytes.
 STRETCH = 1024**3
 # Ceph takes 30 s to forget a client that was killed.
 BUSY_SECONDS = 60
@@ -52,15 +51,15 @@ def read_blocks(disks: list[Object], xapi: Object | None) -> Generator[Block, No
 class XvaCopy:
     """The images of one machine. Each has a temporary name until all are complete."""
 
-    def __init__(self, pools: Pools, machine: str, disks: list[Object]) -> None:
+    def __init__(self, storage: Storage, machine: str, disks: list[Object]) -> None:
         """`disks` have the options of the module rbd_import, and the `metadata` for their images."""
-        self.pools, self.maker, self.machine = pools, Maker(pools), machine
+        self.storage, self.machine = storage, machine
         self.disks = {disk["export"]: disk for disk in disks}
 
     def run(self, xapi: Object | None) -> None:
         """Create the images. If that fails, nothing is left of those that aren't complete."""
         disks = list(self.disks.values())
-        with self.pools.explained(", ".join(map(path_of, disks))), ExitStack() as stack:
+        with ExitStack() as stack:
             images = {uuid: self.begin(disk, stack) for uuid, disk in self.disks.items()}
             with closing(read_blocks(disks, xapi)) as blocks:
                 write_all(self.writes(blocks, images))
@@ -68,31 +67,32 @@ class XvaCopy:
                 image.flush()
             # While they are open, no other run takes them for leftovers.
             for disk in disks:
-                self.maker.api.rename(self.pools[disk["pool"]], disk["name"] + UNFINISHED, disk["name"])
+                self.storage[disk["pool"]].rename(disk["name"] + UNFINISHED, disk["name"])
 
-    def begin(self, disk: Object, stack: ExitStack) -> Any:
+    def begin(self, disk: Object, stack: ExitStack) -> Volume:
         """Return a new, open image, in place of what an interrupted run has left."""
-        if self.maker.finished_elsewhere(disk, {"unfinished": "import"}, BUSY_SECONDS):
+        pool = self.storage[disk["pool"]]
+        if pool.clear_unfinished(disk["name"], BUSY_SECONDS):
             raise ResourceError(f"Image {path_of(disk)} was created by another run meanwhile; run this again.")
         name = disk["name"] + UNFINISHED
-        self.maker.new(disk | {"features": None}, name, in_sectors(disk["length"]))
+        pool.create(name, in_sectors(disk["length"]))
         stack.callback(self.discard, disk["pool"], name)
-        image = stack.enter_context(self.pools.rbd.Image(self.pools[disk["pool"]], name))
+        image = stack.enter_context(pool.open(name))
         for key, value in disk["metadata"].items():
-            image.metadata_set(key, value)
+            image.set_note(key, value)
         return image
 
     def discard(self, pool: str, name: str) -> None:
         """Remove an image that still has its temporary name. Otherwise the next run does."""
-        with suppress(self.pools.rbd.Error):
-            self.maker.api.remove(self.pools[pool], name)
+        with suppress(ResourceError):
+            self.storage[pool].remove(name)
 
-    def writes(self, blocks: Iterator[Block], images: Mapping[str, Any]) -> Iterator[tuple[Any, int, bytes]]:
-        """Yield image, offset and bytes. Raise ResourceError before a pool gets too full."""
+    def writes(self, blocks: Iterator[Block], images: Mapping[str, Volume]) -> Iterator[Callable[[], None]]:
+        """Yield each write. Raise ResourceError before a pool gets too full."""
         written = 0
         for uuid, offset, data in blocks:
             if (written := written + len(data)) > STRETCH:
                 disk, written = self.disks[uuid], 0
                 need = min(STRETCH, disk["length"] - offset)
-                refuse_overfill(self.pools.cluster, disk["pool"], need, f"The next part of importing {self.machine}")
-            yield images[uuid], offset, data
+                self.storage[disk["pool"]].refuse_overfill(need, f"The next part of importing {self.machine}")
+            yield partial(images[uuid].write, offset, data)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plan the way of an image into the trash, back from it, or out of Ceph. Pure.
+"""Plan the way of an image into the trash, back from it, or out of its pool. Pure.
 
 Private to the collection.
 """
@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import users
+from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Needs, Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import Trashed, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users
 
 RESTORED, TRASHED, ABSENT = "restored", "trashed", "absent"
@@ -22,16 +22,14 @@ RESTORED, TRASHED, ABSENT = "restored", "trashed", "absent"
 
 @dataclass
 class Found:
-    """All that has one name in a pool. The last four are about the image that is asked for, if it is to go."""
+    """All that has one name in a pool. The last two are about the image that is asked for, if it is to go."""
 
     number: str = ""  # the ID of the image in the pool
     came_back: bool = False  # that one was in the trash before
     busy: bool = False  # a rollback, a renaming or an import has the name
     trash: Sequence[Trashed] = ()  # the newest first
-    watchers: list[Object] = field(default_factory=list)
-    clones: list[str] = field(default_factory=list)
+    needs: Needs = field(default_factory=Needs)
     fetching: bool = False
-    is_copy: bool = False  # of a second cluster's image
 
     def in_trash(self, number: str) -> Trashed | None:
         """Return the image in the trash with this ID; without one, the newest."""
@@ -98,7 +96,7 @@ def _trash(where: str, found: Found, wanted: Object, in_use: Users) -> list[Chan
         raise ResourceError(
             f"{where} may belong to a VM of {', '.join(in_use.silent)}, whose libvirt does not answer; try again later."
         )
-    if found.is_copy:
+    if found.needs.is_copy:
         raise ResourceError(f"{where} is the copy of a disk of the second cluster; remove the disk there.")
     if found.fetching:
         raise ResourceError(f"{where} is still being copied; wait until that is done.")
@@ -107,7 +105,7 @@ def _trash(where: str, found: Found, wanted: Object, in_use: Users) -> list[Chan
 
 
 def _refuse_needed(where: str, found: Found) -> None:
-    if found.watchers:
-        raise ResourceError(f"{where} is in use by {users({'watchers': found.watchers})}: stop that first.")
-    if found.clones:
-        raise ResourceError(f"{where} stays, because its clones need it: {', '.join(found.clones)}. Delete them first.")
+    if users := ", ".join(found.needs.users):
+        raise ResourceError(f"{where} is in use by {users}: stop that first.")
+    if clones := ", ".join(found.needs.clones):
+        raise ResourceError(f"{where} stays, because its clones need it: {clones}. Delete them first.")

@@ -1,37 +1,28 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The trash of RBD pools as a resource.
+"""The trash of all pools as a resource.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
 from __future__ import annotations
 
-from contextlib import closing, suppress
 from datetime import UTC, datetime
-from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, MIGRATING, number_in
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource, watchers
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED as IN_TRASH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, StorageResource, is_served
+from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import Trashed, trash_of, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.plan import ABSENT, RESTORED, TRASHED, Found, plan
 from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users, find_users
 
-# Has the ID of an image that was restored. Clones inherit the key, but have other IDs.
-CAME_BACK = "cairn.restored"
-# The feature of an image that only the second cluster can write to.
-NON_PRIMARY = 1 << 10
 
-
-class Trash(ClaimsFirst, RbdResource):
+class Trash(ClaimsFirst, StorageResource):
     """Images that go to the trash, come back, or are deleted there."""
 
     plural = "images"
@@ -62,44 +53,34 @@ class Trash(ClaimsFirst, RbdResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """List each pool and its trash once. Return the images that are in either."""
         items, there = wanted or [], {}
-        names = {pool: self.pools.images(pool) for pool in {item["pool"] for item in items} & self.pools.names}
+        names = {pool: self.storage[pool].volumes() for pool in {item["pool"] for item in items} & self.storage.names}
         trash: dict[str, list[Trashed]] = {}
         for pool in names:
-            with self.pools.explained(pool):
-                for entry in trash_of(self.pools[pool], pool):
-                    trash.setdefault(f"{pool}/{entry['name']}", []).append(entry)
+            for entry in self.storage[pool].bin.entries():
+                trash.setdefault(f"{pool}/{entry['name']}", []).append(entry)
         for item in (item for item in items if item["pool"] in names):
-            with self.pools.explained(path_of(item)):
-                found = self.look(item, names[item["pool"]], trash.get(path_of(item), []))
+            found = self.look(item, names[item["pool"]], trash.get(path_of(item), []))
             self.found[self.identity(item)] = found
             if number := chosen(found, item):
                 there[self.identity(item)] = {"pool": item["pool"], "id": number, "in_trash": number != found.number}
         if self.users is None and any(item["state"] == TRASHED for item in items):
-            self.users = find_users(self.cluster, self.params["nodes"])
+            self.users = find_users(self.storage, self.params["nodes"])
         return there
 
     def look(self, item: Object, names: dict[str, str], trash: list[Trashed]) -> Found:
         """Return what has the name of an image, and what needs one that is to go."""
-        ioctx, name = self.pools[item["pool"]], item["name"]
+        pool, name = self.storage[item["pool"]], item["name"]
         found = Found(names.get(name, ""), busy=name + HELD in names or name + UNFINISHED in names, trash=trash)
-        header = read_omap(ioctx, f"rbd_header.{found.number}") if found.number else {}
-        found.came_back = header.get(METADATA + CAME_BACK) == found.number.encode()
+        found.came_back = bool(found.number) and pool.bin.came_back(found.number)
         # To open such an image, its source must answer.
-        found.fetching = bool(number_in(header.get("features", b"")) & MIGRATING) and item["state"] == TRASHED
+        found.fetching = item["state"] == TRASHED and bool(found.number) and pool.is_filling(name)
         if item["state"] != RESTORED and not found.fetching and (number := chosen(found, item)):
-            # One whose deletion was interrupted has no header any more.
-            rbd = self.pools.rbd
-            with suppress(rbd.ImageNotFound), read_only_image(rbd, ioctx, None, image_id=number) as image:
-                found.watchers, found.is_copy = watchers(image), bool(image.features() & NON_PRIMARY)
-                found.clones = sorted(
-                    f"{one['pool']}/{one['image']}" + (" (in the trash)" if one["trash"] else "")
-                    for one in image.list_children2()
-                )
+            found.needs = pool.bin.needs(number)
         return found
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Return the change of one image."""
-        if wanted["pool"].startswith(SERVED):
+        if is_served(wanted["pool"]):
             raise ResourceError(f"Image {path_of(wanted)} belongs to a storage client; use that client's own tools.")
         if self.identity(wanted) not in self.found:
             raise ResourceError(f"Image {path_of(wanted)}: there is no pool {wanted['pool']}; see 'ceph osd pool ls'.")
@@ -112,18 +93,13 @@ class Trash(ClaimsFirst, RbdResource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Move or delete one image."""
-        rbd, ioctx, number = self.pools.rbd, self.pools[wanted["pool"]], (current or {})["id"]
-        with self.pools.explained(path_of(wanted)):
-            if wanted["state"] == TRASHED:
-                move_to_trash(self.pools, wanted["pool"], wanted["name"])
-            elif wanted["state"] == RESTORED:
-                with rbd.Image(ioctx, image_id=number) as image:
-                    image.metadata_set(CAME_BACK, number)
-                rbd.RBD().trash_restore(ioctx, number, wanted["name"])
-            else:
-                with suppress(rbd.ImageNotFound), rbd.Image(ioctx, image_id=number) as image:
-                    remove_snapshots(image)
-                rbd.RBD().trash_remove(ioctx, number)
+        pool, number = self.storage[wanted["pool"]], (current or {})["id"]
+        if wanted["state"] == TRASHED:
+            pool.trash(wanted["name"])
+        elif wanted["state"] == RESTORED:
+            pool.bin.restore(number, wanted["name"])
+        else:
+            pool.bin.purge(number)
 
 
 def chosen(found: Found, item: Object) -> str:
@@ -134,23 +110,13 @@ def chosen(found: Found, item: Object) -> str:
     return entry["id"] if entry else ""
 
 
-def remove_snapshots(image: Any) -> None:
-    """Remove the snapshots of an open image, because Ceph deletes none that has any."""
-    for name in [one["name"] for one in image.list_snaps() if not one.get("namespace")]:
-        if image.is_protected_snap(name):
-            image.unprotect_snap(name)
-        image.remove_snap(name)
-
-
 def unused(params: Object) -> Object:
     """Return the images in the trash, and those in the pools that no definition has."""
-    with Cluster(params) as cluster, closing(Pools(cluster)) as pools:
-        users, trash, images = find_users(cluster, params["nodes"]), [], []
-        for pool, names in pools.homes():
-            with pools.explained(pool):
-                trash += trash_of(pools[pool], pool)
-                for name, number in sorted(names.items()):
-                    if f"{pool}/{name}" not in users.of and not name.endswith((HELD, UNFINISHED)):
-                        size = number_in(read_omap(pools[pool], f"rbd_header.{number}", "size").get("size", b""))
-                        images.append({"pool": pool, "name": name, "id": number, "size": size})
+    with Storage(params) as storage:
+        users, trash, images = find_users(storage, params["nodes"]), [], []
+        for pool, names in storage.homes():
+            trash += storage[pool].bin.entries()
+            for name, number in sorted(names.items()):
+                if f"{pool}/{name}" not in users.of and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
+                    images.append({"pool": pool, "name": name, "id": number, "size": storage[pool].bin.size(number)})
     return {"trash": trash, "detached": images, "silent": users.silent}

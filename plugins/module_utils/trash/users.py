@@ -13,9 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import TPM, VmFinder, cluster_settings
 
@@ -41,12 +41,12 @@ class Users:
             self.of.setdefault(path, set()).add(vm)
 
 
-def find_users(cluster: Cluster, nodes: Sequence[str]) -> Users:
+def find_users(storage: Storage, nodes: Sequence[str]) -> Users:
     """Read Pacemaker's VMs, and the domains of these nodes; by default, of all in the cluster."""
-    pool, members = cluster_settings(cluster.pool_names())
+    pool, members = cluster_settings(storage.connection.homes())
     users = Users()
-    with VmFinder(cluster, pool, nodes or members) as finder:
-        texts = list(registry.read(finder.pools[pool])[0].items()) if pool in finder.pools.names else []
+    with VmFinder(storage, pool, nodes or members) as finder:
+        texts = list(registry.read(storage.ceph[pool])[0].items()) if pool in storage.names else []
         names = sorted(finder.nodes)
         with ThreadPoolExecutor() as threads:
             for node, found in zip(names, threads.map(lambda node: _definitions(finder, node), names), strict=True):

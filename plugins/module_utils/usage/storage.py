@@ -20,10 +20,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import held_by
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import CEPH_POOLS
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import held_by
 
 THREADS = 8
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import trash_keys, trash_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import trash_keys, trash_of
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import connect
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 

@@ -16,6 +16,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import hel
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import NoBackup, open_disk
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import records
 
+from tests.unit.plugins.module_utils.pools.fake import Pools
+
 
 def test_a_vm_stays_off_if_the_other_cluster_s_record_is_newer(monkeypatch: pytest.MonkeyPatch) -> None:
     texts = {"here": record_text("web1", "east", 1, ["web1.disk0"]), "there": '{"format": 99}'}
@@ -34,21 +36,14 @@ def test_a_vm_stays_off_if_the_other_cluster_s_record_is_newer(monkeypatch: pyte
 
 
 def test_a_newer_snapshot_concerns_only_its_vm(monkeypatch: pytest.MonkeyPatch) -> None:
-    class Pools(dict[str, None]):
-        def homes(self) -> Any:
-            return [("vms", {"web1.disk0": "web1", "db1.disk0": "db1"})]
-
-    def omap(_pool: None, header: str, prefix: str) -> dict[str, str]:
-        vm = header.removeprefix("rbd_header.")
+    pools = Pools(vms={"web1.disk0": "web1", "db1.disk0": "db1"})
+    for vm in ("web1", "db1"):
         record = {"vm": vm, "disks": [f"vms/{vm}.disk0"], "id": 1} | ({"format": 99} if vm == "db1" else {})
-        return {f"{prefix}monday": json.dumps(record)}
-
-    monkeypatch.setattr(records, "read_omap", omap)
-    monkeypatch.setattr(records, "with_disks", lambda _pools, found, space: found)
-    pools: Any = Pools(vms=None)
-    assert [one["name"] for one in records.list_snapshots(pools, ["web1"])["web1"]] == ["monday"]
+        pools["vms"].objects[f"rbd_header.{vm}"] = {"metadata_cairn.snapshot.monday": json.dumps(record).encode()}
+    monkeypatch.setattr(records, "with_disks", lambda _storage, found, space: found)
+    assert [one["name"] for one in records.list_snapshots(pools.storage, ["web1"])["web1"]] == ["monday"]
     with pytest.raises(UnknownFormat, match="The snapshot monday of db1 has format 99"):
-        records.list_snapshots(pools, ["db1"])
+        records.list_snapshots(pools.storage, ["db1"])
 
 
 def test_a_newer_backup_is_not_restored(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

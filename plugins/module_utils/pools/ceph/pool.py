@@ -10,20 +10,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, QemuImage, Status
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
+    Pool,
+    PoolSilent,
+    QemuImage,
+    Status,
+    Volume,
+    VolumeBusy,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import normalise
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import plan_new
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker, delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 
@@ -63,11 +71,8 @@ class CephPool(Pool):
     def open(
         self, name: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None
     ) -> Iterator[CephVolume]:
-        """Open an image. Errors name it, also those that follow while it is open."""
-        opened = partial(read_only_image, self.pools.rbd) if read_only else self.pools.rbd.Image
-        with self.pools.explained(f"{self.name}/{name}"), opened(self.ioctx, name, snapshot=snapshot) as image:
-            if not (read_only or snapshot):
-                self.pools.await_owner(self.name, image)
+        """Open an image."""
+        with open_image(self.pools, f"{self.name}/{name}", snapshot=snapshot, read_only=read_only) as image:
             yield CephVolume(self, name, self.pools, image, running=domain is not None)
 
     def rename(self, name: str, to: str) -> None:
@@ -94,12 +99,45 @@ class CephPool(Pool):
     def trash(self, name: str) -> None:
         """Move an image to RBD's trash."""
         with self.pools.explained(f"{self.name}/{name}"):
-            move_to_trash(self.pools, self.name, name)
+            try:
+                move_to_trash(self.pools, self.name, name)
+            except self.pools.rbd.ImageHasSnapshots as error:
+                raise VolumeBusy(f"Image {self.name}/{name}: {error}") from error
+
+    @property
+    def bin(self) -> CephTrash:
+        """RBD's trash."""
+        return CephTrash(self, self.pools)
+
+    def clone(self, name: str, origin: str, size: int) -> None:
+        """Protect the snapshot, and clone it."""
+        path, _at, snapshot = origin.partition("@")
+        with open_image(self.pools, path) as parent:
+            if not parent.is_protected_snap(snapshot):
+                parent.protect_snap(snapshot)
+        image = normalise({"pool": self.name, "name": name, "clone_of": origin}) | {"size": size}
+        with self.pools.explained(f"{self.name}/{name}"):
+            Maker(self.pools).create(image, plan_new(f"Image {self.name}/{name}", image, None), None)
+
+    def copy_from(self, source: Volume, name: str) -> None:
+        """Make a deep copy of an image."""
+        if not isinstance(source, CephVolume):
+            super().copy_from(source, name)
+            return
+        with self.pools.explained(source.path):
+            source.image.deep_copy(self.ioctx, name)
+
+    def clear_unfinished(self, name: str, seconds: int) -> bool:
+        """Also removes an image that never got its header."""
+        item = {"pool": self.name, "name": name}
+        with self.pools.explained(f"{self.name}/{name}"):
+            return Maker(self.pools).finished_elsewhere(item, {"unfinished": "import"}, seconds)
 
     def is_filling(self, name: str) -> bool:
         """Read the header: to open such an image, its source must answer."""
         number = self.volumes().get(name)
-        return bool(number and read_omap(self.ioctx, f"rbd_header.{number}", "migration"))
+        with self.pools.explained(f"{self.name}/{name}"):
+            return bool(number and read_omap(self.ioctx, f"rbd_header.{number}", "migration"))
 
     def refuse_overfill(self, need: int, what: str) -> None:
         """The data must also fit after the loss of a node."""

@@ -97,6 +97,16 @@ class CephVolume(Volume):
         with self.pools.explained(self.path):
             self.pools.await_owner(self.pool.name, self.image)
 
+    def lock(self) -> None:
+        """Take the exclusive lock, and don't hand it over."""
+        with self.pools.explained(self.path):
+            self.image.lock_acquire(self.pools.rbd.RBD_LOCK_MODE_EXCLUSIVE)
+
+    def origin(self) -> str | None:
+        """Return its parent."""
+        with self.pools.explained(self.path):
+            return self.pools.parent(self.image)
+
     def is_mirrored(self) -> bool:
         """Whether RBD mirrors it."""
         with self.pools.explained(self.path):

@@ -88,7 +88,9 @@ def web1(*names, node=None):
 
 def send(here, there, now):
     """Send web1, which was off with the disks `here` when the round began."""
-    finder = SimpleNamespace(pools=Pools(here), find=lambda _names: {"web1": now} if now else {})
+    finder = SimpleNamespace(
+        storage=SimpleNamespace(ceph=Pools(here)), find=lambda _names: {"web1": now} if now else {}
+    )
     return sender.Mirror(finder, SETTINGS, there).send(web1(*here), held(*here, listed=tuple(here)))
 
 
@@ -174,8 +176,10 @@ def test_a_node_that_never_gets_the_lock_remembers_the_contact_too(monkeypatch, 
         raise Taken("mirror")
 
     monkeypatch.setattr(job, "require_storage", lambda _settings: None)
-    monkeypatch.setattr(job, "Cluster", nullcontext)
-    monkeypatch.setattr(job, "VmFinder", lambda *_cluster: nullcontext(SimpleNamespace(pools=Pools())))
+    monkeypatch.setattr(job, "Storage", nullcontext)
+    monkeypatch.setattr(
+        job, "VmFinder", lambda *_cluster: nullcontext(SimpleNamespace(storage=SimpleNamespace(ceph=Pools())))
+    )
     monkeypatch.setattr(job, "exclusive", taken)
     monkeypatch.setattr(guard, "ask_other_site", lambda *_question: answer)
     monkeypatch.setattr(guard, "run", attrd_updater)

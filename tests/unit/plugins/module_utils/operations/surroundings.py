@@ -20,14 +20,19 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connectio
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, power
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import pool as ceph_pool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import volume as ceph_volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, records, resource, rollback, still, take
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, resource, rollback, still, take
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS
 from greenlet import getcurrent
 
 from .guests import LIBVIRT, Connection, Error, Status, definition, here, nothing
+
+STORAGE = storage.Storage
 
 
 def kernel():
@@ -167,9 +172,16 @@ def rename(_pool, before, after):
 class Pools(dict):
     names, rbd = frozenset(["vms"]), Names(RBD=lambda: Names(rename=rename), RBD_MIRROR_IMAGE_ENABLED=1)
     explained, await_owner, close = nullcontext, nothing, nothing
+    cluster = Names(pool_names=list)
 
     def images(self, _pool):
         return here().cluster.images
+
+
+def opened(_options=None):
+    found = STORAGE()
+    found._ceph = Pools(vms=None)
+    return found
 
 
 def list_snapshots(_pools, vms):
@@ -178,7 +190,7 @@ def list_snapshots(_pools, vms):
     for name in vms:
         disks = [cluster.images.get(one) or cluster.images[one + HELD] for one in cluster.vms[name].images]
         for key, text in disks[0].notes.items():
-            if (short := key.removeprefix(records.RECORD)) != key:
+            if (short := key.removeprefix(RECORD)) != key:
                 one = json.loads(text) | {"name": short}
                 complete = one["taken"] and all(short in disk.snapshots for disk in disks)
                 found.setdefault(name, []).append(one | {"complete": complete})
@@ -187,7 +199,7 @@ def list_snapshots(_pools, vms):
 
 class Finder(find.VmFinder):
     def __init__(self, *_cluster):
-        super().__init__(None, "vms", here().cluster.nodes)
+        super().__init__(opened(), "vms", here().cluster.nodes)
 
     def _registered(self):
         return {name: definition(vm) for name, vm in here().cluster.vms.items()}
@@ -292,14 +304,13 @@ SURROUNDINGS = {
     "Status": Status,
     "link": Names(speed_to=lambda _address: 1000, sever=nothing),
     "ports_of": lambda _xml: [],
-    "Pools": lambda _cluster: Pools(vms=None),
+    "Storage": opened,
     "VmFinder": Finder,
     "cluster_settings": lambda _pools: ("vms", []),
     "open_image": open_image,
     "list_snapshots": list_snapshots,
     "owner_answers": lambda *_image: True,
-    "watchers": lambda image: [{"address": node.name} for node in image.vm.guests],
-    "users": str,
+    "watchers": lambda image: [{"client": "qemu", "address": node.name} for node in image.vm.guests],
     "cli": Names(
         wait_ready=nothing, monitor=monitor, resources=dict, nodes=lambda _shown: {}, query=nothing, patch=patch
     ),
@@ -313,7 +324,7 @@ SURROUNDINGS = {
     **dict.fromkeys(("LOOK", "GLANCE", "LOOK_SECONDS"), 0.5),
 }
 MODULES = (agent, basics, claiming, claims, command, connection, find, power, release, resource, rollback)
-MODULES += (snapshots, stamps, still, take, transfer)
+MODULES += (ceph_pool, ceph_volume, storage, snapshots, stamps, still, take, transfer)
 
 
 def connect(uri):
@@ -329,5 +340,3 @@ def install(monkeypatch):
             monkeypatch.setattr(module, name, SURROUNDINGS[name])
     monkeypatch.setattr(still, "run", systemd)
     monkeypatch.setattr(take, "wait", lambda futures, _seconds: (futures, ()))
-    ceph = Names(open=nothing, close=nothing, pool_names=list)
-    monkeypatch.setattr(f"{resource.CephResource.__module__}.Cluster", lambda _params: ceph)

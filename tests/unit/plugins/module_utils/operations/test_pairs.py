@@ -22,13 +22,15 @@ Stillness admit ask_to_stop attachDeviceFlags await_powers blockCopy blockResize
 create_snap cut_power deep_copy defineXML destroy detachDeviceFlags discard_image flatten fsFreeze fsThaw
 hold_images let_go migrateToURI3 mirror_image_demote mirror_image_promote release_forgotten release_overdue
 remove_snap remove_snapshots rename_image resume resume_guest rollback_to_snap suspend trash_move trash_restore
-undefineFlags updateDeviceFlags write_definitions
+undefineFlags updateDeviceFlags write_definitions copy_from remove_snapshot take_snapshot
 """
 CHANGES = frozenset(METHODS.split())
 # The files that call them without naming an operation, each with the file that claims the VM for it.
 PARTS = {
     "backup/leftovers": "backup/job",
     "mirror/promote": "mirror/vm",
+    **dict.fromkeys(("pools/ceph/pool", "pools/ceph/volume"), "snapshot/take"),
+    "pools/ceph/trash": "trash/resource",
     "snapshot/rollback": "snapshot/resource",
     "snapshot/still": "snapshot/take",
     **dict.fromkeys(("libvirt/arrival", "libvirt/release"), "migrate/transfer"),
@@ -43,7 +45,9 @@ UNCLAIMED = {
     "agent/storage_vm": "Ceph, and so the store, needs these VMs",
     "migrate/service": "it lets go what a dead snapshot has kept still, whose claim has ended",
     "benchmark/probe": "its `admit` is about connections",
-    **dict.fromkeys(("restore/proof", "selftest/failover", "selftest/guests"), "only its own guests"),
+    **dict.fromkeys(
+        ("restore/proof", "selftest/failover", "selftest/guests", "selftest/snapshots"), "only its own guests"
+    ),
 }
 # The folders whose resources concern VMs, and the resources among them that need no claim.
 ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")

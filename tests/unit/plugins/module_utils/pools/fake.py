@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+
 from ....ceph import Ioctx, rados
 
 
@@ -15,6 +17,20 @@ class Pools(dict[str, Ioctx]):
     def __init__(self, rbd: Any = None, **there: dict[str, str]) -> None:
         super().__init__({pool: Ioctx() for pool in there})
         self.rbd, self.there, self.names = rbd, there, set(there)
+
+    cluster = None
+
+    @property
+    def storage(self) -> Storage:
+        """These pools behind the interface."""
+        pools: Any = self
+        return Storage.over(pools)
+
+    def await_owner(self, _pool: str, _image: Any) -> None:
+        """No image has an owner."""
+
+    def close(self) -> None:
+        """Nothing is open."""
 
     def images(self, pool: str) -> dict[str, str]:
         return dict(self.there[pool])

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
-from typing import Any
-
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import clone
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -17,9 +14,9 @@ class Clones(clone.VmClones):
 
     parent = "vms/web1.disk0@clone-web5"
 
-    def connected(self) -> Any:
-        """Return as much of a finder as is needed."""
-        return SimpleNamespace(pools=SimpleNamespace(parent_of=lambda _image: self.parent))
+    def origin_of(self, _path: str) -> str:
+        """Return that parent."""
+        return self.parent
 
 
 @pytest.mark.parametrize(

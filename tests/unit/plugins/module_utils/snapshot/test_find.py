@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find
 
@@ -19,9 +18,7 @@ def test_a_node_is_asked_again_after_its_libvirt_has_restarted(monkeypatch: pyte
         raise libvirt.libvirtError("client socket is closed")
 
     monkeypatch.setattr(find, "OWN", "test:///default")
-    monkeypatch.setattr(find, "Pools", lambda _cluster: None)
     monkeypatch.setattr(cli, "monitor", no_pacemaker)
-    cluster: Any = None
-    finder = find.VmFinder(cluster, "vms")
+    finder = find.VmFinder(Storage(), "vms")
     monkeypatch.setattr(finder.connection(finder.own), "listAllDomains", broken)
     assert (list(finder.definitions("test")), finder.silent) == ([finder.own], {})

@@ -19,7 +19,7 @@ def test_a_disk_that_still_needs_its_backup_keeps_its_name() -> None:
     pools: Any = Pools(vms={"web1.disk0": "a", "web1.disk1": "b"})
     pools["vms"].objects = {"rbd_header.a": {"size": b""}, "rbd_header.b": {"migration": b"..."}}
     with pytest.raises(ResourceError, match="disk1 is still being copied"):
-        rollback.hold_images(pools, ["vms/web1.disk0", "vms/web1.disk1"])
+        rollback.hold_images(pools.storage, ["vms/web1.disk0", "vms/web1.disk1"])
 
 
 @pytest.mark.parametrize(("state", "features", "rebuilt"), [(1, 61, True), (0, 61, False), (1, 5, False)])
@@ -34,9 +34,8 @@ def test_a_second_cluster_gets_all_that_a_rollback_has_changed(
         features=lambda: features,
         rebuild_object_map=lambda: did.append("map"),
     )
-    monkeypatch.setattr(rollback, "open_image", lambda _pools, _path: nullcontext(image))
-    pools: Any = SimpleNamespace(rbd=rbd)
-    rollback.return_image(pools, "vms/web1.disk0", "good")
+    monkeypatch.setattr(rbd, "Image", lambda *_image, **_options: nullcontext(image), raising=False)
+    rollback.return_image(Pools(rbd, vms={}).storage, "vms/web1.disk0", "good")
     assert did == [rollback.ROLLED_BACK, "good", *(["map"] if rebuilt else [])]
 
 
@@ -44,7 +43,7 @@ def test_a_detached_disk_is_saved_before_it_is_rolled_back(monkeypatch: pytest.M
     disks = ["vms/web1.disk0", "vms/web1.disk1"]
     saved: list[str] = []
     pools = Pools(vms={"web1.disk0": "a", "web1.disk1": "b"})
-    finder: Any = SimpleNamespace(pools=pools, get=lambda name: FoundVm(name, "", (disks[0],)))
+    finder: Any = SimpleNamespace(storage=pools.storage, get=lambda name: FoundVm(name, "", (disks[0],)))
     monkeypatch.setattr(rollback, "take", lambda _finder, vm, _name, **_notes: saved.extend(vm.images))
     for step in ("hold_images", "return_image", "let_start"):
         monkeypatch.setattr(rollback, step, lambda *_given: None)

@@ -14,8 +14,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as 
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill
 
-from ..pools.fake import Pools
-
 
 def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest.MonkeyPatch) -> None:
     did: list[str] = []
@@ -37,12 +35,11 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
         time.sleep(0.2)
         did.append("late")
 
-    image = SimpleNamespace(create_snap=create, list_snaps=list, metadata_set=lambda _key, _value: None)
+    image = SimpleNamespace(take_snapshot=create, snapshots=dict, set_note=lambda _key, _value: None)
     monkeypatch.setattr(taking, "SECONDS", 0.01)
     monkeypatch.setattr(taking, "Stillness", Still)
-    monkeypatch.setattr(taking, "open_image", lambda _pools, _path: nullcontext(image))
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: did.append("remove"))
-    finder: Any = SimpleNamespace(pools=Pools(vms={}))
+    finder: Any = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
     with pytest.raises(ResourceError, match="no snapshot within"):
         taking.take(finder, FoundVm("web1", "", ("vms/web1.disk0",)), "x")
     assert did == ["go on", "late", "remove"]
@@ -50,7 +47,7 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
 
 @pytest.mark.parametrize("failures", [1, 2])
 def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypatch, failures):
-    snapshots, notes, attempts = [], {}, []
+    snapshots, notes, attempts = {}, {}, []
 
     class Still:
         """A VM that goes on too early."""
@@ -68,13 +65,11 @@ def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypa
             if len(attempts) <= failures:
                 raise NotStill("too early")
 
-    image = SimpleNamespace(list_snaps=lambda: snapshots, metadata_set=notes.__setitem__)
-    image.create_snap = lambda name: snapshots.append({"name": name, "id": len(attempts)})
+    image = SimpleNamespace(snapshots=lambda: snapshots, set_note=notes.__setitem__, await_owner=lambda: None)
+    image.take_snapshot = lambda name: snapshots.update({name: len(attempts)})
     monkeypatch.setattr(taking, "Stillness", Still)
-    monkeypatch.setattr(taking, "open_image", lambda _pools, _path: nullcontext(image))
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: (snapshots.clear(), notes.clear()))
-    finder = SimpleNamespace(pools=Pools(vms={}))
-    monkeypatch.setattr(finder.pools, "await_owner", lambda *_image: None, raising=False)
+    finder = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
     if failures == 1:
         assert taking.take(finder, vm, "x").items() >= {"id": 2, "taken": True, "why": "too early"}.items()

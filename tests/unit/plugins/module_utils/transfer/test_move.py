@@ -61,11 +61,11 @@ def test_a_snapshot_that_somebody_took_is_not_lost() -> None:
     assert len(plan(vm(old, snapshots=["before-upgrade"], running=False))) == 1
 
 
-def test_snapshots_only_follow_the_disk_that_has_moved(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_snapshots_only_follow_the_disk_that_has_moved() -> None:
     notes = {RECORD: '["vms/a.data", "vms/a.data2"]', DEFINITION: "<source name='vms/a.data'/>"}
-    image = SimpleNamespace(metadata_list=notes.items, metadata_set=notes.__setitem__)
-    monkeypatch.setattr(copy, "open_image", lambda _pools, _path: nullcontext(image))
-    found = SimpleNamespace(pools=None, images=["vms/a.data"])
-    move: Any = SimpleNamespace(finder=found, vm=found, old="vms/a.data", new="fast/a.data")
+    image = SimpleNamespace(notes=notes.copy, set_note=notes.__setitem__)
+    storage = SimpleNamespace(volume=lambda _path: nullcontext(image))
+    found = SimpleNamespace(images=["vms/a.data"])
+    move: Any = SimpleNamespace(storage=storage, vm=found, old="vms/a.data", new="fast/a.data")
     copy.Copy.correct_records(move)
     assert list(notes.values()) == ['["fast/a.data", "vms/a.data2"]', "<source name='fast/a.data'/>"]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import xva as copying
@@ -27,6 +28,9 @@ class Image(bytearray):
     def metadata_set(self, key, value):
         self.metadata[key] = value
 
+    def list_snaps(self):
+        return []
+
     def flush(self):
         """There is no cache."""
 
@@ -39,10 +43,19 @@ class Pools(dict):
     def __init__(self):
         super().__init__(vms={})
         errors = {"Error": LookupError, "ImageNotFound": KeyError}
-        self.rbd = SimpleNamespace(RBD=lambda: self, Image=lambda pool, name: nullcontext(pool[name]), **errors)
+        self.rbd = SimpleNamespace(
+            RBD=lambda: self, Image=lambda pool, name, **_options: nullcontext(pool[name]), **errors
+        )
 
-    def explained(self, _where):
-        return nullcontext()
+    @contextmanager
+    def explained(self, where):
+        try:
+            yield
+        except KeyError as error:
+            raise ResourceError(where) from error
+
+    def await_owner(self, _pool, _image):
+        """No image has one."""
 
     def images(self, pool):
         return self[pool]
@@ -100,7 +113,7 @@ def test_the_copy_stops_before_ceph_is_full(images, monkeypatch):
         raise ResourceError(f"{need} bytes in {pool}")
 
     monkeypatch.setattr(copying, "STRETCH", MIB)
-    monkeypatch.setattr(copying, "refuse_overfill", refuse)
+    monkeypatch.setattr(ceph_pool, "refuse_overfill", refuse)
     with pytest.raises(ResourceError, match=f"{MIB} bytes in vms"):
         copy(images)
     assert not images.pools["vms"]

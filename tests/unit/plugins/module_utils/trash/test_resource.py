@@ -9,10 +9,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import trash_table
 from ansible_collections.cairn.hci.plugins.module_utils import calls
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, CephResource
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import trash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
-from ansible_collections.cairn.hci.plugins.module_utils.trash import contents, resource, users
+from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import CAME_BACK
+from ansible_collections.cairn.hci.plugins.module_utils.trash import resource, users
 
 from ....ceph import Opened, rbd
 from ....store import Cluster
@@ -47,14 +49,13 @@ class Ceph:
 
     def __init__(self, monkeypatch):
         self.pools = Pools(self, vms={})
-        self.pools.close = lambda: None
         self.names, self.objects = self.pools.there["vms"], self.pools["vms"].objects
         self.images, self.trash, self.users = {}, self.objects.setdefault("rbd_trash", {}), users.Users()
         self.RBD, self.Image = lambda: self, self.open
         self.claims, self.claimed, self.now = Cluster(monkeypatch), [], THEN
-        monkeypatch.setattr(CephResource, "open", lambda _self: None)
-        monkeypatch.setattr(read, "Pools", lambda _cluster: self.pools)
-        monkeypatch.setattr(contents, "librbd", lambda: self)
+        for module in (storage, resource):
+            monkeypatch.setattr(module, "Storage", lambda _options=None, pools=self.pools.storage: pools)
+        monkeypatch.setattr(trash, "librbd", lambda: self)
         monkeypatch.setattr(resource, "find_users", lambda *_given: self.users)
 
     def add(self, name, number, *, trashed=False, delay=0):
@@ -136,7 +137,7 @@ def test_an_interrupted_restore_is_finished(ceph):
 @pytest.mark.parametrize("number", [None, "old"])
 def test_an_empty_disk_with_the_name_is_not_taken_for_the_old_one(ceph, number):
     ceph.add("web1.disk0", "old", trashed=True)
-    ceph.add("web1.disk0", "empty").metadata_set(resource.CAME_BACK, "its-parent")
+    ceph.add("web1.disk0", "empty").metadata_set(CAME_BACK, "its-parent")
     assert "another image has its name" in ceph.refusal({"id": number})
 
 
@@ -193,7 +194,7 @@ def test_clones_and_clients_keep_an_image(ceph, state):
 
 
 def test_the_copy_of_a_second_cluster_stays(ceph):
-    ceph.add("web1.disk0", "a").mask = resource.NON_PRIMARY
+    ceph.add("web1.disk0", "a").mask = trash.NON_PRIMARY
     assert "second cluster" in ceph.refusal({"state": "trashed"})
 
 
@@ -230,17 +231,16 @@ def test_the_domains_of_all_nodes_and_the_registry_are_read(ceph, monkeypatch):
 
     disk = b"<domain><devices><disk><source protocol='rbd' name='vms/web1.disk0'/></disk></devices></domain>"
     ceph.objects["cairn.vms"] = {"web1": disk}
-    finder = SimpleNamespace(pools=ceph.pools, nodes={"node1", "node3"}, connection=connection)
+    finder = SimpleNamespace(nodes={"node1", "node3"}, connection=connection)
     monkeypatch.setattr(users, "VmFinder", lambda *_given: nullcontext(finder))
+    ceph.pools.cluster = SimpleNamespace(pool_names=list)
     monkeypatch.setattr(users, "cluster_settings", lambda _pools: ("vms", []))
-    found = users.find_users(SimpleNamespace(pool_names=list), [])
+    found = users.find_users(ceph.pools.storage, [])
     assert (found.of, found.silent) == ({"vms/web1.disk0": {"web1"}}, ["node3"])
     assert found.vms >= {"web1", "test"}
 
 
-def test_the_list_has_the_trash_and_what_no_definition_has(ceph, monkeypatch):
-    monkeypatch.setattr(resource, "Cluster", nullcontext)
-    monkeypatch.setattr(resource, "Pools", lambda _cluster: ceph.pools)
+def test_the_list_has_the_trash_and_what_no_definition_has(ceph):
     for name, number in (("web1.disk0", "a"), ("web1.disk1", "b"), ("db1.disk0" + HELD, "c")):
         ceph.add(name, number)
     ceph.add("old1.disk0", "d", trashed=True)

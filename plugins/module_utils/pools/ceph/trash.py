@@ -1,0 +1,110 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The trash of a pool of Ceph.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import UTC, datetime
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import CAME_BACK, Needs, Trash, Trashed
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import describe_watcher
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd, watchers
+
+# The feature of an image that only the second cluster can write to.
+NON_PRIMARY = 1 << 10
+
+
+class CephTrash(Trash):
+    """RBD's own trash."""
+
+    def __init__(self, pool: Pool, pools: Pools) -> None:
+        """Use connected pools."""
+        super().__init__(pool)
+        self.pools, self.rbd, self.ioctx = pools, pools.rbd, pools[pool.name]
+
+    def entries(self) -> list[Trashed]:
+        """Return what people have moved there."""
+        with self.pools.explained(self.pool.name):
+            return trash_of(self.ioctx, self.pool.name)
+
+    def size(self, identity: str) -> int:
+        """Read the header."""
+        with self.pools.explained(self.pool.name):
+            return number_in(read_omap(self.ioctx, f"rbd_header.{identity}", "size").get("size", b""))
+
+    def came_back(self, identity: str) -> bool:
+        """Read the header."""
+        with self.pools.explained(f"{self.pool.name}/{identity}"):
+            return read_omap(self.ioctx, f"rbd_header.{identity}").get(METADATA + CAME_BACK) == identity.encode()
+
+    def needs(self, identity: str) -> Needs:
+        """An image whose deletion was interrupted has no header any more."""
+        with (
+            self.pools.explained(f"{self.pool.name}/{identity}"),
+            suppress(self.rbd.ImageNotFound),
+            read_only_image(self.rbd, self.ioctx, None, image_id=identity) as image,
+        ):
+            users, is_copy = list(map(describe_watcher, watchers(image))), bool(image.features() & NON_PRIMARY)
+            clones = sorted(
+                f"{one['pool']}/{one['image']}" + (" (in the trash)" if one["trash"] else "")
+                for one in image.list_children2()
+            )
+            return Needs(users, clones, is_copy)
+        return Needs()
+
+    def restore(self, identity: str, name: str) -> None:
+        """Restore an image."""
+        with self.pools.explained(f"{self.pool.name}/{name}"):
+            with self.rbd.Image(self.ioctx, image_id=identity) as image:
+                image.metadata_set(CAME_BACK, identity)
+            self.rbd.RBD().trash_restore(self.ioctx, identity, name)
+
+    def purge(self, identity: str) -> None:
+        """Delete an image with its snapshots."""
+        with self.pools.explained(f"{self.pool.name}/{identity}"):
+            with suppress(self.rbd.ImageNotFound), self.rbd.Image(self.ioctx, image_id=identity) as image:
+                remove_snapshots(image)
+            self.rbd.RBD().trash_remove(self.ioctx, identity)
+
+
+def remove_snapshots(image: Any) -> None:
+    """Remove the snapshots of an open image, because Ceph deletes none that has any."""
+    for name in [one["name"] for one in image.list_snaps() if not one.get("namespace")]:
+        if image.is_protected_snap(name):
+            image.unprotect_snap(name)
+        image.remove_snap(name)
+
+
+def trash_keys(ioctx: Any) -> dict[str, bytes]:
+    """Return Ceph's record of each image in the trash by its ID, in one read (src/cls/rbd/cls_rbd.cc)."""
+    return {key.removeprefix("id_"): value for key, value in read_omap(ioctx, "rbd_trash", "id_").items()}
+
+
+def trash_of(ioctx: Any, pool: str) -> list[Trashed]:
+    """Return what people have moved to the trash, the newest first. Ceph also keeps images there for its own ends."""
+    rbd, found = librbd(), []
+    for number in trash_keys(ioctx):
+        with suppress(rbd.ImageNotFound):
+            entry = rbd.RBD().trash_get(ioctx, number)
+            if entry["source"] == "USER":
+                at, until = _iso(entry["deletion_time"]), _iso(entry["deferment_end_time"])
+                size = number_in(read_omap(ioctx, f"rbd_header.{number}", "size").get("size", b""))
+                name, until = entry["name"].removesuffix(HELD), until if until > at else ""
+                found.append(Trashed(pool=pool, name=name, id=number, size=size, at=at, kept_until=until))
+    return sorted(found, key=lambda one: (one["at"], one["id"]), reverse=True)
+
+
+def _iso(time: datetime) -> str:
+    """The binding's times are in UTC, but only newer releases say so."""
+    return time.replace(tzinfo=UTC).isoformat(timespec="seconds")
