@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
+import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -20,6 +21,8 @@ HELD = ".cairn-rollback"
 TRASHED = ".cairn-trash-"
 # Begins the name of a VM that tests a backup. All disks of such VMs are deleted after the test.
 PROOF = "cairn-proof-"
+# Has a folder for each pool of files.
+FOLDERS = "/var/lib/cairn/pools"
 
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
@@ -49,3 +52,8 @@ def check_name(pool: str, name: str) -> None:
     """Raise ResourceError for a name that no volume may have."""
     if not name or re.search(r"[/@]", name) or name.endswith(UNFINISHED):
         raise ResourceError(f"Image {pool}/{name}: a name must not be empty, contain / or @, or end with {UNFINISHED}.")
+
+
+def trash_name(name: str) -> str:
+    """Return the name of a volume that goes to the trash now."""
+    return f"{name}{TRASHED}{int(time.time())}"

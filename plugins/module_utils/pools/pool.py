@@ -11,16 +11,15 @@ Private to the collection.
 
 from __future__ import annotations
 
-import time
 from abc import ABC, abstractmethod
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, TRASHED, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, trash_name
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -209,13 +208,17 @@ class Pool(ABC):
         return
 
     def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
-        """Return the notes whose keys begin with `prefix`. It is asked of every volume, so a kind may be quicker."""
+        """Return the notes whose keys begin with `prefix`. A kind may do that without opening the volume."""
         with self.open(name, read_only=True) as volume:
             return {key: text for key, text in volume.notes().items() if key.startswith(prefix)}
 
+    def notes_of(self, volumes: Mapping[str, str], prefix: str) -> dict[str, dict[str, str]]:
+        """Return the same for several volumes, whose IDs are given by name."""
+        return {name: self.notes(name, identity, prefix) for name, identity in volumes.items()}
+
     def trash(self, name: str) -> None:
         """Move a volume to the trash. Raise VolumeBusy or VolumeMissing."""
-        self.rename(name, f"{name}{TRASHED}{int(time.time())}")
+        self.rename(name, trash_name(name))
 
     @property
     def bin(self) -> Trash:

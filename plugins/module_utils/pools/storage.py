@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
@@ -26,7 +27,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import C
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
 # What makes a pool of each kind from its name and settings.
-KINDS: dict[str, Callable[[str, Object], Pool]] = {}
+KINDS: dict[str, Callable[[str, Object], Pool]] = {
+    "directory": DirectoryPool,
+}
 
 
 def declared() -> dict[str, Object]:

@@ -16,7 +16,6 @@ from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, RECORD, split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -37,10 +36,10 @@ def list_snapshots(
     wanted = None if vms is None else set(vms)
     found: dict[str, list[Object]] = {}
     for pool, images in storage.homes():
-        for image, number in images.items():
+        for image, notes in storage[pool].notes_of(images, RECORD).items():
             # A clone inherits the records of its parent.
             path = f"{pool}/{image.removesuffix(HELD)}"
-            records = [one for one in read_records(storage[pool], image, number) if one["disks"][0] == path]
+            records = [one for one in records_in(notes) if one["disks"][0] == path]
             own = [
                 understood("snapshot", one, f"The snapshot {one['name']} of {one['vm']}")
                 for one in records
@@ -51,9 +50,9 @@ def list_snapshots(
     return {vm: sorted(there, key=lambda one: int(one["id"])) for vm, there in found.items()}
 
 
-def read_records(pool: Pool, name: str, number: str) -> list[Object]:
-    """Return the records in the notes of the volume with this name and ID."""
-    records = {key.removeprefix(RECORD): json.loads(text) for key, text in pool.notes(name, number, RECORD).items()}
+def records_in(notes: dict[str, str]) -> list[Object]:
+    """Return the records in the notes of a volume."""
+    records = {key.removeprefix(RECORD): json.loads(text) for key, text in notes.items()}
     return [{"taken": True} | one | {"name": name} for name, one in records.items() if one.get("disks")]
 
 
