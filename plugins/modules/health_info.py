@@ -110,10 +110,10 @@ complete:
   type: bool
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION as CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import look_at_health
 from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION as CEPH
 
 CLUSTER = {
     "tolerant": {"type": "bool", "default": False},

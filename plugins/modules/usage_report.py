@@ -67,8 +67,8 @@ usage:
     notes: []
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.usage.report import report_usage
 
 OPTIONS = {

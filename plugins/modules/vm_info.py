@@ -50,12 +50,12 @@ vms:
     - {name: web1, power: running, node: node2, memory: 2GiB, vcpus: 2}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION as CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.deprecated import run_deprecated
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION as CEPH
 
 
 class Registered(Vms):
@@ -64,8 +64,8 @@ class Registered(Vms):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return those named, or all."""
         if wanted is None:
-            with self.cluster.ioctx(self.params["pool"]) as ioctx:
-                wanted = [{"name": name} for name in registry.read(ioctx)[0]]
+            with self.stores.store(self.params["pool"]) as store:
+                wanted = [{"name": name} for name in registry.read(store)[0]]
         return super().read(wanted)
 
     def find_closed(self, entry: Object, home: str, live: str) -> Object:

@@ -19,10 +19,11 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ceph_client, execute, rados
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, CONF, execute
 from ansible_collections.cairn.hci.plugins.module_utils.disk import smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.node.updates import waiting_updates
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 FILE = Path("/var/lib/prometheus/node-exporter/cairn.prom")
 CERTIFICATES = Path("/etc/pki")
@@ -87,16 +88,14 @@ def updates() -> Iterator[Sample]:
 
 
 def records() -> dict[str, Any]:
-    """Return what the cluster knows about its backups, from the object in the VMs' pool; nothing without Ceph."""
+    """Return what the cluster knows about its backups; nothing without the store."""
     found: dict[str, Any] = {}
     try:
-        with ceph_client(ADMIN, PATIENCE) as cluster:
-            for pool in our_pools(cluster):
-                with cluster.open_ioctx(pool) as context:
-                    found |= {name: json.loads(text) for name, text in read_omap(context, RECORDS).items()}
-    except (ImportError, OSError, ValueError):
-        return {}
-    except rados.Error:  # Another metric says that Ceph does not answer.
+        with connection({"conf": CONF, "client": ADMIN, "timeout": PATIENCE}) as stores:
+            for home in stores.homes():
+                with stores.store(home) as store:
+                    found |= store.read(RECORDS)
+    except (OSError, ValueError, ResourceError):  # Another metric says that the store does not answer.
         return {}
     return found
 

@@ -15,10 +15,9 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils import basics
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import client_here
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, Resource, converge
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned
 
 # Written by the role libvirt.
@@ -63,9 +62,9 @@ def user_name() -> str:
 def options(**more: object) -> Object:
     """Return what the playbooks pass to the modules, for this node's key."""
     known = members()
-    ceph = {"conf": basics.CONF, "client": client_here(), "keyring": None, "timeout": TIMEOUT_SECONDS, "pool": None}
+    store = options_here(TIMEOUT_SECONDS) | {"keyring": None, "pool": None}
     own = {"uri": "qemu:///system", "nodes": known.nodes, "storage_vms": list(known.storage_vms), "by": user_name()}
-    return {**ceph, **own, **more}
+    return {**store, **own, **more}
 
 
 def apply(resource: type[Resource], items: list[Object], *, check: bool = False, **more: object) -> list[Object]:

@@ -13,9 +13,8 @@ from argparse import Namespace
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, is_admin
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
-from ansible_collections.cairn.hci.plugins.module_utils.command import run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import await_osds, set_noout
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import (
     REFUSED,
     TIMEOUT_SECONDS,
@@ -34,11 +33,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, tell, warn
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import is_admin
 
 STORAGE_UNIT = "cairn-storage-vm.service"
-# For the start or the stop of a storage VM, and until the OSDs of a node are up.
+# For the start or the stop of a storage VM.
 STORAGE_VM_SECONDS = 1800
-OSD_SECONDS = 300
 # No VM can have this name.
 CLUSTER = "the cluster"
 
@@ -77,11 +76,6 @@ def make(node: str, availability: str, *, leave_vms: bool = False) -> Object:
     return apply(ClusterNodes, [item], cancel_on_exit=True, leave_domains=leave_vms)[0]
 
 
-def set_noout(node: str, state: str) -> None:
-    """Tell Ceph whether to wait for the OSDs of a node, however long that is off."""
-    apply(CephFlags, [{"name": "noout", "node": node, "state": state}])
-
-
 def stop_storage_vm(node: str, vm: str) -> None:
     """Stop this node's storage VM. Draining takes long, so Ceph is asked once more."""
     if not any(one["name"] == vm and one["state"] != "stopped" for one in domains_of(node)):
@@ -107,26 +101,6 @@ def drain(given: Namespace) -> Answer:
         if vm := storage_vm_of(node):
             stop_storage_vm(node, vm)
     return Answer({"name": node, "state": "drained", "moved": waiter.lines}, [f"{node}: drained"])
-
-
-def down_osds(cluster: Cluster, node: str) -> list[str]:
-    """Return the OSDs of a node that should hold data, and are down."""
-    tree = cluster.command({"prefix": "osd tree"})["nodes"]
-    own = {osd for host in tree if host["type"] == "host" and host["name"] == node for osd in host["children"]}
-    return [one["name"] for one in tree if one["id"] in own and one["status"] == "down" and one["reweight"] > 0]
-
-
-def await_osds(node: str) -> None:
-    """Wait for the OSDs of a node. One with a dead disk never comes up, and must not block the others."""
-    with Cluster(options()) as cluster:
-
-        def are_up() -> bool:
-            if down := down_osds(cluster, node):
-                tell(f"Waits for {', '.join(down)}.")
-            return not down
-
-        if not (cluster.external or wait(are_up, OSD_SECONDS, pause=2)):
-            warn(f"Continuing without {', '.join(down_osds(cluster, node))}, down for five minutes.")
 
 
 def undrain(given: Namespace) -> Answer:

@@ -19,13 +19,11 @@ from functools import partial
 from threading import Thread
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import checks
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import ceph_health
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import (
     REFUSED,
     Answer,
     members,
-    options,
     table,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
@@ -94,13 +92,6 @@ def domains_of(node: str) -> list[Object]:
                     size = {"vcpus": vcpus, "memory": domain.maxMemory() * 1024}
                     found.append({"name": domain.name(), "state": power, "node": node, **size})
     return found
-
-
-def ceph_health() -> Object:
-    """Return what Ceph's monitors say, which they also tell a node that only has the guests' key."""
-    with Cluster(options(timeout=CONNECT_SECONDS)) as cluster:
-        health = cluster.command({"prefix": "health"})
-    return {"health": health["status"], "checks": checks(health)}
 
 
 def tasks() -> list[Object]:
@@ -230,7 +221,7 @@ def list_tasks(given: Namespace) -> Answer:
 
 def status(_given: Namespace) -> Answer:
     """Show the cluster, and what needs somebody."""
-    picture = Picture(Ceph=ceph_health, Tasks=tasks)
+    picture = Picture(Ceph=partial(ceph_health, CONNECT_SECONDS), Tasks=tasks)
     ceph, doing = picture.answers.get("Ceph", {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
     vms, nodes, moving = picture.vms(), picture.nodes(), picture.ha.get("migrations", {})
     problems = [*picture.troubles(), *(f"Ceph: {one}" for one in ceph["checks"])]

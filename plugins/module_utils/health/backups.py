@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the cluster knows about its backups, and what is wrong with them.
 
-The object `cairn.backups` in the VMs' pool has a JSON object for each VM, and others whose names begin with a slash:
+The table `cairn.backups` in the store has a JSON object for each VM, and others whose names begin with a slash:
 `/repository` is the last check of the repository, `/cluster` the backup of the cluster's configuration, `/restore` the
 copying of disks from backups, and `/mirror` the second cluster. All have `at` (the last good one), `due` (when the next
 good one must exist) and `problem`; those of VMs also `tested`, `test_due` and `test_problem`.
@@ -19,8 +19,8 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, StoreSilent
 
 RECORD = "cairn.backups"
 # More VMs than this with the same fault, such as a full repository, get one sentence together.
@@ -37,7 +37,7 @@ class Fault(NamedTuple):
 
 
 def backup_record(text: str | bytes) -> Object:
-    """Return one entry of the object. Whatever it says, it must not stop those who read all."""
+    """Return one entry of the table. Whatever it says, it must not stop those who read all."""
     try:
         found = json.loads(text)
     except ValueError:
@@ -45,14 +45,14 @@ def backup_record(text: str | bytes) -> Object:
     return found if isinstance(found, dict) else dict(UNREADABLE)
 
 
-def backup_records(cluster: Cluster, pools: list[str]) -> dict[str, Object]:
+def backup_records(connection: Connection, pools: list[str]) -> dict[str, Object]:
     """Return all entries, by the names of their VMs. `/pools` says if some can't be read."""
     found: dict[str, Object] = {}
     for pool in pools:
         try:
-            with cluster.ioctx(pool) as context:
-                found |= {name: backup_record(text) for name, text in read_omap(context, RECORD).items()}
-        except librados().Error:
+            with connection.store(pool) as store:
+                found |= {name: backup_record(text) for name, text in store.entries(RECORD).items()}
+        except StoreSilent:
             found["/pools"] = {"problem": f"the pool {pool} does not answer"}
     return found
 

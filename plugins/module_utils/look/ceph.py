@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of Ceph and of the backups.
+"""What a look finds of Ceph, on the node and in the cluster, and of the backups.
 
 Private to the collection.
 """
@@ -9,15 +9,49 @@ Private to the collection.
 from __future__ import annotations
 
 import errno
+from collections.abc import Mapping
 from datetime import UTC, datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
+from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, backup_records
+from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
+from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
+from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
+
+# The facts of the cluster on a node that can't ask it.
+NO_CLUSTER = rbd_report.NOTHING
+
+
+def daemons() -> Object:
+    """Return what this node has of Ceph."""
+    found = ceph_report.report()
+    return found | {"osds_run": osd_create.all_run(found["osds"])}
+
+
+def can_ask(conf: str) -> bool:
+    """Whether this node can tell the state of Ceph."""
+    return bool(ceph_report.mon_store() or external_settings(conf))
+
+
+def contents(*, objects: bool) -> Object:
+    """Return the images, and what the registry says of the VMs; with `objects`, also what the roles compare."""
+    return rbd_report.report(lambda cluster, pools: interfaces(CephConnection(cluster), pools), objects=objects)
+
+
+def stale_locks(params: Object, where: Mapping[str, str | None]) -> list[Object]:
+    """Return the locks on `disks` of nodes that don't run the VM. `where` has the address of each VM's node."""
+    with Cluster(params) as cluster:
+        held = rbd_lock.lock_owners(cluster, params["pool"], params["disks"])
+    return rbd_lock.stale_locks(held, params["disks"], where)
 
 
 def notes(cluster: Cluster, osds: list[Object]) -> list[str]:
@@ -33,7 +67,7 @@ def notes(cluster: Cluster, osds: list[Object]) -> list[str]:
 
 def backups(cluster: Cluster, pools: list[Object]) -> Object:
     """Return what is wrong with backups, and which VMs have one."""
-    records = backup_records(cluster, [pool["name"] for pool in pools])
+    records = backup_records(CephConnection(cluster), [pool["name"] for pool in pools])
     faults = list(backup_faults(records, datetime.now(UTC)))
     return {
         "problems": [fault.text for fault in faults],

@@ -12,12 +12,10 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import closing
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import mon_store
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import query_ceph
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
 from ansible_collections.cairn.hci.plugins.module_utils.network import protection
@@ -99,7 +97,7 @@ def known(asked: Object) -> Object:
     def parts() -> Iterator[tuple[str, Callable[[Object], object]]]:
         if asked["pacemaker"] and alive("run/corosync.pid", ROOT):
             yield "ha", describe_cluster
-        if mon_store() or external_settings(asked["conf"]):
+        if can_ask(asked["conf"]):
             yield "ceph", query_ceph
         if "ceph" in found:
             yield "certificates", certificates

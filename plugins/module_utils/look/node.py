@@ -11,9 +11,9 @@ from __future__ import annotations
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, contents, daemons
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
 from ansible_collections.cairn.hci.plugins.module_utils.network import links, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
@@ -23,11 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import network as n
 from ansible_collections.cairn.hci.plugins.module_utils.node import sources as node_sources
 from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
 from ansible_collections.cairn.hci.plugins.module_utils.node import updates as node_updates
-from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.ovn import switch as ovn_switch
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import report as pacemaker_report
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Packages that conflict: a node is either a cluster member or a remote node.
@@ -64,7 +61,7 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
 
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
-    found = rbd_report.report(interfaces, objects=thorough) if params["images"] else rbd_report.NOTHING
+    found = contents(objects=thorough) if params["images"] else NO_CLUSTER
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
@@ -85,7 +82,7 @@ def facts(params: Object) -> Object:
     """Return all information about the node."""
     system, processor = node_system.system(), node_system.processor()
     network = network_facts()
-    ceph = ceph_report.report()
+    ceph = daemons()
     installed = packages(params, system["release"])
     pending = bool(installed["missing_packages"]) or installed["packages_interrupted"]
     # A container sees the devices of its host, but can't use them.
@@ -106,7 +103,7 @@ def facts(params: Object) -> Object:
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
-        "ceph": {**ceph, "osds_run": osd_create.all_run(ceph["osds"])},
+        "ceph": ceph,
         **describe_osd_devices(params, pci_devices),
         **cluster_facts(params, ceph["monitors"], thorough=thorough),
         **libvirt_report.libvirt(processor["domain_type"]),
@@ -126,7 +123,7 @@ def facts(params: Object) -> Object:
 def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
-    of_cluster = rbd_report.report(interfaces, objects=False) if params["images"] else {}
+    of_cluster = contents(objects=False) if params["images"] else {}
     return {**of_cluster, "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 

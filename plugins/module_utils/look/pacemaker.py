@@ -8,11 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import stale_locks
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC, fence_levels, resource_id
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 
@@ -54,10 +53,8 @@ def describe_cluster(params: Object) -> Object:
     wait(at_rest, params["wait"])
     locks = []
     if params["disks"]:
-        with Cluster(params) as cluster:
-            held = rbd_lock.lock_owners(cluster, params["pool"], params["disks"])
         running = {name: one["nodes"] for name, one in found["resources"].items()}
         nodes = {vm: next(iter(running.get(resource_id(vm), [])), "") for vm in params["disks"].values()}
         where = {vm: params["addresses"].get(node) for vm, node in nodes.items()}
-        locks = rbd_lock.stale_locks(held, params["disks"], where)
+        locks = stale_locks(params, where)
     return found | {"stale_locks": locks}

@@ -38,6 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import go_back
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 
 # The notes of promotions that have begun, by VM.
 NOTES = "cairn.promotions"
@@ -127,8 +128,8 @@ class Promotion:
         """Register the VM as the other cluster defined it, with its UUID, unless this one knows it."""
         with self.open(first, read_only=True) as image:
             text = dict(image.metadata_list()).get(f"{DEFINITION}{point}")
-        if text and self.vm not in registry.read(self.pools[self.pool])[0]:
-            registry.write_definitions(self.pools.cluster, self.pool, {self.vm: text}, [])
+        if text and self.vm not in registry.read(CephStore(self.pools[self.pool]))[0]:
+            registry.write_definitions(CephStore(self.pools[self.pool]), {self.vm: text}, [])
 
     def promote(self, image: Any, name: str, *, forced: bool, seconds: float) -> None:
         """Promote a disk. Without force, Ceph refuses while it is not demoted, or still being written to."""

@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registr
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 
 # The VMs whose disks here are being given up, from before the first one until all are marked.
 RESYNCS = "cairn.resyncs"
@@ -163,7 +164,7 @@ class MirroredVms(ClaimsFirst, RbdResource):
             "there": far,
             "at": taken_at(Promotion(self.pools, self.settings, disks).look()["point"]),
             "inventory": inventory,
-            "defined": vm in registry.read(self.pools[self.pool])[0],
+            "defined": vm in registry.read(CephStore(self.pools[self.pool]))[0],
             "contact": contact() is not None,
             "arrived": far == "primary" or all(self.given(disk) for disk in disks),
         }

@@ -12,7 +12,6 @@ from collections.abc import Iterator
 from contextlib import closing
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
     connect_to,
@@ -22,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    ceph,
     cib_migrations,
     cli,
     drain,
@@ -165,22 +165,8 @@ class ClusterNodes(Resource):
             return found
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
-        """Yield a sentence if Ceph can't do without these nodes' monitors (quorum) or OSDs (min_size)."""
-        with Cluster(self.params) as cluster:
-            if cluster.external:
-                return
-            tree = cluster.command({"prefix": "osd tree"})["nodes"]
-            osds = [
-                str(osd) for host in tree if host["type"] == "host" and host["name"] in down for osd in host["children"]
-            ]
-            monitors = [one["name"] for one in cluster.command({"prefix": "mon dump"})["mons"] if one["name"] in down]
-            nodes = " and ".join(sorted(down))
-            for prefix, ids, manager in (("mon ok-to-stop", monitors, False), ("osd ok-to-stop", osds, True)):
-                try:
-                    if ids:
-                        cluster.command({"prefix": prefix, "ids": ids}, manager=manager)
-                except CommandError as error:
-                    yield f"Ceph can't do without {nodes}: {error}"
+        """Yield a sentence if the storage can't do without these nodes."""
+        return ceph.blockers(self.params, down)
 
     # -- planning and acting
 

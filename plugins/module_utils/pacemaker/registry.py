@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The definitions of the VMs that the cluster manages: an omap in RADOS, from a VM's name to its domain's XML.
+"""The definitions of the VMs that the cluster manages: a table in the store, from a VM's name to its domain's XML.
 
 It also has the CPU that guests get on each node, if that is not the node's own. All are read in one operation, and
 written in one.
@@ -15,35 +15,29 @@ from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
-    Cluster,
-    librados,
-    read_omap,
-    write_omap,
-)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import bridges, is_isolated, macs
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
 # The prefix of a node's CPU. The name of a VM has no slash.
 CPU = "cpu/"
 
 
-def read(ioctx: Any) -> tuple[dict[str, str], dict[str, str]]:
+def read(store: Store) -> tuple[dict[str, str], dict[str, str]]:
     """Return all definitions, and the CPU that guests get on each node."""
-    texts = {name: text.decode() for name, text in read_omap(ioctx, OBJECT).items()}
+    texts = store.entries(OBJECT)
     cpus = {name.removeprefix(CPU): texts.pop(name) for name in list(texts) if name.startswith(CPU)}
     return texts, cpus
 
 
-def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
+def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     """Return the networks, MAC addresses and hardware of all VMs. While they are off, no node knows."""
     isolated, addresses, versions = [], {}, {}
     connected: dict[str, list[str]] = {}
     for pool in pools:
-        with cluster.ioctx(pool) as context:
-            texts = read(context)[0]
+        with connection.store(pool) as store:
+            texts = read(store)[0]
         for name, text in texts.items():
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):
@@ -55,10 +49,6 @@ def interfaces(cluster: Cluster, pools: set[str]) -> dict[str, Any]:
     return {"isolated_vms": sorted(isolated), "bridge_vms": connected, "vm_macs": addresses, "vm_hardware": versions}
 
 
-def write_definitions(cluster: Cluster, pool: str, put: dict[str, str], remove: list[str]) -> None:
-    """Write and remove definitions in one operation. Raise ResourceError when Ceph refuses."""
-    with cluster.ioctx(pool) as ioctx:
-        try:
-            write_omap(ioctx, OBJECT, put, remove)
-        except librados().Error as error:
-            raise ResourceError(f"The VM registry in the pool {pool} can't be written: {error}") from error
+def write_definitions(store: Store, put: dict[str, str], remove: list[str]) -> None:
+    """Write and remove definitions in one operation."""
+    store.put(OBJECT, put, remove)

@@ -25,7 +25,6 @@ from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
@@ -66,7 +65,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners imp
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store import opener
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 Work: TypeAlias = "tuple[Object | None, Object, list[Change]]"
@@ -151,7 +150,7 @@ class Vms(Domains):
     def __init__(self, params: Object) -> None:
         """Keep the options."""
         super().__init__(params)
-        self.cluster = Cluster(params)
+        self.stores = opener.connection(params)
         self.remote: dict[str, Any] = {}
         self.texts: dict[str, str] = {}
         self.found: dict[str, Object] = {}
@@ -180,8 +179,8 @@ class Vms(Domains):
         self.turned: dict[str, str] = {}
 
     def open(self) -> None:
-        """Connect to Ceph, to Pacemaker, and to the libvirt of every node that is online in the cluster."""
-        self.cluster.open()
+        """Connect to the store, to Pacemaker, and to the libvirt of every node that is online in the cluster."""
+        self.stores.open()
         super().open()
         cli.wait_ready(PATIENCE)
         online = cli.nodes(cli.monitor())
@@ -226,14 +225,14 @@ class Vms(Domains):
             if connection is not self.connection:
                 connection.close()
         super().close()
-        self.cluster.close()
+        self.stores.close()
 
     # -- reading
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs in the registry, and those that are still domains of one node."""
-        with self.cluster.ioctx(self.params["pool"]) as ioctx:
-            self.texts, self.node_cpus = registry.read(ioctx)
+        with self.stores.store(self.params["pool"]) as store:
+            self.texts, self.node_cpus = registry.read(store)
         self.cib = cli.query()
         vars(self).pop("compared", None)
         self.places = self.find()
@@ -436,7 +435,7 @@ class Vms(Domains):
         hints = self.place({w["name"] for current, w, _changes in kept if not current})
         cpus = {registry.CPU + node: cpu for node, cpu in self.wanted_cpus.items()}
         old = [registry.CPU + node for node in self.node_cpus.keys() - self.wanted_cpus.keys()]
-        registry.write_definitions(self.cluster, self.params["pool"], self.compose(kept) | cpus, old)
+        self.register(self.compose(kept) | cpus, old)
         for _current, wanted, changes in kept:
             self.change_live(wanted, changes)
         restarts = {w["name"] for _c, w, changes in kept if any(c.action == "restart" for c in changes)}
@@ -453,9 +452,14 @@ class Vms(Domains):
         self.tell(frozenset(), hints)
         self.turned = {}
         if gone:
-            registry.write_definitions(self.cluster, self.params["pool"], {}, gone)
+            self.register({}, gone)
         self.wait_for(awaited)
         self.finish([wanted for _current, wanted, _changes in kept], placed=bool(hints))
+
+    def register(self, put: dict[str, str], remove: list[str]) -> None:
+        """Write and remove entries of the registry."""
+        with self.stores.store(self.params["pool"]) as store:
+            registry.write_definitions(store, put, remove)
 
     def left_off(self, names: Collection[str]) -> set[str]:
         """Return the VMs that somebody has switched off since this began."""
@@ -547,7 +551,7 @@ class Vms(Domains):
         """Write the elements of the VMs that change in one step; one to be removed stays while it is in `stopped`."""
         going = self.touched & {item["name"] for item in self.wanted if item["state"] == "absent"}
         # Several VMs share a constraint.
-        with self.cluster.ioctx(self.params["pool"]) as ioctx, exclusive(ioctx, "constraints", PATIENCE):
+        with self.stores.store(self.params["pool"]) as store, store.lock("constraints", PATIENCE):
             cib = cli.query()
             there, wanted = our_elements(cib), self.elements(cib, self.turned | dict.fromkeys(stopped, "stopped"))
             own = set(cib_owners.owners(cib_owners.concerned(there, wanted), self.touched, self.newer))

@@ -19,12 +19,11 @@ from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, sleep, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, ceph, cli, drain, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, nvpairs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import BALANCE
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
@@ -115,9 +114,7 @@ def unrest(cib: Element, shown: Element) -> Iterator[str]:
     if why := sleep.halted(cib):
         yield why
     yield from need.absences(cib, shown)
-    with Cluster(CONNECTION) as cluster:
-        checks = cluster.command({"prefix": "health"})["checks"]
-    yield from (f"Ceph reports {name}." for name in checks if name in STALLED)
+    yield from (f"Ceph reports {name}." for name in ceph.health(CONNECTION)["checks"] if name in STALLED)
 
 
 def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:

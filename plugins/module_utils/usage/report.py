@@ -12,13 +12,12 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.figures import read_figures, write_figures
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.usage.ceph import limit_of
 from ansible_collections.cairn.hci.plugins.module_utils.usage.growth import Trend, day_of, surplus_days
-from ansible_collections.cairn.hci.plugins.module_utils.usage.storage import limit_of, space_by_image, storage_limits
 
 OBJECT = "cairn.usage"
 SPACE = ("provisioned", "written", "snapshots")
@@ -114,16 +113,15 @@ def report_usage(params: Object, check_mode: bool) -> Object:
     """Return the result of the module. The first report of a day is saved."""
     if params["days"] < 1:
         raise ResourceError(f"days is {params['days']}, but must be at least 1.")
-    with Cluster(params) as cluster:
-        pool = params["pool"] or cluster_settings(cluster.pool_names())[0]
-        history = read_figures(cluster, pool, OBJECT)
-        found = {"at": time.time(), "images": space_by_image(cluster), "limits": list(storage_limits(cluster))}
-        found["osds_down"] = "OSD_DOWN" in cluster.command({"prefix": "health"})["checks"]
+    with Storage(params) as storage:
+        store = storage.store(params["pool"] or cluster_settings(storage.connection.homes())[0])
+        history = store.read(OBJECT)
+        found = {"at": time.time()} | ceph_usage(storage.ceph)
         usage, sample = compile_report(params["declared"], found, history, params["days"])
         changed = usage["date"] not in history
         if changed and not check_mode:
             try:
-                write_figures(cluster, pool, OBJECT, {usage["date"]: sample}, surplus_days(history))
+                store.write(OBJECT, {usage["date"]: sample}, surplus_days(history))
             except ResourceError as error:
                 # A full pool is when the report is needed most.
                 usage["notes"].append(str(error))

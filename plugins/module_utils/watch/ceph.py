@@ -8,10 +8,11 @@ from __future__ import annotations
 import json
 import threading
 import time
+from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ceph_client, external_settings, rados
+from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ask, ceph_client, external_settings, rados
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
@@ -26,6 +27,16 @@ SELDOM = 30
 def connect() -> Any:
     """Return a connection that never waits for long."""
     return ceph_client(ADMIN, PATIENCE)
+
+
+def osd_metadata(osds: Iterable[int]) -> dict[int, Any]:
+    """Return what OSDs have told the monitors about themselves at their last start, as far as those answer."""
+    found = {}
+    with suppress(ImportError), suppress(rados.Error), connect() as cluster:
+        for osd in osds:
+            with suppress(OSError):
+                found[osd] = ask(cluster, prefix="osd metadata", id=osd)
+    return found
 
 
 def ceph(watcher: Watcher, bell: threading.Event) -> None:

@@ -14,17 +14,17 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, ask, ceph_client, rados
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.disk import lsblk, smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import osd_metadata
 
 OSDS = Path("/var/lib/ceph/osd")
 # The links in an OSD's folder, and what they point to.
 PARTS = {"block": "osds", "block.db": "databases", "block.wal": "databases"}
 # Of the type disk for lsblk, but not in the server.
 ELSEWHERE = re.compile(r"(ram|zram|nbd|rbd|fd|zd)\d+")
-# Seconds for all disks together, and for Ceph.
+# Seconds for all disks together, and for a short question.
 PATIENCE, BRIEF = 15, 5
 
 
@@ -39,7 +39,7 @@ def drives(osds: Iterable[int]) -> list[Object]:
         members = [one for one in smartctl.scan(PATIENCE) or [] if one[1] != smartctl.AUTO]
         found = with_health(found, smartctl.reports([*((path, smartctl.AUTO) for path in paths), *members], PATIENCE))
     missing = set(osds).difference(*(one["osds"] for one in found))
-    return found + remembered(missing, metadata(missing) if missing else {})
+    return found + remembered(missing, osd_metadata(missing) if missing else {})
 
 
 def used_by_osds(folder: Path = OSDS) -> list[tuple[str, str, int]]:
@@ -102,16 +102,6 @@ def with_health(found: list[Object], said: Mapping[smartctl.Device, Object]) -> 
             member = smartctl.device_name((path, kind))
             known[member] = {"device": member, "kind": "member", "size": size, "smart": health, "osds": []} | own
     return list(known.values())
-
-
-def metadata(osds: Iterable[int]) -> dict[int, Any]:
-    """Return what OSDs have told the monitors about themselves at their last start, as far as those answer."""
-    found = {}
-    with suppress(ImportError), suppress(rados.Error), ceph_client(ADMIN, BRIEF) as cluster:
-        for osd in osds:
-            with suppress(OSError):
-                found[osd] = ask(cluster, prefix="osd metadata", id=osd)
-    return found
 
 
 def remembered(osds: Iterable[int], told: Mapping[int, Any]) -> list[Object]:

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import ceph
+from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_images import snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_sizes import disks
 from ansible_collections.cairn.hci.plugins.module_utils.watch.claims import claims
-from ansible_collections.cairn.hci.plugins.module_utils.watch.disks import disks
 from ansible_collections.cairn.hci.plugins.module_utils.watch.domains import domains
 from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine, rules
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pacemaker import fencings, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.watch.routers import routers
-from ansible_collections.cairn.hci.plugins.module_utils.watch.snapshots import snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher
 
 if __name__ == "__main__":

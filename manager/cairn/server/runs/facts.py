@@ -11,7 +11,7 @@ import os
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import NOTHING
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
@@ -68,13 +68,13 @@ class Facts:
                 facts["domains"] = [one for one in facts["domains"] if not one["transient"]]
             if whole and name in fresh:
                 facts["has_key"] = facts["images"] is not None
-            merged[name] = {"node": facts | {key: cluster[key] if facts["has_key"] else None for key in NOTHING}}
+            merged[name] = {"node": facts | {key: cluster[key] if facts["has_key"] else None for key in NO_CLUSTER}}
         return merged
 
     def keep(self, answers: dict[str, Object]) -> None:
         """Keep whole answers that have led to a plan."""
         if self.whole:
-            facts = {name: one["node"] | NOTHING for name, one in answers.items()}
+            facts = {name: one["node"] | NO_CLUSTER for name, one in answers.items()}
             new = self.file.with_name(f"{self.file.name}.{os.getpid()}")
             write_private(new, json.dumps({library.DIGEST: facts}))
             new.replace(self.file)

@@ -143,7 +143,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, **queries: Any) -> list[tuple[str, i
     for name, value in ({"certificates": []} | queries).items():
         monkeypatch.setattr(look, name, fake(name, value))
     monkeypatch.setattr(look, "alive", lambda *_pid: True)
-    monkeypatch.setattr(look, "mon_store", lambda: "node1")
+    monkeypatch.setattr(look, "can_ask", lambda _conf: True)
     return asked
 
 

@@ -242,8 +242,9 @@ def test_disks_are_still_reported_while_ceph_is_away(monkeypatch: pytest.MonkeyP
     """The errors of librados are not Python's OSError."""
     rados = pytest.importorskip("rados")
 
-    def away(*_client: object) -> None:
+    def away(**_client: object) -> None:
         raise rados.TimedOut("error connecting to the cluster")
 
-    monkeypatch.setattr(node_metrics, "ceph_client", away)
+    monkeypatch.setattr(node_metrics, "CONF", __file__)
+    monkeypatch.setattr(rados, "Rados", away)
     assert node_metrics.records() == {}

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import chain
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import health as ceph_health
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, nodes, pacemaker, vms
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
@@ -87,12 +86,12 @@ def _storage(known: Known, state: State) -> Iterator[Found]:
         "osds": [osd for osd in known.ceph.osds if osd["host"] in there],
     }
     yield from ceph.daemon_problems(daemons)
-    checks = ceph_health.checks(status["health"])
+    checks = known.ceph.checks
     own = [check for check in checks if state.storage.external or ceph.name_of(check) not in ceph.OF_DAEMONS]
     if any(node.state in (NodeState.DRAINED, NodeState.ASLEEP) for node in state.nodes):
         # A drain sets noout.
         own = [check for check in own if ceph.name_of(check) != "OSD_FLAGS"]
-    yield from ceph.check_problems(own, ceph_health.errors(status["health"]))
+    yield from ceph.check_problems(own, known.ceph.errors)
 
 
 def _vms(known: Known, state: State) -> Iterator[Found]:

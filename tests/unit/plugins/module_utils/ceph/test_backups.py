@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.backups import (
     backup_records,
     is_late,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
 
 from ..pools.fake import Silent
 
@@ -93,5 +94,5 @@ def test_a_pool_that_does_not_answer_is_a_fault_and_no_failure() -> None:
     """The state of Ceph is needed most when data is unavailable."""
 
     cluster: Any = SimpleNamespace(ioctx=lambda _pool: Silent())
-    [fault] = backup_faults(backup_records(cluster, ["single"]), NOW)
+    [fault] = backup_faults(backup_records(CephConnection(cluster), ["single"]), NOW)
     assert fault.text == "The state of the backups may be incomplete: the pool single does not answer."

@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import common, grammar, main, nodes, show, vms
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import down_osds
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import call
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
@@ -55,7 +56,7 @@ def cairn(living, monkeypatch, tmp_path, capsys):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(os, "uname", lambda: SimpleNamespace(nodename="node1"))
     monkeypatch.setattr(show, "domains_of", domains)
-    monkeypatch.setattr(show, "ceph_health", lambda: {"health": "HEALTH_OK", "checks": []})
+    monkeypatch.setattr(show, "ceph_health", lambda _seconds: {"health": "HEALTH_OK", "checks": []})
     monkeypatch.setattr(show, "open_store", claims.open_store)
     monkeypatch.setattr(lock, "is_lockable", lambda: True)
     monkeypatch.setattr(nodes, "is_admin", lambda: True)
@@ -115,7 +116,7 @@ def test_a_part_that_hangs_or_fails_does_not_hold_up_the_status(cairn, monkeypat
 
     never = Event()
     monkeypatch.setattr(show, "ANSWER_SECONDS", 0.3)
-    monkeypatch.setattr(show, "ceph_health", never.wait)
+    monkeypatch.setattr(show, "ceph_health", lambda _seconds: never.wait())
     monkeypatch.setattr(show, "domains_of", domains)
     begin, found = time.monotonic(), json.loads(cairn("status --json")[1])
     never.set()
@@ -179,7 +180,7 @@ def test_a_drain_is_refused(cairn, living, monkeypatch, trouble, said):
 def test_the_osds_to_wait_for():
     osds = [{"id": n, "type": "osd", "name": f"osd.{n}", "status": "down", "reweight": n} for n in range(3)]
     tree = [{"id": -2, "type": "host", "name": "node1", "children": [0, 1]}, *osds]
-    assert nodes.down_osds(SimpleNamespace(command=lambda _words: {"nodes": tree}), "node1") == ["osd.1"]
+    assert down_osds(SimpleNamespace(command=lambda _words: {"nodes": tree}), "node1") == ["osd.1"]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ import errno
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, suppress
+from contextlib import suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import has_map
@@ -49,7 +49,7 @@ def image_space(image: Any) -> Object:
     return {"provisioned": size, "written": found[True], "snapshots": held}
 
 
-def space_by_image(cluster: Cluster) -> dict[str, Object | None]:
+def space_by_image(pools: Pools) -> dict[str, Object | None]:
     """Return the space of all images by `pool/name`; None for those that can't be read."""
 
     def look(path: str) -> Object | None:
@@ -62,7 +62,7 @@ def space_by_image(cluster: Cluster) -> dict[str, Object | None]:
             return image_space(image)
         return None
 
-    with closing(Pools(cluster)) as pools, ThreadPoolExecutor(THREADS) as threads:
+    with ThreadPoolExecutor(THREADS) as threads:
         paths = [f"{pool}/{name}" for pool, names in pools.homes() for name in names]
         return dict(zip(paths, threads.map(look, paths), strict=True))
 
@@ -98,3 +98,12 @@ def storage_limits(cluster: Cluster) -> Iterator[Object]:
             yield limit_of("osd", f"osd.{osd['id']} on {osd['host']}", osd["used"], room) | {
                 "class": osd["class"] or ""
             }
+
+
+def ceph_usage(pools: Pools) -> Object:
+    """Return the space of the `images`, the `limits`, and whether OSDs are down, which falsifies the pools' figures."""
+    return {
+        "images": space_by_image(pools),
+        "limits": list(storage_limits(pools.cluster)),
+        "osds_down": "OSD_DOWN" in pools.cluster.command({"prefix": "health"})["checks"],
+    }
