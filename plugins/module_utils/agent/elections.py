@@ -22,8 +22,8 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_mark import entry
 from ansible_collections.cairn.hci.plugins.module_utils.agent.membership import configured
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import entry
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 
 ADMIN_SOCKETS, MONITOR, ADMIN_SECONDS = Path("/run/ceph"), "ceph-mon.*.asok", 10.0

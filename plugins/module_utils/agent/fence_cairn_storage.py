@@ -20,25 +20,17 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Collection
-from concurrent.futures import ThreadPoolExecutor
-from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import marks
 from ansible_collections.cairn.hci.plugins.module_utils.agent.silence import Suspect
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import entry
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
-    FENCE,
-    ask,
-    ceph_client,
     external_settings,
-    rados,
     say,
     settings,
 )
 
 # Seconds that the monitors may take, because they may have lost their leader together with the node.
 PATIENCE = 15
-# By default, a blocklist entry expires after an hour, but a node may be away for longer.
-FOR_EVER = 10 * 365 * 86400.0
 METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_storage" shortdesc="Cuts a node off from Ceph">
 <longdesc>Blocklists the Ceph clients of a node and marks its OSDs dead. The node lifts
@@ -71,56 +63,25 @@ def options() -> dict[str, str]:
     return {name: value for name, equals, value in pairs if equals and not name.startswith("#")}
 
 
-def osds_at(dump: dict[str, Any], addresses: Collection[str]) -> list[str]:
-    """The OSDs of a node and its storage VM that are still marked up."""
-    hosts = {entry(address).rpartition(":")[0] for address in addresses}
-    return [str(osd["osd"]) for osd in dump["osds"] if osd["up"] and osd["public_addr"].rpartition(":")[0] in hosts]
-
-
-def blocked(dump: dict[str, Any], address: str) -> bool:
-    """Whether all clients of a node are blocklisted."""
-    return entry(address) in dump["blocklist"]
-
-
-def mark_down(ceph: rados.Rados, ids: list[str]) -> None:
-    """Mark OSDs dead. Those that still run come back as soon as they reach the monitors."""
-    if ids:
-        ask(ceph, prefix="osd down", ids=ids, definitely_dead=True)
-
-
-def cut(ceph: rados.Rados, address: str, osds: Collection[str]) -> None:
-    """Blocklist the node's clients and mark its OSDs dead, in parallel, because each takes the monitors a round.
-
-    `osds` are the addresses of its OSDs. A storage VM isn't blocklisted: it has no clients that write to disks, and so
-    its OSDs can return by themselves.
-    """
-    block = {"prefix": "osd blocklist", "blocklistop": "add", "addr": entry(address), "expire": FOR_EVER}
-    ids = osds_at(ask(ceph, prefix="osd dump"), osds) if osds else []
-    with ThreadPoolExecutor() as pool:
-        first = pool.submit(ask, ceph, **block)
-        mark_down(ceph, ids)
-        first.result()
-
-
 def bypass(nodes: Collection[str]) -> None:
     """Mark the OSDs of silent nodes dead, even if they are back already: TCP would take seconds to notice that."""
     if nodes and not external_settings():
         known = settings()["nodes"]
         addresses = [address for node in nodes for address in known[node]["osds"]]
-        with ceph_client(FENCE, PATIENCE) as ceph:
-            mark_down(ceph, osds_at(ask(ceph, prefix="osd dump"), addresses))
+        with marks(PATIENCE) as fences:
+            fences.give_up(addresses)
 
 
 def fence(node: str, patience: float, *, alone: bool) -> None:
     """Cut a node off, unless it comes back in time. `alone` says that no other device follows in this level."""
     own = settings()["nodes"][node]
     osds, suspect = [] if external_settings() else own["osds"], Suspect(node, patience)
-    with ceph_client(FENCE, PATIENCE) as ceph:
+    with marks(PATIENCE) as fences:
         # Otherwise an earlier attempt has decided, and the node's guests are lost anyway.
-        if not blocked(ask(ceph, prefix="osd dump"), own["storage"]):
+        if not fences.marked(own["storage"]):
             # The level without the BMC leaves the waiting to the next attempt, which can also switch the node off.
             suspect.wait(patient=not (alone and suspect.power.known))
-        cut(ceph, own["storage"], osds)
+        fences.mark(own["storage"], osds)
         suspect.advise()
 
 
@@ -130,11 +91,10 @@ def act(action: str, node: str, patience: float) -> int:
         # Pacemaker turns `reboot` into `off` for a level with several devices (op_phase_off in its fenced_remote.c).
         fence(node, patience, alone=action == "reboot")
         return 0
-    with ceph_client(FENCE, PATIENCE) as ceph:
-        dump = ask(ceph, prefix="osd dump")
-    if action != "status":
-        return 0
-    return 2 if blocked(dump, settings()["nodes"][node]["storage"]) else 0
+    with marks(PATIENCE) as fences:
+        # Of the other actions, only the answer as such counts.
+        off = fences.marked(settings()["nodes"][node]["storage"] if action == "status" else "")
+    return 2 if off else 0
 
 
 def main() -> int:
@@ -154,8 +114,8 @@ def main() -> int:
         return 1
     try:
         return act(action, node, float(given.get("patience", "0")))
-    except (rados.Error, OSError, KeyError) as error:
+    except (OSError, KeyError) as error:
         say(f"{action} {node}: {error}", problem=True)
         # If the storage is away, restarting this fence device would not help.
-        away = isinstance(error, (rados.TimedOut, TimeoutError))
+        away = isinstance(error, TimeoutError)
         return int(action != "monitor" or not away)

@@ -36,17 +36,15 @@ from xml.etree import ElementTree
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent import elections, membership, ruleset
 from ansible_collections.cairn.hci.plugins.module_utils.agent.fence_cairn_storage import bypass
+from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import Marks, marks, prepare
 from ansible_collections.cairn.hci.plugins.module_utils.agent.silence import unexpected
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import blocklist, end_guests, entry, guests
+from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import end_guests, guests
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
-    FENCE,
     attempt,
-    ceph_client,
     execute,
     external_settings,
     majority,
     pacemaker_status,
-    rados,
     say,
     settings,
 )
@@ -100,7 +98,7 @@ def go_on_without(lost: Set[int]) -> None:
     elections.elect_without(lost)
     try:
         bypass(unexpected(lost))
-    except (rados.Error, OSError, KeyError) as error:
+    except (OSError, KeyError) as error:
         say(f"The OSDs of a lost node can't be marked down: {error}")
 
 
@@ -160,36 +158,36 @@ class Storage:
     """Ask Ceph's monitors whether this node is fenced."""
 
     def __init__(self, address: str, timeout: int = 1) -> None:
-        """`address` is blocklisted when the node is fenced. The monitors have `timeout` seconds to answer."""
-        self.entry, self.timeout = entry(address), timeout
+        """`address` is marked when the node is fenced. The monitors have `timeout` seconds to answer."""
+        self.address, self.timeout = address, timeout
         self.monitors = 0
         # Why they can't be asked, if the fault is on this node.
         self.mistake = ""
         # When they last said that this node is not fenced.
         self.cleared = -math.inf
         self._heard = time.monotonic()
-        self._ceph: rados.Rados | None = None
-        self._next: rados.Rados | None = None
+        self._marks: Marks | None = None
+        self._next: Marks | None = None
         self._connecting = threading.Thread(target=self._connect, daemon=True)
 
     def _connect(self) -> None:
-        """Connect in a separate thread, because librados tries it ten times."""
-        ceph = None
+        """Connect in a separate thread, because that takes many timeouts."""
+        fences = None
         try:
-            ceph = ceph_client(FENCE, self.timeout, mon_client_hunt_interval_max_multiple="1")
-            self.monitors = len(ceph.conf_get("mon_host").split())
-            ceph.connect()
-            self._next = ceph
-        except (rados.Error, OSError) as error:
+            fences = marks(self.timeout, persistent=True)
+            self.monitors = fences.keepers()
+            fences.connect()
+            self._next = fences
+        except OSError as error:
             self._failed(error)
-            if ceph:
-                ceph.shutdown()
+            if fences:
+                fences.close()
 
     def _replace(self) -> None:
-        """Use the new connection. The threads and files of the old one stay until it is shut down, which may hang."""
-        old, self._ceph, self._next = self._ceph, self._next, None
+        """Use the new connection. The threads and files of the old one stay until it is closed, which may hang."""
+        old, self._marks, self._next = self._marks, self._next, None
         if old:
-            threading.Thread(target=old.shutdown, daemon=True).start()
+            threading.Thread(target=old.close, daemon=True).start()
 
     def _failed(self, error: Exception) -> None:
         """Treat a wrong key or missing file on this node as a mistake, not as a loss of the storage."""
@@ -204,24 +202,24 @@ class Storage:
         After a long silence, open a new connection, because the old one may depend on a monitor whose disk hangs, or on
         a key that is no longer valid.
         """
-        if self._ceph is None or self.silent() > LOST:
+        if self._marks is None or self.silent() > LOST:
             if not self._connecting.is_alive():
                 self._connecting = threading.Thread(target=self._connect, daemon=True)
                 self._connecting.start()
             self._connecting.join(LOOK)
         if self._next:
             self._replace()
-        if self._ceph is None:
+        if self._marks is None:
             return None
         try:
-            entries = blocklist(self._ceph)
-        except (rados.Error, OSError) as error:
+            marked = self._marks.marked(self.address, often=True)
+        except OSError as error:
             self._failed(error)
             return None
         self._heard, self.mistake = time.monotonic(), ""
-        if self.entry not in entries:
+        if not marked:
             self.cleared = self._heard
-        return self.entry in entries
+        return marked
 
     def silent(self) -> float:
         """The time since the last answer, in timeouts."""
@@ -424,5 +422,5 @@ def serve(service: str, timeout: int, silence: Silence) -> None:
 def main() -> None:
     """Entry point."""
     # Now, so that the time for it doesn't count as silence of the monitors.
-    rados.load()
+    prepare()
     serve(sys.argv[1], int(sys.argv[2]), Silence(*map(float, sys.argv[3:5])))

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 import argparse
 import time
-from xml.etree import ElementTree
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import open_elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import serves
-from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, ceph_client, libvirt, rados, rbd, say
+from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 
 # Seconds that Ceph has to answer.
 PATIENCE = 10
@@ -25,44 +25,23 @@ class Failure(Exception):
     """Why a guest is not started."""
 
 
-def silent() -> tuple[type[Exception], ...]:
-    """The errors of a storage that has stopped answering, as after a power cut. They say nothing about a disk."""
-    return rados.TimedOut, rbd.Timeout
-
-
-def disks(xml: str) -> list[tuple[str, str]]:
-    """Pool and name of each RBD image of a domain."""
-    sources = ElementTree.fromstring(xml).iterfind("devices/disk/source[@protocol='rbd']")
-    return [(pool, image) for pool, _slash, image in (source.get("name", "").partition("/") for source in sources)]
-
-
 def wait_for_storage(pool: str) -> None:
     """Wait until the storage answers, however long it takes."""
     while not serves(pool):
         time.sleep(1)
 
 
-def open_elsewhere(xml: str) -> bool:
-    """Whether another node has a disk of a domain open. The watch of a dead node expires after 30 s."""
-    with ceph_client(GUESTS, PATIENCE) as cluster:
-        for pool, image in disks(xml):
-            with cluster.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
-                if len({watcher["addr"].rpartition(":")[0] for watcher in opened.watchers_list()}) > 1:
-                    return True
-    return False
-
-
 def check_disks(xml: str) -> None:
     """Raise Failure if a guest runs elsewhere. It may have been moved while this node was away."""
     deadline = time.monotonic() + DEAD_SECONDS
     try:
-        while open_elsewhere(xml):
+        while open_elsewhere(xml, PATIENCE):
             if time.monotonic() > deadline:
                 raise Failure("another node has its disks open")
             time.sleep(1)
-    except silent():
+    except TimeoutError:  # As after a power cut. That says nothing about a disk.
         raise
-    except (rados.Error, rbd.Error) as error:
+    except OSError as error:
         raise Failure(f"its disks can't be opened: {error}") from error
 
 
@@ -74,7 +53,7 @@ def start(domain: libvirt.virDomain, pool: str) -> bool:
             domain.create()
             say(f"{domain.name()} was started.")
             return True
-        except silent() as error:
+        except TimeoutError as error:
             say(f"{domain.name()} waits, because the storage has stopped answering: {error}")
             wait_for_storage(pool)
         except (libvirt.libvirtError, Failure) as error:

@@ -18,7 +18,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, ceph_client, rados, rbd, say, settings
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import uncached_image
+from ansible_collections.cairn.hci.plugins.module_utils.basics import say, settings
 
 FOLDERS = Path("/var/lib/libvirt/swtpm")
 STATE, SAVED = "tpm2/tpm2-00.permall", "saved"
@@ -33,14 +34,13 @@ class Failure(Exception):
 
 @contextmanager
 def image(name: str, seconds: int) -> Iterator[Any]:
-    """Open the image that has the state of a VM's TPM. Without librbd's cache, a single write is atomic."""
+    """Open the image that has the state of a VM's TPM. A single write is atomic."""
     pool = settings()["pool"]
-    with ceph_client(GUESTS, seconds, rbd_cache="false") as ceph, ceph.open_ioctx(pool) as ioctx:
-        try:
-            with rbd.Image(ioctx, f"{name}.tpm") as found:
-                yield found
-        except rbd.ImageNotFound as error:
-            raise Failure(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error
+    try:
+        with uncached_image(pool, f"{name}.tpm", seconds) as found:
+            yield found
+    except LookupError as error:
+        raise Failure(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error
 
 
 def pack(state: bytes) -> bytes:
@@ -106,7 +106,7 @@ def main() -> int:
     options = parser.parse_args()
     try:
         {"save": save, "fetch": fetch}[options.action](options.name, FOLDERS / options.uuid)
-    except (Failure, rados.Error, rbd.Error, OSError) as error:
+    except (Failure, OSError) as error:
         say(f"ocf-exit-reason:{error}", problem=True)
         return 1
     return 0

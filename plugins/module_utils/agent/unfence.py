@@ -15,35 +15,16 @@ import socket
 import time
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import DRIVER, probe
+from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import marks
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
-    FENCE,
-    GUESTS,
-    ask,
-    ceph_client,
     execute,
-    external_settings,
-    mon_command,
-    rados,
     say,
     settings,
 )
 
 # Seconds that Ceph has to answer.
 PATIENCE = 10
-
-
-def blocklist(ceph: rados.Rados) -> list[str]:
-    """The blocklist. An external cluster may have thousands of OSDs, so it is not asked for its whole map."""
-    if not external_settings():
-        return list(ask(ceph, prefix="osd dump")["blocklist"])
-    # As text, because its JSON is invalid in some releases.
-    output = mon_command(ceph, prefix="osd blocklist ls")
-    return [line.partition(" ")[0] for line in output.decode().splitlines()]
-
-
-def entry(address: str) -> str:
-    """The blocklist entry for all clients of an address. Ceph misreads IPv6 without brackets."""
-    return f"[{address}]:0/0" if ":" in address else f"{address}:0/0"
 
 
 def guests() -> list[int]:
@@ -54,7 +35,7 @@ def guests() -> list[int]:
             command = path.read_bytes()
         except OSError:
             continue
-        if b'"driver":"rbd"' in command:
+        if DRIVER in command:
             found.append(int(path.parent.name))
     return found
 
@@ -72,14 +53,14 @@ def end_guests() -> None:
 def lift(address: str) -> bool:
     """Lift the fence of this node, if any. Return whether the storage answered."""
     try:
-        with ceph_client(FENCE, PATIENCE) as ceph:
-            if entry(address) in blocklist(ceph):
+        with marks(PATIENCE) as fences:
+            if fences.marked(address, often=True):
                 end_guests()
-                ask(ceph, prefix="osd blocklist", blocklistop="rm", addr=entry(address))
+                fences.lift(address)
                 say(f"{address} is no longer fenced at the storage.")
                 # Restart the guests outside Pacemaker, which were ended, too.
                 execute("systemctl", "--no-block", "restart", "cairn-guests.service")
-    except (rados.Error, OSError) as error:
+    except OSError as error:
         say(f"The storage does not answer yet: {error}")
         return False
     return True
@@ -88,11 +69,8 @@ def lift(address: str) -> bool:
 def serves(pool: str) -> bool:
     """Whether the pool serves requests. After a power cut, the OSDs have to start first."""
     try:
-        with ceph_client(GUESTS, PATIENCE) as ceph, ceph.open_ioctx(pool) as ioctx:
-            ioctx.stat("rbd_directory")
-    except rados.ObjectNotFound:
-        return True
-    except rados.Error as error:
+        probe(pool, PATIENCE)
+    except OSError as error:
         say(f"The storage does not serve {pool} yet: {error}")
         return False
     return True

@@ -9,27 +9,21 @@ It returns OCF exit codes. Pacemaker shows its standard error as the exit reason
 from __future__ import annotations
 
 import argparse
-import errno
 import importlib
 import os
 import signal
 import threading
 import time
 from collections.abc import Callable
-from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar
 from xml.etree import ElementTree
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_disks
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
-    GUESTS,
-    ceph_client,
     libvirt,
-    lock_holders,
     pacemaker_status,
-    rados,
-    rbd,
     running_domain,
     say,
     settings,
@@ -45,15 +39,12 @@ LOOK, ASK_AGAIN, RESERVE = 0.1, 15.0, 15.0
 # The reserve of a stop. A node that fails to stop a guest is fenced, and one that stops many guests is slow.
 STOP_RESERVE = 105.0
 PATIENCE = 5.0
-# Seconds for which a client is cut off from Ceph. It can't come back afterwards.
-BLOCKLISTED = 3600
 # The modules' code, which is only imported where it is needed.
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 # Only in a cluster with a second one, and in one with isolated networks.
 MIRROR, OVN = Path("/etc/cairn/mirror.json"), Path("/etc/default/ovn-nbctl")
 # In the metadata of the copy on the target of a migration, until that is the guest (libvirt/arrival.py).
 ARRIVING = "urn:cairn:migration"
-LOGS = Path("/var/log/libvirt/qemu")
 
 
 T = TypeVar("T")
@@ -102,19 +93,13 @@ def guest(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | None
 # -- start
 
 
-def definition(ceph: rados.Rados, name: str) -> tuple[str, str]:
+def definition(ceph: Any, name: str) -> tuple[str, str]:
     """Get the XML of a VM from the registry, and that of the CPU that VMs get here if it is not the node's own."""
     place, cpu = settings(), f"cpu/{os.uname().nodename}"
-    with ceph.open_ioctx(place["pool"]) as ioctx, rados.ReadOpCtx() as operation:
-        values, _status = ioctx.get_omap_vals_by_keys(operation, (name, cpu))
-        try:
-            ioctx.operate_read_op(operation, place["registry"])
-            found = dict(values)
-        except rados.ObjectNotFound:
-            found = {}
+    found = ceph_disks.records(ceph, place["pool"], place["registry"], (name, cpu))
     if name not in found:
         raise Failure(f"the registry has no VM {name}; run site.yml")
-    return found[name].decode(), found.get(cpu, b"").decode()
+    return found[name], found.get(cpu, "")
 
 
 def with_cpu(xml: str, cpu: str) -> str:
@@ -130,17 +115,6 @@ def with_cpu(xml: str, cpu: str) -> str:
     own.attrib.clear()
     own.attrib.update(mode="custom", match="exact")
     return ElementTree.tostring(root, "unicode")
-
-
-def disks(xml: str) -> list[tuple[str, str]]:
-    """Pool and name of the RBD images that a domain writes to: disks, and the variables of its firmware."""
-    root, found = ElementTree.fromstring(xml), []
-    for disk in (*root.iterfind("devices/disk[@type='network']"), *root.iterfind("os/nvram[@type='network']")):
-        source = disk.find("source")
-        if source is not None and source.get("protocol") == "rbd" and disk.find("readonly") is None:
-            pool, _slash, image = source.get("name", "").partition("/")
-            found.append((pool, image))
-    return found
 
 
 def within(seconds: float, call: Callable[[], T]) -> T | None:
@@ -176,28 +150,17 @@ def runs_at(node: str, name: str) -> bool | None:
     return within(PATIENCE, ask)
 
 
-def take_disks(ceph: rados.Rados, name: str, images: list[tuple[str, str]]) -> None:
-    """Break the exclusive locks that a dead process or fenced node still holds on the disks.
-
-    librbd itself would wait up to 30 s for the watch of a dead client to expire. Breaking a lock blocklists its owner,
-    so a guest that survives unnoticed can't write any more. A guest that has just migrated has no lock until it writes,
-    but it watches its disks. Raise Failure if the VM is known to run elsewhere.
-    """
+def take_disks(ceph: Any, name: str, images: list[tuple[str, str]]) -> None:
+    """Take the disks from those who still have them. Raise Failure if the VM is known to run elsewhere."""
     online, runs = cache(peers), cache(runs_at)
-    for pool, image in images:
-        with ceph.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
-            owners = lock_holders(opened)
-            watchers = {one["addr"] for one in opened.watchers_list() if one["id"] != ceph.get_instance_id()}
-            for client in {one["owner"] for one in owners} | watchers:
-                node = online().get(client.rpartition(":")[0].strip("[]"))
-                if node and runs(node, name):
-                    raise Failure(f"{name} runs on {node}, so it is not started here")
-                if node and runs(node, name) is None:
-                    ceph.blocklist_add(client, BLOCKLISTED)
-            for owner in owners:
-                # Its owner may have released it meanwhile.
-                with suppress(rbd.ImageNotFound):
-                    opened.lock_break(owner["mode"], owner["owner"])
+
+    def is_doubtful(address: str) -> bool:
+        node = online().get(address)
+        if node and runs(node, name):
+            raise Failure(f"{name} runs on {node}, so it is not started here")
+        return bool(node and runs(node, name) is None)
+
+    ceph_disks.take_images(ceph, images, is_doubtful)
 
 
 def check_second_cluster(name: str) -> None:
@@ -210,9 +173,9 @@ def start(name: str) -> int:
     """Start the guest from the registry."""
     until = deadline()
     check_second_cluster(name)
-    with ceph_client(GUESTS, CEPH_SECONDS) as ceph:
+    with ceph_disks.client(CEPH_SECONDS) as ceph:
         xml, cpu = definition(ceph, name)
-        take_disks(ceph, name, disks(xml))
+        take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)
     if guest(connection, name) is None:
         common = with_cpu(xml, cpu)
@@ -336,17 +299,9 @@ def unmark(domain: libvirt.virDomain) -> None:
     library("libvirt.arrival").admit(domain, running=False)
 
 
-def cut_off(name: str) -> bool:
-    """Whether Ceph has blocklisted the guest's process. Only QEMU's log has the number of the error."""
-    with suppress(OSError), (LOGS / f"{name}.log").open("rb") as log:
-        log.seek(max(0, log.seek(0, os.SEEK_END) - 2**16))
-        return b"task.ret -%d " % errno.ESHUTDOWN in log.read().rpartition(b": starting up libvirt")[2]
-    return False
-
-
 def resume(name: str, pid: int) -> int:
     """Resume a guest that an I/O error has paused. While the storage is away, each monitor tries this again."""
-    if cut_off(name):
+    if ceph_disks.cut_off(name):
         end(name, pid)
         say("ocf-exit-reason:Ceph has blocklisted it, so only a restart gives it its disks back", problem=True)
         return FAILURE
@@ -376,6 +331,6 @@ def main() -> int:
         if options.action == "migrate":
             return migrate(options.name, options.argument)
         return {"start": start, "arrived": arrived}[options.action](options.name)
-    except (Failure, libvirt.libvirtError, rados.Error, rbd.Error, OSError) as error:
+    except (Failure, libvirt.libvirtError, OSError) as error:
         say(f"ocf-exit-reason:{error}", problem=True)
         return SUCCESS if options.action == "resume" else FAILURE

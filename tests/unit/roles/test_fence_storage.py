@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
-from ansible_collections.cairn.hci.plugins.module_utils.agent import membership, silence
+from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_mark, mark, membership, silence
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 
 from tests.unit.programs import AGENTS, load_program
@@ -25,14 +25,37 @@ class Monitors:
 
     def __init__(self) -> None:
         self.commands: list[dict[str, Any]] = []
+        self.error: Any = None
+
+    def connect(self) -> None:
+        if self.error:
+            raise self.error
+
+    def shutdown(self) -> None:
+        """Do nothing."""
 
     def mon_command(self, text: str, _data: bytes) -> tuple[int, bytes, str]:
         command = json.loads(text)
         if command["prefix"] == "osd dump":
             osds = [{"osd": number, "up": 1, "public_addr": f"{ip}:6801/1"} for number, ip in OSDS.items()]
-            return 0, json.dumps({"osds": osds, "blocklist": {}}).encode(), ""
+            return (
+                0,
+                json.dumps(
+                    {"osds": osds, "blocklist": {one.get("addr"): "for ever" for one in self.commands}}
+                ).encode(),
+                "",
+            )
         self.commands.append(command)
         return 0, b"", ""
+
+
+@pytest.fixture
+def monitors(monkeypatch: pytest.MonkeyPatch) -> Monitors:
+    """The monitors to which each client connects."""
+    pytest.importorskip("rados")
+    found = Monitors()
+    monkeypatch.setattr(ceph_mark, "ceph_client", lambda *_client: found)
+    return found
 
 
 @pytest.fixture
@@ -49,22 +72,41 @@ def agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     ("addresses", "dead"),
     [(["10.10.0.1"], ["0"]), (["10.10.0.1", "10.10.0.101"], ["0", "2"]), (["10.10.0.9"], [])],
 )
-def test_the_osds_of_a_node_and_of_its_storage_vm(agent: ModuleType, addresses: list[str], dead: list[str]) -> None:
-    monitors = Monitors()
-    agent.cut(monitors, "10.10.0.1", addresses)
+def test_the_osds_of_a_node_and_of_its_storage_vm(monitors: Monitors, addresses: list[str], dead: list[str]) -> None:
+    mark.marks(1).mark("10.10.0.1", addresses)
     found = {command["prefix"]: command for command in monitors.commands}
     assert found["osd blocklist"]["addr"] == "10.10.0.1:0/0", "only the clients are blocklisted"
     assert found.get("osd down", {"ids": []})["ids"] == dead
 
 
-def test_addresses_of_ipv6_have_brackets(agent: ModuleType) -> None:
+def test_addresses_of_ipv6_have_brackets(monitors: Monitors) -> None:
     """Without brackets, Ceph reads `fd00:10::3:0/0` as another address, and the node isn't fenced."""
-    monitors = Monitors()
-    agent.cut(monitors, "fd00:10::3", ["fd00:10::3"])
+    mark.marks(1).mark("fd00:10::3", ["fd00:10::3"])
     found = {command["prefix"]: command for command in monitors.commands}
     assert found["osd blocklist"]["addr"] == "[fd00:10::3]:0/0"
     assert found["osd down"]["ids"] == ["4"]
-    assert agent.blocked({"blocklist": {"[fd00:10::3]:0/0": "for ever"}}, "fd00:10::3")
+    assert [mark.marks(1).marked(address) for address in ("fd00:10::3", "fd00:10::4", "")] == [True, False, False]
+
+
+@pytest.mark.parametrize(
+    ("action", "error", "code"),
+    [
+        ("status", None, 2),
+        ("monitor", None, 0),
+        ("monitor", "TimedOut", 0),
+        ("monitor", "PermissionDeniedError", 1),
+        ("off", "TimedOut", 1),
+    ],
+)
+def test_only_the_monitor_puts_up_with_silent_monitors(
+    agent: ModuleType, monitors: Monitors, monkeypatch: pytest.MonkeyPatch, action: str, error: str | None, code: int
+) -> None:
+    mark.marks(1).mark("10.10.0.3", [])
+    monitors.error = error and getattr(basics.rados, error)("error connecting to the cluster")
+    monkeypatch.setattr(agent, "options", lambda: {"action": action, "plug": "node3"})
+    monkeypatch.setattr(agent, "settings", lambda: {"nodes": {"node3": {"storage": "10.10.0.3", "osds": []}}})
+    monkeypatch.setattr(agent, "Suspect", lambda *_node: None)
+    assert agent.main() == code
 
 
 NOW = 5000.0

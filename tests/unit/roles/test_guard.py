@@ -96,7 +96,9 @@ class Node:
 def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     """A node with a guest and a running Pacemaker."""
     monitors = Monitors()
-    monkeypatch.setitem(sys.modules, "rados", SimpleNamespace(Rados=monitors.client, Error=OSError))
+    monkeypatch.setitem(
+        sys.modules, "rados", SimpleNamespace(Rados=monitors.client, Error=OSError, TimedOut=TimeoutError)
+    )
     guard = load_program(AGENTS / "guard.py")
     monkeypatch.setattr(guard.membership, "RECORD", tmp_path / "membership")
     tools = {"attrd_updater": f"cat {tmp_path}/said", "nft": f"cat > {tmp_path}/rules", "crm_mon": "echo '<none/>'"}

@@ -99,8 +99,9 @@ FAILED = "qemu-system-x86_64: rbd request failed: cmd 1 offset 0 bytes 4096 flag
     ("log", "ended"),
     [(START + FAILED.format(108), True), (START + FAILED.format(122), False), (FAILED.format(108) + START, False)],
 )
-def test_only_a_guest_that_ceph_has_blocklisted_is_ended_after_an_io_error(site, tmp_path, log, ended):
+def test_only_a_guest_that_ceph_has_blocklisted_is_ended_after_an_io_error(site, tmp_path, monkeypatch, log, ended):
     (tmp_path / "web1.log").write_text(log)
     calls = []
-    site.agent.LOGS, site.agent.end = tmp_path, lambda *guest: calls.append(guest)
+    monkeypatch.setattr(site.agent.ceph_disks, "LOGS", tmp_path)
+    site.agent.end = lambda *guest: calls.append(guest)
     assert (site.agent.resume("web1", 7), calls) == ((1, [("web1", 7)]) if ended else (0, []))

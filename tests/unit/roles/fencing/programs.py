@@ -21,7 +21,19 @@ from greenlet import getcurrent
 from tests.unit.programs import ROOT
 
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
-NAMES = ("unfence", "membership", "elections", "silence", "ruleset", "fence_cairn_storage", "fence_cairn_bmc", "guard")
+NAMES = (
+    "ceph_mark",
+    "ceph_disks",
+    "mark",
+    "unfence",
+    "membership",
+    "elections",
+    "silence",
+    "ruleset",
+    "fence_cairn_storage",
+    "fence_cairn_bmc",
+    "guard",
+)
 
 
 def here():

@@ -118,7 +118,7 @@ def test_histories(history, kind):
 
 MUTATIONS = [
     ("unfence", "                end_guests()\n", "", unguarded, "no BMC", "can write"),
-    ("fence_cairn_storage", "pool.submit(ask, ceph, **block)", "pool.submit(int)", anything, "no BMC", "can write"),
+    ("ceph_mark", "pool.submit(self._ask, **block)", "pool.submit(int)", anything, "no BMC", "can write"),
     ("guard", "and fenced is not False and", "and False and", anything, "no BMC", "can be reached"),
     ("guard", "lost = -math.inf if quorum.held else quorum.seen.since", "lost = 0", pauses, "usual", "after a pause"),
     ("guard", "quorum, storage) if alone else None", "quorum, storage) and None", anything, "no BMC", "old copy"),

@@ -23,15 +23,9 @@ class Ceph:
     pools: Sequence[Mapping[str, Any]] = ()
     monitors: frozenset[str] = frozenset()
 
-    @property
-    def checks(self) -> list[str]:
-        """The health checks that fail, each as "NAME: summary"."""
-        return health.checks(self.status["health"])
-
-    @property
-    def errors(self) -> list[str]:
-        """The names of those that Ceph calls errors."""
-        return health.errors(self.status["health"])
+    def failing(self) -> tuple[list[str], list[str]]:
+        """Return the health checks as "NAME: summary", and the names of those that Ceph calls errors."""
+        return health.checks(self.status["health"]), health.errors(self.status["health"])
 
     def learn(self, news: Mapping[str, Any]) -> Ceph:
         """Return what is known after some news."""

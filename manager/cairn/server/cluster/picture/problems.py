@@ -86,12 +86,12 @@ def _storage(known: Known, state: State) -> Iterator[Found]:
         "osds": [osd for osd in known.ceph.osds if osd["host"] in there],
     }
     yield from ceph.daemon_problems(daemons)
-    checks = known.ceph.checks
+    checks, errors = known.ceph.failing()
     own = [check for check in checks if state.storage.external or ceph.name_of(check) not in ceph.OF_DAEMONS]
     if any(node.state in (NodeState.DRAINED, NodeState.ASLEEP) for node in state.nodes):
         # A drain sets noout.
         own = [check for check in own if ceph.name_of(check) != "OSD_FLAGS"]
-    yield from ceph.check_problems(own, known.ceph.errors)
+    yield from ceph.check_problems(own, errors)
 
 
 def _vms(known: Known, state: State) -> Iterator[Found]:

@@ -1,0 +1,121 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The fence's mark in Ceph: an entry of the blocklist for all clients of a node. It also stops their writes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.basics import (
+    FENCE,
+    ask,
+    ceph_client,
+    external_settings,
+    mon_command,
+    rados,
+)
+
+# By default, a blocklist entry expires after an hour, but a node may be away for longer.
+FOR_EVER = 10 * 365 * 86400.0
+
+
+@contextmanager
+def as_os_error(base: type[Exception], timeout: type[Exception]) -> Iterator[None]:
+    """Turn the errors of a binding into OSError and TimeoutError, with their words and numbers."""
+    try:
+        yield
+    except OSError:
+        raise
+    except base as error:
+        failure = (TimeoutError if isinstance(error, timeout) else OSError)(str(error))
+        failure.errno = getattr(error, "errno", None)
+        raise failure from error
+
+
+def load() -> None:
+    """Import librados."""
+    rados.load()
+
+
+def entry(address: str) -> str:
+    """The blocklist entry for all clients of an address. Ceph misreads IPv6 without brackets."""
+    return f"[{address}]:0/0" if ":" in address else f"{address}:0/0"
+
+
+class Blocklist:
+    """The marks, as mark.Marks describes them. Ceph's monitors keep them."""
+
+    def __init__(self, seconds: int, *, persistent: bool) -> None:
+        """Read the configuration."""
+        options = {"mon_client_hunt_interval_max_multiple": "1"} if persistent else {}
+        with as_os_error(rados.Error, rados.TimedOut):
+            self._ceph = ceph_client(FENCE, seconds, **options)
+
+    def __enter__(self) -> Blocklist:
+        """Connect."""
+        self.connect()
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        """Disconnect."""
+        self.close()
+
+    def connect(self) -> None:
+        """Connect. librados tries it ten times."""
+        with as_os_error(rados.Error, rados.TimedOut):
+            self._ceph.connect()
+
+    def close(self) -> None:
+        """End the threads and close the files of the client."""
+        self._ceph.shutdown()
+
+    def keepers(self) -> int:
+        """Count the monitors."""
+        with as_os_error(rados.Error, rados.TimedOut):
+            return len(self._ceph.conf_get("mon_host").split())
+
+    def _ask(self, **command: Any) -> Any:
+        with as_os_error(rados.Error, rados.TimedOut):
+            return ask(self._ceph, **command)
+
+    def marked(self, address: str, *, often: bool = False) -> bool:
+        """Read the blocklist. An external cluster may have thousands of OSDs, so its whole map is not read often."""
+        if not (often and external_settings()):
+            return entry(address) in self._ask(prefix="osd dump")["blocklist"]
+        # As text, because its JSON is invalid in some releases.
+        with as_os_error(rados.Error, rados.TimedOut):
+            output = mon_command(self._ceph, prefix="osd blocklist ls")
+        return entry(address) in [line.partition(" ")[0] for line in output.decode().splitlines()]
+
+    def mark(self, address: str, daemons: Collection[str]) -> None:
+        """Blocklist the node's clients and mark its OSDs dead, in parallel, because each takes the monitors a round.
+
+        A storage VM isn't blocklisted: it has no clients that write to disks, and so its OSDs can return by themselves.
+        """
+        block = {"prefix": "osd blocklist", "blocklistop": "add", "addr": entry(address), "expire": FOR_EVER}
+        ids = self._osds_at(daemons) if daemons else []
+        with ThreadPoolExecutor() as pool:
+            first = pool.submit(self._ask, **block)
+            self._mark_down(ids)
+            first.result()
+
+    def lift(self, address: str) -> None:
+        """Remove the entry."""
+        self._ask(prefix="osd blocklist", blocklistop="rm", addr=entry(address))
+
+    def give_up(self, daemons: Collection[str]) -> None:
+        """Mark OSDs dead."""
+        self._mark_down(self._osds_at(daemons))
+
+    def _osds_at(self, addresses: Collection[str]) -> list[str]:
+        """The OSDs of a node and its storage VM that are still marked up."""
+        hosts, osds = {entry(one).rpartition(":")[0] for one in addresses}, self._ask(prefix="osd dump")["osds"]
+        return [str(osd["osd"]) for osd in osds if osd["up"] and osd["public_addr"].rpartition(":")[0] in hosts]
+
+    def _mark_down(self, ids: list[str]) -> None:
+        if ids:
+            self._ask(prefix="osd down", ids=ids, definitely_dead=True)
