@@ -59,13 +59,13 @@ def records(ceph: Any, home: str, table: str, keys: tuple[str, ...]) -> dict[str
 
 @contextmanager
 def uncached_image(pool: str, name: str, seconds: int) -> Iterator[Any]:
-    """Open an image, of which a single write is then atomic. Raise LookupError if it does not exist."""
+    """Open an image, of which a single write is then atomic. Raise FileNotFoundError if it does not exist."""
     with client(seconds, rbd_cache="false") as ceph, ceph.open_ioctx(pool) as ioctx:
         try:
             with rbd.Image(ioctx, name) as found:
                 yield found
         except rbd.ImageNotFound as error:
-            raise LookupError(name) from error
+            raise FileNotFoundError(name) from error
 
 
 def open_elsewhere(xml: str, seconds: int) -> bool:

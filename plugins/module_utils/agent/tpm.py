@@ -39,7 +39,7 @@ def image(name: str, seconds: int) -> Iterator[Any]:
     try:
         with uncached_image(pool, f"{name}.tpm", seconds) as found:
             yield found
-    except LookupError as error:
+    except FileNotFoundError as error:
         raise Failure(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error
 
 

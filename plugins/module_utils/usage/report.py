@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
-from ansible_collections.cairn.hci.plugins.module_utils.usage.ceph import limit_of
+from ansible_collections.cairn.hci.plugins.module_utils.usage.ceph import ceph_usage, limit_of
 from ansible_collections.cairn.hci.plugins.module_utils.usage.growth import Trend, day_of, surplus_days
 
 OBJECT = "cairn.usage"

@@ -99,13 +99,13 @@ def test_addresses_of_ipv6_have_brackets(monitors: Monitors) -> None:
     ],
 )
 def test_only_the_monitor_puts_up_with_silent_monitors(
-    agent: ModuleType, monitors: Monitors, monkeypatch: pytest.MonkeyPatch, action: str, error: str | None, code: int
+    agent: Any, monitors: Monitors, action: str, error: str | None, code: int
 ) -> None:
     mark.marks(1).mark("10.10.0.3", [])
     monitors.error = error and getattr(basics.rados, error)("error connecting to the cluster")
-    monkeypatch.setattr(agent, "options", lambda: {"action": action, "plug": "node3"})
-    monkeypatch.setattr(agent, "settings", lambda: {"nodes": {"node3": {"storage": "10.10.0.3", "osds": []}}})
-    monkeypatch.setattr(agent, "Suspect", lambda *_node: None)
+    agent.options = lambda: {"action": action, "plug": "node3"}
+    agent.settings = lambda: {"nodes": {"node3": {"storage": "10.10.0.3", "osds": []}}}
+    agent.Suspect = lambda *_node: None
     assert agent.main() == code
 
 
