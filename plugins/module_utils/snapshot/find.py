@@ -193,7 +193,7 @@ class VmFinder:
         """Return the definitions of the VMs that Pacemaker manages."""
         if self.pool not in self.storage.names:
             return {}
-        return registry.read(self.storage.ceph[self.pool])[0]
+        return registry.read(self.store)[0]
 
     def _domains(self, nodes: set[str]) -> dict[str, dict[str, Any]]:
         """Return the domains of these nodes by name and node."""

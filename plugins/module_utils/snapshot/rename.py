@@ -176,7 +176,7 @@ class VmRenames(ClaimsFirst, FinderResource):
                 cib = cli.query()
                 cli.patch(cib, renamed_cib(cib, old, new))
             text = renamed_definition(vm.text, old, new)
-            registry.write_definitions(finder.storage.cluster, finder.pool, {new: text}, [old])
+            registry.write_definitions(finder.store, {new: text}, [old])
             return
         libvirt = binding()
         for node, domain in finder.definitions(old).items():

@@ -95,7 +95,7 @@ class DiskMove:
         child(element, "alias", name=DISK_ALIAS + self.disk["name"])
         text = ET.tostring(root, "unicode")
         if self.vm.managed:
-            registry.write_definitions(self.storage.cluster, self.finder.pool, {self.vm.name: text}, [])
+            registry.write_definitions(self.finder.store, {self.vm.name: text}, [])
         else:
             self.domain().connect().defineXML(text)
 

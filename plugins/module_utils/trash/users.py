@@ -46,7 +46,7 @@ def find_users(storage: Storage, nodes: Sequence[str]) -> Users:
     pool, members = cluster_settings(storage.connection.homes())
     users = Users()
     with VmFinder(storage, pool, nodes or members) as finder:
-        texts = list(registry.read(storage.ceph[pool])[0].items()) if pool in storage.names else []
+        texts = list(registry.read(storage.store(pool))[0].items()) if pool in storage.names else []
         names = sorted(finder.nodes)
         with ThreadPoolExecutor() as threads:
             for node, found in zip(names, threads.map(lambda node: _definitions(finder, node), names), strict=True):
