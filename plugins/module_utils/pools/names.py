@@ -8,7 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+import re
+import time
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # An import writes to NAME.cairn-import and renames that when complete: volumes with this suffix are never complete.
 UNFINISHED = ".cairn-import"
@@ -18,6 +21,8 @@ HELD = ".cairn-rollback"
 TRASHED = ".cairn-trash-"
 # Begins the name of a VM that tests a backup. All disks of such VMs are deleted after the test.
 PROOF = "cairn-proof-"
+# Has a folder for each pool of files.
+FOLDERS = "/var/lib/cairn/pools"
 
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
@@ -41,3 +46,14 @@ def split(path: str) -> tuple[str, str]:
     """Return pool and name of a volume."""
     pool, _slash, name = path.partition("/")
     return pool, name
+
+
+def check_name(pool: str, name: str) -> None:
+    """Raise ResourceError for a name that no volume may have."""
+    if not name or re.search(r"[/@]", name) or name.endswith(UNFINISHED):
+        raise ResourceError(f"Image {pool}/{name}: a name must not be empty, contain / or @, or end with {UNFINISHED}.")
+
+
+def trash_name(name: str) -> str:
+    """Return the name of a volume that goes to the trash now."""
+    return f"{name}{TRASHED}{int(time.time())}"

@@ -23,6 +23,10 @@ class Ceph:
     pools: Sequence[Mapping[str, Any]] = ()
     monitors: frozenset[str] = frozenset()
 
+    def failing(self) -> tuple[list[str], list[str]]:
+        """Return the health checks as "NAME: summary", and the names of those that Ceph calls errors."""
+        return health.checks(self.status["health"]), health.errors(self.status["health"])
+
     def learn(self, news: Mapping[str, Any]) -> Ceph:
         """Return what is known after some news."""
         osds, pools, monitors = self.osds, self.pools, self.monitors
