@@ -18,6 +18,7 @@ module:
   - health_info
   - installation
   - mirrored_vm
+  - nfs_pool
   - node_library
   - preflight
   - proposal

@@ -44,4 +44,5 @@ CAPABILITIES = {
         mirroring=True,
     ),
     "directory": Capabilities("a pool in a directory", "file", "qcow2", thin=True, snapshots=True),
+    "nfs": Capabilities("a pool on NFS", "file", "qcow2", shared=True, thin=True, snapshots=True),
 }

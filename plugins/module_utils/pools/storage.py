@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import S
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
@@ -29,6 +30,7 @@ SETTINGS = Path("/etc/cairn/pools.json")
 # What makes a pool of each kind from its name and settings.
 KINDS: dict[str, Callable[[str, Object], Pool]] = {
     "directory": DirectoryPool,
+    "nfs": NfsPool,
 }
 
 
