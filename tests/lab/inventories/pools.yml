@@ -57,7 +57,7 @@ nodes:
 vms:
   hosts:
     ceph1: {ansible_host: 10.85.0.101, vm_prefer: [node3], vm_disks: [{size: 256MiB}]}
-    local1: {ansible_host: 10.85.0.102, vm_ha: false, vm_node: node1, vm_disks: [{size: 256MiB, pool: fast}]}
+    local1: {ansible_host: 10.85.0.102, vm_prefer: [node1], vm_disks: [{size: 256MiB, pool: fast}]}
     nas1: {ansible_host: 10.85.0.103, vm_prefer: [node2], vm_disks: [{size: 256MiB, pool: nas}]}
     san1: {ansible_host: 10.85.0.104, vm_prefer: [node3], vm_disks: [{size: 256MiB, pool: san}]}
   vars:
