@@ -23,6 +23,20 @@ ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
 AT_ONCE = ROOT / "docs/handbook/maintenance/lock.md"
 PAIRS = "<!-- `make docs` writes this table from plugins/module_utils/operations/pairs.py. -->\n"
+KINDS_PAGE = ROOT / "docs/handbook/setup/local-nas-san.md"
+CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/pools/capabilities.py. -->\n"
+# The rows of that table: a capability, and the words for a kind with it and without it.
+ABILITIES = (
+    ("failover", "shared", "yes", "no"),
+    ("live migration", "shared", "yes", "copies the disks"),
+    ("a disk takes", "thin", "its data", "its size"),
+    ("snapshots", "snapshots", "yes", "no"),
+    ("a clone", "linked_clones", "shares data", "is a copy"),
+    ("a VM runs during its restore", "instant_restore", "yes", "no"),
+    ("a backup after a restart or migration reads", "changed_blocks", "the changes", "all data"),
+    ("fencing without BMC or watchdog", "fences", "yes", "no"),
+    ("copies in a second cluster", "mirroring", "yes", "no"),
+)
 STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
 # The steps that these versions have added were released with a promise.
 PROMISED = ("0.1.0", "1.0.0")
@@ -257,8 +271,24 @@ def pairs_page() -> str:
     operations, words = list(pairs["Operation"]), {".": "", "w": "waits", "R": "refused"}
     lines = [["under way", *operations], ["---"] * (len(operations) + 1)]
     lines += [[f"**{first}**", *(words[pairs["meeting"](first, one)] for one in operations)] for first in operations]
-    before, _old, after = AT_ONCE.read_text().split(PAIRS)
-    return PAIRS.join([before, "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines) + "\n", after])
+    return with_table(AT_ONCE, PAIRS, lines)
+
+
+def kinds_page() -> str:
+    """The page on pools outside Ceph, with the table of what each kind can do."""
+    known = runpy.run_path(str(ROOT / "plugins/module_utils/pools/capabilities.py"))["CAPABILITIES"]
+    kinds = ["ceph", *roles()["pools"]["storage_pools"]["options"]["kind"]["choices"]]
+    lines = [["", *kinds], ["---"] * (len(kinds) + 1)]
+    lines += [
+        [title, *(yes if getattr(known[kind], name) else no for kind in kinds)] for title, name, yes, no in ABILITIES
+    ]
+    return with_table(KINDS_PAGE, CAPABILITIES, lines)
+
+
+def with_table(page: Path, mark: str, lines: list[list[str]]) -> str:
+    """A page with a table between its two marks."""
+    before, _old, after = page.read_text().split(mark)
+    return mark.join([before, "\n" + "".join(f"| {' | '.join(line)} |\n" for line in lines) + "\n", after])
 
 
 def runtime() -> str:
@@ -282,6 +312,7 @@ def files() -> dict[Path, str]:
         ROOT / "CHANGELOG.md": f"{MADE}\n{changelog.page()}",
         ROOT / "meta/runtime.yml": runtime(),
         AT_ONCE: pairs_page(),
+        KINDS_PAGE: kinds_page(),
     }
     for name, spec in roles().items():
         made |= {ROOT / "roles" / name / "README.md": role_page(name, spec)}

@@ -15,6 +15,7 @@
 - {name: Run the storage VMs, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: storage_vm}, tags: storage_vm}
 - {name: Set up the OSDs in storage VMs, ansible.builtin.import_playbook: steps/storage.yml}
 - {name: Create the pools, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ceph/pools}, tags: ceph}
+- {name: Set up the pools outside Ceph, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: pools}, tags: pools}
 - {name: Set up Pacemaker, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ha}, tags: ha, when: cairn_plan.ha is not none}
 - {name: Set up the backups that VMs can start from, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: backup}, tags: [backup, vm]}
 - {name: Set up the second cluster, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: mirror}, tags: [mirror, vm]}

@@ -183,6 +183,8 @@ node:
       C(pool_addresses) is the node's copy of them, by VM.
     - C(pool_room) has the C(bytes) that each pool can hold, what is C(stored), its C(quota), and whether its OSDs are
       C(nearly_full); it is null if C(images) is.
+    - C(pools) has the node's pools outside Ceph, each with C(kind), C(size), C(free) and the sizes of its C(volumes),
+      or with an C(error) if it doesn't answer. It is null without O(images) and O(only_vms).
     - C(unreachable_sources) is empty unless packages are missing.
     - C(unreachable_urls) contains the reason for each of O(urls) that can't be downloaded.
     - C(clock_offset) is the server's clock minus the controller's, in seconds. C(clock_error) is the uncertainty of
@@ -282,6 +284,7 @@ node:
     image_hardware: null
     seed_addresses: null
     pool_room: null
+    pools: {}
     pool_addresses: {web1: {lan: 192.0.2.137}}
     mirror: null
     libvirt_version: 11.3.0

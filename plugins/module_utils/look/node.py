@@ -14,6 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
+from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
 from ansible_collections.cairn.hci.plugins.module_utils.network import links, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
@@ -65,6 +66,7 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
     found = rbd_report.report(interfaces, objects=thorough) if params["images"] else rbd_report.NOTHING
+    found = found | {"pools": pools.report() if params["images"] else None}
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
@@ -127,7 +129,7 @@ def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
     of_cluster = rbd_report.report(interfaces, objects=False) if params["images"] else {}
-    return {**of_cluster, "domains": found["domains"], "locked_by": node_lock.current_holder()}
+    return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 
 def ha(bmc: Object | None) -> Object:

@@ -192,6 +192,14 @@ class Pool(ABC):
         with self.open(name, read_only=True) as volume:
             return {key: text for key, text in volume.notes().items() if key.startswith(prefix)}
 
+    def sizes(self) -> dict[str, int]:
+        """Return the size of each volume by name. Preflight asks every node, so a kind should be quicker."""
+        found = {}
+        for name in self.volumes():
+            with self.open(name, read_only=True) as volume:
+                found[name] = volume.size()
+        return found
+
     def trash(self, name: str) -> None:
         """Move a volume to the trash."""
         self.rename(name, f"{name}{TRASHED}{int(time.time())}")

@@ -23,6 +23,7 @@ class VmNeeds:
 
     `memory` includes what QEMU itself uses.
     `settled`: it is already there and needs no more than it has, so it is never refused.
+    `tied`: its disks are on its node, so it goes down with that one.
     """
 
     name: str
@@ -32,6 +33,7 @@ class VmNeeds:
     home: str | None = None
     among: frozenset[str] | None = None
     settled: bool = False
+    tied: bool = False
 
 
 @dataclass

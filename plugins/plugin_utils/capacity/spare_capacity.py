@@ -41,8 +41,9 @@ class Inseparable:
     able: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
-        """Note the `names` of the VMs, and their total needs as `whole`."""
+        """Note the `names` of the VMs, their total needs as `whole`, and whether they are `tied` to a node."""
         self.names, self.whole = {vm.name for vm in self.vms}, self.vms[0]
+        self.tied = any(vm.tied for vm in self.vms)
         if len(self.vms) > 1:
             memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
             self.whole = VmNeeds(min(self.names), memory, vcpus)
@@ -175,6 +176,11 @@ class Packer:
         return placed
 
 
+def surviving(found: list[Inseparable], lost: str) -> list[Inseparable]:
+    """The VMs that need room after the loss of a node: all but those that are tied to it."""
+    return [unit for unit in found if not (unit.tied and lost in unit.able)]
+
+
 def without_nodes(
     found: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str]
 ) -> Iterator[str]:
@@ -192,11 +198,12 @@ def without_nodes(
     all_placed = sum(map(len, guests.values())) == len(found)
     for lost, units in guests.items():
         own = {name: placed.pop(name) for unit in units for name in unit.names}
-        moved = packer.fill(units, [room for name, room in left.items() if name != lost], placed, spread=True)
+        moving = [unit for unit in units if not unit.tied]
+        moved = packer.fill(moving, [room for name, room in left.items() if name != lost], placed, spread=True)
         placed |= own
-        if all_placed and len(moved) == len(own):
+        if all_placed and len(moved) == sum(len(unit.names) for unit in moving):
             continue
-        if without := homeless(found, [node for node in nodes if node.name != lost], bonds, domains):
+        if without := homeless(surviving(found, lost), [node for node in nodes if node.name != lost], bonds, domains):
             yield (
                 f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
                 "add a node, or accept the risk with ha_spare: false."
@@ -204,8 +211,8 @@ def without_nodes(
 
 
 def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str, str]]:
-    """The VMs that only one node can run, and why."""
-    for unit in found:
+    """The VMs that only one node can run, and why. Those with local disks are meant to be so."""
+    for unit in (unit for unit in found if not unit.tied):
         fits = list(islice((node for node in nodes if node.name in unit.able and node.holds(unit.whole)), 2))
         if len(fits) > 1:
             continue

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, TypeVar
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.problem import INVALID, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -23,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, nearest, some
 
 # Variables that must have the same value on all nodes.
 CLUSTER_WIDE = (
@@ -136,6 +137,17 @@ class Machine:
         return list((self.facts or {}).get("interfaces", []))
 
     @property
+    def pools(self) -> dict[str, Object]:
+        """The settings of a node's pools outside Ceph, by name. A witness has none."""
+        declared = {} if self.get("ha_witness") else self.get(POOLS) or {}
+        return {name: one for name, one in declared.items() if one["kind"] in CAPABILITIES}
+
+    @property
+    def pool_reports(self) -> dict[str, Object]:
+        """What a node reports about the pools outside Ceph that it has now."""
+        return (self.facts or {}).get("pools") or {}
+
+    @property
     def ha(self) -> Object:
         """What a node reports about high availability; nothing if it did not answer."""
         return (self.facts or {}).get("ha") or {}
@@ -226,9 +238,34 @@ class Inventory:
 
     @cached_property
     def image_pools(self) -> set[str]:
-        """The pools with RBD images, also those that the inventory doesn't have."""
+        """The pools with volumes, also those that the inventory doesn't have."""
         answers = (node.facts.get("images") for node in self.nodes.values() if node.facts)
-        return {image.partition("/")[0] for image in next(filter(None, answers), {})}
+        return {image.partition("/")[0] for image in (*next(filter(None, answers), {}), *self.volume_nodes)}
+
+    @cached_property
+    def storage_pools(self) -> dict[str, Capabilities]:
+        """What each declared pool outside Ceph can do."""
+        kinds = {name: one["kind"] for node in self.nodes.values() for name, one in node.pools.items()}
+        return {name: CAPABILITIES[kind] for name, kind in kinds.items()}
+
+    def can(self, pool: str) -> Capabilities:
+        """What a pool can do."""
+        return self.storage_pools.get(pool) or CAPABILITIES[CEPH]
+
+    @cached_property
+    def volume_nodes(self) -> dict[str, dict[str, int]]:
+        """The volumes outside Ceph by `pool/name`: the nodes that have each, and its size there."""
+        found: dict[str, dict[str, int]] = {}
+        for node in self.nodes.values():
+            for pool, report in node.pool_reports.items():
+                for name, size in (report["volumes"] or {}).items():
+                    found.setdefault(f"{pool}/{name}", {})[node.name] = size
+        return found
+
+    @cached_property
+    def volumes(self) -> dict[str, int]:
+        """The sizes of the volumes in all pools that have answered."""
+        return self.rbd_images | {path: max(sizes.values()) for path, sizes in self.volume_nodes.items()}
 
     def answered(self) -> bool:
         """Whether all nodes answered. If not, nothing can be called missing: a silent node may have it."""
@@ -521,7 +558,7 @@ def check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
 
 def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that each disk of a VM has a unique name, an existing pool, and a size or an image."""
-    there, names = pools(inventory), set()
+    there, names = [*pools(inventory), *inventory.storage_pools], set()
     for number, disk in enumerate(vm.get("vm_disks")):
         where, name = f"vm_disks[{number}]", disk.get("name") or f"disk{number}"
         if name in names or name == "seed":
@@ -536,7 +573,8 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
         if not disk.get("size") and not image:
             yield mistake(where, f"{where}.size is missing; set it, or create the disk from an image.")
         if disk.get("pool") and disk["pool"] not in there:
-            yield mistake(where, f"{where}.pool: {disk['pool']} is not in ceph_pools; {nearest(disk['pool'], there)}")
+            lists = f"ceph_pools or {POOLS}" if inventory.storage_pools else "ceph_pools"
+            yield mistake(where, f"{where}.pool: {disk['pool']} is not in {lists}; {nearest(disk['pool'], there)}")
 
 
 def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:

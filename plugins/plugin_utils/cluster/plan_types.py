@@ -54,6 +54,7 @@ class NodePlan(NetworkPlan):
     storage_vm: str | None  # the VM that runs its OSDs
     pci_devices: list[Object]  # those that it keeps for VMs, as options of pci_device
     ceph: Object  # what node_info has reported about Ceph
+    pools: dict[str, Object]  # the settings of its pools outside Ceph, without secrets
 
 
 class CephCluster(TypedDict):
@@ -286,6 +287,8 @@ class VmParts(ProtectedParts):
     disks_absent: list[Object]  # options of rbd_image for what goes to the trash
     disks_in_use: list[Object]  # those of them whose VM still runs
     seeds_absent: list[Object]  # options of cloud_init_seed for VMs that are removed
+    holders: dict[str, str]  # the node that works on the disks of a VM, if only one can reach them
+    out_of_reach: list[str]  # VMs that are left alone, because a pool that may have their disks is silent
     storage_vms: dict[str, StorageVmPlan]  # by name
     vms: dict[str, VmSummary]  # all VMs by name, also absent ones
 

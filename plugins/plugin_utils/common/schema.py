@@ -27,6 +27,8 @@ PREFIXES = (
     *("base_", "network_", "ceph_", "libvirt_", "vm_", "ha_", "backup_"),
     *("installer_", "manager_", "mirror_", "monitoring_", "preflight_", "services_", "verify_"),
 )
+# Other roles have variables with this name or a similar one, so inventories may, too.
+POOLS = "storage_pools"
 SIZES = {
     "vm_memory",
     "vm_memory_max",
@@ -218,7 +220,7 @@ def _scalar(spec: Object, value: Any) -> Any:
 
 def secret(spec: Object) -> bool:
     """Whether an option, or one of its suboptions, must not be shown."""
-    return bool(spec.get("no_log") or any(inner.get("no_log") for inner in (spec.get("options") or {}).values()))
+    return bool(spec.get("no_log") or any(map(secret, (spec.get("options") or {}).values())))
 
 
 def _wrong_type(path: str, spec: Object, value: Any) -> str:
@@ -334,7 +336,7 @@ class Schema:
             return None
         ours = name.startswith(PREFIXES)
         matcher = difflib.SequenceMatcher(None, b=name)
-        for option in (*self.options, *RENAMED):
+        for option in (one for one in (*self.options, *RENAMED) if one != POOLS):
             matcher.set_seq1(option)
             if (ours and slip(name, option)) or (matcher.quick_ratio() > SLIP and matcher.ratio() > SLIP):
                 return new_name(option)

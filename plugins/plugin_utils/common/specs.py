@@ -16,10 +16,12 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Schema
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 SPECS = "meta/argument_specs.yml"
+# The variables that are not named after their role.
+ROLE_OF = {POOLS: "pools"}
 
 
 def _complete(found: Schema) -> Schema:
@@ -47,7 +49,7 @@ def parsed(text: str) -> Object:
 
 def schema_of(variable: str) -> Schema:
     """The variables of the role that a variable is named after. Each task loads them again, so this is quick."""
-    return _of_role(variable.partition("_")[0])
+    return _of_role(ROLE_OF.get(variable) or variable.partition("_")[0])
 
 
 @cache

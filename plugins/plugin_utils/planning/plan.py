@@ -43,7 +43,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Placement, room_for_pacemaker
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
@@ -106,6 +106,7 @@ def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[s
             "storage_vm": vm_of.get(name),
             "pci_devices": inventory.kept_devices.get(name, []),
             "ceph": facts["ceph"],
+            "pools": kinds.plan(node),
         }
     return plans
 
@@ -161,7 +162,7 @@ def build(
 ) -> Plan:
     """The plan."""
     nodes, mons = node_plans(inventory, devices), monitors(inventory)
-    vm_plan = VmPlan(inventory, where.placed, among)
+    vm_plan = VmPlan(inventory, where.placed, among, where.holders)
     everyone: dict[str, Mapping[str, Any]] = {
         name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()
     }

@@ -12,7 +12,7 @@ import gc
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import silent
@@ -41,10 +41,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import bui
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
 
 # The result of node_info by node: {"node": facts}, or a failure.
@@ -54,7 +55,7 @@ Fetch: TypeAlias = Callable[[list[str]], Mapping[str, str]]
 # They need nodes whose own variables are right.
 CLUSTER_CHECKS = (
     *(check_external, adoption.check, networks.check, settings.check),
-    *(dns.check, members.check, kernel_options.check),
+    *(dns.check, members.check, kernel_options.check, kinds.check),
 )
 
 
@@ -168,6 +169,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     storage_vms.check(inventory, problems, problems.hosts())
     among = vm_options.check(inventory, VmNetworks(inventory), problems, problems.hosts())
     hardware.check(inventory, problems)
+    kinds.check_vms(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
     pci.complete_devices(inventory, problems)
@@ -182,15 +184,28 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         return None
     # A cluster that doesn't exist yet has no OSDs, even if labels on disks contain its ID.
     devices = plan_osds(inventory, ceph["fsid"] if ceph["exists"] else None, problems)
+    # A disk without room must not keep anybody from repairing or adding storage.
+    other_work = inventory.leaving or options.repairing or options.upgrading
     if not problems:
-        # A disk without room must not keep anybody from repairing or adding storage.
-        other_work = inventory.leaving or options.repairing or options.upgrading
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
-    room = Room(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, devices)
+    kinds.check_devices(inventory, devices, problems)
+    holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
+    if not problems:
+        kinds.check_room(inventory, holders.nodes, problems.warn if other_work else problems.add)
+    room = Room(inventory.with_others(), holders.among, devices, holders.tied)
     where = room.settle(problems)
     if where is None or problems:
         return None
-    return attempt(problems, "", build, inventory, ceph, devices, where, room.among)
+    return attempt(
+        problems,
+        "",
+        build,
+        inventory,
+        ceph,
+        devices,
+        replace(where, holders=holders.nodes),
+        room.among | room.holding(holders.tied),
+    )
 
 
 def _examine(inventory: Inventory, options: Options, problems: Problems, fetch: Fetch | None) -> None:

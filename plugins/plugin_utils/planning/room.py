@@ -12,8 +12,8 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field, replace
 from functools import cache
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
@@ -49,11 +49,15 @@ PAGE = "docs/handbook/vms/sizes.md"
 
 @dataclass(frozen=True)
 class Placement:
-    """The node of each VM that is bound to one, the other VMs, and the room that is left for those."""
+    """The node of each VM that is bound to one, the other VMs, and the room that is left for those.
+
+    `holders` has the nodes that have the local disks of VMs.
+    """
 
     placed: dict[str, str]
     free: list[VmNeeds]
     left: list[NodeRoom]
+    holders: dict[str, str] = field(default_factory=dict)
 
 
 def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:
@@ -83,9 +87,13 @@ class Room:
     """The VMs that should exist, and the nodes. `among` has the nodes that can run each VM, `devices` the OSDs."""
 
     def __init__(
-        self, inventory: Inventory, among: dict[str, frozenset[str]], devices: dict[str, list[Object]]
+        self,
+        inventory: Inventory,
+        among: dict[str, frozenset[str]],
+        devices: dict[str, list[Object]],
+        tied: Collection[str] = (),
     ) -> None:
-        """Work out what each VM needs."""
+        """Work out what each VM needs. The `tied` ones have local disks."""
         self.inventory, vms, homes = inventory, inventory.vms, vm_options.homes(inventory)
         self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
         # The memory of a storage VM includes that of its OSDs.
@@ -111,6 +119,7 @@ class Room:
             else vm_options.needs_of(vms[name], homes[name], awake[nodes])
             for name, nodes in self.among.items()
         ]
+        self.needs = [replace(vm, tied=True) if vm.name in tied else vm for vm in self.needs]
         self.page_of = {
             name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
         }

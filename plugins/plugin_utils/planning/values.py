@@ -65,7 +65,10 @@ def _check_first_boot(vm: Machine) -> Iterator[str]:
 def _is_new(vm: Machine, inventory: Inventory) -> bool:
     """Whether a VM is known to have no disks yet."""
     disk = (vm.get("vm_disks") or [{}])[0].get("name") or "disk0"
-    images = [node.facts.get("images") or {} for node in inventory.nodes.values() if node.facts]
+    images = [
+        inventory.volume_nodes,
+        *(node.facts.get("images") or {} for node in inventory.nodes.values() if node.facts),
+    ]
     names = [f"{pool}/{vm.name}.{disk}" for pool in inventory.image_pools]
     return inventory.answered() and not any(name in there for there in images for name in names)
 

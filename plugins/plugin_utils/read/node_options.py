@@ -33,6 +33,7 @@ def packages(read: Read, *, monitored: bool) -> list[str]:
         read("backup_repository"),
         read("network_isolated"),
     )
+    pools = read("storage_pools").values()
     parts = (
         (True, base["base_required_packages"]),
         (True, read("base_packages")),
@@ -40,6 +41,8 @@ def packages(read: Read, *, monitored: bool) -> list[str]:
         (repository, base["base_backup_packages"]),
         ((repository or "").startswith("nfs:"), ["nfs-common"]),
         (read("network_security_groups") or read("network_overlays"), ["nftables"]),
+        *((True, base["base_pool_packages"].get(pool.get("kind"), [])) for pool in pools),
+        (any(pool.get("iscsi") for pool in pools), ["open-iscsi"]),
         (read("network_dns"), ["knot"]),
         (read("mirror_sites"), base["base_mirror_packages"]),
         (isolated, base["base_ovn_packages"]),

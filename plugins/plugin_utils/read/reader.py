@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import (
     rename_warnings,
     with_new_names,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, Schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import (
     folders_of,
     loader_of,
@@ -125,6 +125,15 @@ class Reader:
         self.problems.warn(host, f"{wrong[0]} So flavours are ignored; rename the variable if it is your own.")
         return {name: value for name, value in values.items() if name not in names}
 
+    def without_foreign_pools(self, host: str, values: Object) -> Object:
+        """Other roles have a variable storage_pools, too. It is left alone unless one of its pools has a `kind`."""
+        value = values.get(POOLS)
+        ours = isinstance(value, dict) and any(isinstance(one, dict) and "kind" in one for one in value.values())
+        if not value or ours:
+            return values
+        self.problems.warn(host, f"{POOLS} is ignored, because none of its pools has a kind; add that, or rename it.")
+        return {name: value for name, value in values.items() if name != POOLS}
+
     def checked(self, host: str, values: Object) -> Object:
         """All variables of a host with types and defaults. Report what is wrong with them."""
         found = dict(self.defaults)
@@ -140,7 +149,7 @@ class Reader:
     def machine(self, name: str, roles: Container[str]) -> Machine:
         """A host with checked variables, on which Ansible will validate the arguments of these roles."""
         own = HostVariables(self.hostvars, name)
-        values = self.without_foreign_flavours(name, own, self.values(name, own))
+        values = self.without_foreign_flavours(name, own, self.without_foreign_pools(name, self.values(name, own)))
         self.names.check(name, own)
         self.names.note(name, own)
         reached, user, key_file = (

@@ -268,13 +268,47 @@ def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
 
 
 def known_images(inventory: Inventory) -> dict[str, int]:
-    """The sizes of the existing RBD images; empty if no node could list them."""
-    return inventory.rbd_images
+    """The sizes of the existing volumes, without those of pools that no node could list."""
+    return inventory.volumes
 
 
 def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
-    """Whether a disk is known to exist, in its pool or in another one, from which it will be moved."""
-    return bool(disk_pools(vm, disk, inventory))
+    """Whether a disk is known to exist, in its pool or in another one, from which it will be moved.
+
+    If that can't be known, nothing may be made in its place.
+    """
+    return bool(disk_pools(vm, disk, inventory)) or vm.name in inventory.once(out_of_reach)
+
+
+def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
+    """The declared pools outside Ceph that may have volumes of which no node tells, with the nodes that have tried."""
+    found = {}
+    for pool, can in inventory.storage_pools.items():
+        reports = {name: node.pool_reports[pool] for name, node in inventory.nodes.items() if pool in node.pool_reports}
+        silent = [name for name, report in reports.items() if report["volumes"] is None]
+        if silent and (not can.shared or len(silent) == len(reports)):
+            found[pool] = silent
+    return found
+
+
+def out_of_reach(inventory: Inventory) -> dict[str, str]:
+    """The VMs with a disk that looks new, but may be in a silent pool or on an absent node, each with that reason."""
+    silent = {
+        pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
+    }
+    local = [pool for pool, can in inventory.storage_pools.items() if not can.shared]
+    away = dict.fromkeys(local if inventory.absent else (), f"the inventory leaves out {some(inventory.absent)}")
+    if not (doubts := away | silent):
+        return {}
+    existing = {name for name, there in homes(inventory).items() if there}
+    existing.update(name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ())
+    found = {}
+    for vm in inventory.ordinary_vms():
+        for disk in (disk for disk in vm_disks(vm, inventory) if not disk_pools(vm, disk, inventory)):
+            # A new VM can name its node. The disk of an existing one may be on its way from any pool.
+            if disk["pool"] in (silent if vm.get("vm_node") else doubts) or vm.name in existing:
+                found[vm.name] = doubts.get(disk["pool"]) or next(iter(doubts.values()))
+    return found
 
 
 def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:
@@ -341,6 +375,7 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
 def dropped_pools(inventory: Inventory) -> list[str]:
     """The pools that VMs need although the inventory lacks them. Guests only have access to declared ones."""
     declared = {*(inventory.cluster("ceph_pools") or {}), *pools(inventory)}
+    declared.update(image.partition("/")[0] for image in inventory.volume_nodes)  # storage/kinds.py checks those.
     images, vms = [image.split("/", 1) for image in known_images(inventory)], homes(inventory)
     # Other pools may have copies that somebody has made by hand.
     safe = {name for pool, name in images if pool in declared}

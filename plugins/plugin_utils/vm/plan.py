@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 SNAPSHOT = "base"
@@ -72,8 +73,14 @@ def _able(inventory: Inventory, nodes: frozenset[str], chosen: frozenset[str]) -
 class VmPlan:
     """The part of the plan about VMs."""
 
-    def __init__(self, inventory: Inventory, placed: dict[str, str], among: dict[str, frozenset[str]]) -> None:
-        """`placed` has the node of each VM that is bound to one, `among` the nodes that can run each VM."""
+    def __init__(
+        self, inventory: Inventory, placed: dict[str, str], among: dict[str, frozenset[str]], holders: dict[str, str]
+    ) -> None:
+        """`placed` has the node of each VM that is bound to one, `among` the nodes that can run each VM.
+
+        `holders` has the node that works on the disks of a VM, if only one can.
+        """
+        self.holders = {vm: node for vm, node in holders.items() if vm in inventory.vms}
         self.inventory = inventory
         self.placed = placed
         self.among = among
@@ -110,6 +117,8 @@ class VmPlan:
             "disks_absent": [disk for vm in erased for disk in self.lost_disks(vm)],
             "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
             "seeds_absent": [self.lost_seed(vm) for vm in lost if self.has_seed(vm)],
+            "holders": self.holders,
+            "out_of_reach": sorted(self.inventory.once(vm_options.out_of_reach)),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
         }
@@ -198,6 +207,12 @@ class VmPlan:
     def lost_disks(self, vm: Machine) -> list[Object]:
         """The RBD images that are moved to the trash together with their VM."""
         images = {f"{vm.name}.{disk['name']}": disk["pool"] for disk in vm_options.vm_disks(vm, self.inventory)}
+        # Only the node that has a local disk knows its pool.
+        images = {
+            name: pool
+            for name, pool in images.items()
+            if self.inventory.can(pool).shared or f"{pool}/{name}" in self.existing
+        }
         states = {f"{vm.name}.{kind}": self.pool for kind in (guest.NVRAM, guest.TPM)}
         images |= {name: pool for name, pool in states.items() if f"{pool}/{name}" in self.existing}
         return [{"name": name, "pool": pool, "state": "absent", "trash": True} for name, pool in images.items()]
@@ -318,6 +333,7 @@ class VmPlan:
             **domain,
             **{name: vm.get(f"vm_{name}") for name in (*plain, "guest_shutdown")},
             "nodes": self.able(vm),
+            **({"disks_on": self.holders[vm.name]} if local_pools(vm, self.inventory) else {}),
             "state": "present",
         }
 

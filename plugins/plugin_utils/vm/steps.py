@@ -16,8 +16,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
-# In their order. The stage `node` runs on each node, and the others on the speaker.
-STAGES = DISKS, CLUSTER, NODE, REMOVE = ("disks", "cluster", "node", "remove")
+# In their order.
+STAGES = ("disks", "local_disks", "cluster", "node", "remove", "local_remove")
+DISKS, LOCAL_DISKS, CLUSTER, NODE, REMOVE, LOCAL_REMOVE = STAGES
+# These run on each node, and the others on the speaker. The local ones are for the VMs whose disks a node holds.
+ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 # The parts of the plan that list VMs, and those that list their images.
 OF_VMS = ("restores", "moves", "clones")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
@@ -38,17 +41,34 @@ class Steps:
 
     def of(self, stage: str, node: str) -> list[Object]:
         """Return the steps of a stage on a node, without those that have no objects."""
-        calls = {DISKS: self._disks, CLUSTER: self._cluster, NODE: self._node, REMOVE: self._remove}[stage](node)
+        kinds = (self._disks, self._disks, self._cluster, self._node, self._remove, self._remove)
+        calls = dict(zip(STAGES, kinds, strict=True))[stage]("" if stage in (DISKS, REMOVE) else node)
         return [library.step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
 
-    def _disks(self, _node: str) -> Iterator[tuple[str, Object]]:
-        plan, timeout = self.plan, {"timeout": self.timeout}
-        where = {"pool": plan["vm_pool"], "nodes": list(plan["nodes"]), **timeout}
-        yield "restored_vm", {"vms": plan["restores"], **timeout}
-        yield "vm_disk", {"vms": plan["moves"], **where, **self._access()}
-        yield "vm_clone", {"clones": plan["clones"], **where}
-        yield "rbd_image", {"images": [*plan["images"], *plan["disks"]], **timeout}
-        yield "cloud_init_seed", {"seeds": self.complete(plan["seeds"])}
+    def _held(self, part: str, holder: str) -> list[Object]:
+        """Return the entries of a part whose disks a node holds; without a `holder`, those that all nodes reach."""
+        entries, holders = cast("Object", self.plan)[part], self.plan["holders"]
+        vms = (one["name"] if part in OF_VMS else holders and owner(one["name"], self.plan["vms"]) for one in entries)
+        return [one for one, vm in zip(entries, vms, strict=True) if holders.get(vm or "", "") == holder]
+
+    def _login(self, holder: str) -> Object:
+        """Return how to reach Ceph. A node without a monitor only has the key of the guests."""
+        is_admin = (
+            not holder or "external" in self.plan["ceph"] or any(one["name"] == holder for one in self.plan["monitors"])
+        )
+        return {"timeout": self.timeout} | ({} if is_admin else {"client": "client.libvirt"})
+
+    def _disks(self, holder: str) -> Iterator[tuple[str, Object]]:
+        plan, login = self.plan, self._login(holder)
+        where = {"pool": plan["vm_pool"], "nodes": list(plan["nodes"]), **login}
+        disks = self._held("disks", holder)
+        # In check mode, the speaker has not really imported the base images from which a holder's disks come.
+        images = plan["images"] if not holder or (self.check_mode and disks) else []
+        yield "restored_vm", {"vms": self._held("restores", holder), **login}
+        yield "vm_disk", {"vms": self._held("moves", holder), **where, **self._access()}
+        yield "vm_clone", {"clones": self._held("clones", holder), **where}
+        yield "rbd_image", {"images": [*images, *disks], **login}
+        yield "cloud_init_seed", {"seeds": [] if holder else self.complete(plan["seeds"])}
 
     def _cluster(self, node: str) -> Iterator[tuple[str, Object]]:
         if (ha := self.plan["ha"]) is not None:
@@ -60,12 +80,12 @@ class Steps:
     def _node(self, node: str) -> Iterator[tuple[str, Object]]:
         yield "domain", {"domains": self.plan["domains"][node], **self._common(node)}
 
-    def _remove(self, _node: str) -> Iterator[tuple[str, Object]]:
+    def _remove(self, holder: str) -> Iterator[tuple[str, Object]]:
         # In check mode, removed VMs still run, and rbd_image refuses images that are in use.
         in_use = self.plan["disks_in_use"] if self.check_mode else []
-        images = [disk for disk in self.plan["disks_absent"] if disk not in in_use]
-        yield "rbd_image", {"images": images, "timeout": self.timeout}
-        yield "cloud_init_seed", {"seeds": self.plan["seeds_absent"]}
+        images = [disk for disk in self._held("disks_absent", holder) if disk not in in_use]
+        yield "rbd_image", {"images": images, **self._login(holder)}
+        yield "cloud_init_seed", {"seeds": [] if holder else self.plan["seeds_absent"]}
 
     def _access(self) -> Object:
         ceph = self.plan["ceph"]

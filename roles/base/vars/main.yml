@@ -45,6 +45,10 @@ base_backup_packages: [fuse3, python3-fusepy, restic]
 
 # Installed only if there is a second cluster.
 base_mirror_packages: [rbd-mirror]
+base_pool_packages:
+  local: [lvm2, thin-provisioning-tools]
+  nfs: [nfs-common]
+  san: [lvm2, multipath-tools]
 
 # Installed only if there are isolated networks.
 base_ovn_packages: [nftables, openvswitch-switch, ovn-central, ovn-host, python3-openvswitch]

@@ -136,7 +136,7 @@ argument_specs:
             description: The name of the disk within the VM. The default is V(disk0) for the first, V(disk1) for the second and so on.
           pool:
             type: str
-            description: The pool that stores the disk. The default is the first one in C(ceph_pools).
+            description: The pool that stores the disk, from C(ceph_pools) or C(storage_pools). The default is the first one in C(ceph_pools).
           bus:
             type: str
             choices: [virtio, scsi, sata, ide]

@@ -10,9 +10,9 @@
 
 - name: Show the VMs that are left alone
   ansible.builtin.debug:
-    msg: "{{ _vm_spared | join(', ') }}: left alone until the change that renames it, or restores its disks, is applied."
+    msg: "{{ _vm_unfinished | join(', ') }}: left alone until the change that renames it, or restores its disks, is applied."
   run_once: true
-  when: _vm_spared | length > 0
+  when: _vm_unfinished | length > 0
 
 - name: Copy the images from the controller to a monitor
   ansible.builtin.include_tasks: upload.yml
@@ -28,6 +28,14 @@
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_disks
+
+- name: Restore, move, clone, create and grow the disks that only this node reaches
+  cairn.hci.vm_steps:
+    steps: >-
+      {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
+    as_of: "{{ _vm_as_of }}"
+  register: _vm_local_disks
+  when: inventory_hostname in cairn_plan.holders.values()
 
 # A killed run may have left them behind.
 - name: Remove the copied images

@@ -8,6 +8,13 @@
   run_once: true
   when: (cairn_plan.disks_absent + cairn_plan.seeds_absent) | length > 0
 
+- name: Move the disks that only this node reaches to the trash
+  cairn.hci.vm_steps:
+    steps: >-
+      {{ cairn_plan | cairn.hci.vm_steps('local_remove', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
+    as_of: "{{ _vm_as_of }}"
+  when: cairn_plan.disks_absent | length > 0 and inventory_hostname in cairn_plan.holders.values()
+
 - name: Show the disks that go to the trash once their VMs are off
   ansible.builtin.debug:
     msg: "{{ item.pool }}/{{ item.name }}: goes to the trash"

@@ -8,11 +8,14 @@ _vm_restarts: >-
   {{ _vm_domains.objects.domain | default([])
      + ((_vm_cluster.objects.vm | default([])) if inventory_hostname == ansible_play_hosts[0] else []) }}
 _vm_placed: "{{ _vm_cluster.objects.vm | default([]) | selectattr('placement', 'defined') | map(attribute='placement') }}"
-_vm_restored: "{{ _vm_disks.objects.restored_vm | default([]) }}"
+_vm_restored: >-
+  {{ _vm_disks.objects.restored_vm | default([]) + cairn_plan.holders.values() | unique | map('extract', hostvars)
+     | map(attribute='_vm_local_disks.objects.restored_vm', default=[]) | flatten }}
 _vm_timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
 # A VM that somebody has changed since is left alone.
 _vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"
 # After its tasks, the manager only needs what follows from the VMs.
 _vm_changes: "{{ not _only_followers | default(false) }}"
 # The manager knows which VMs are being renamed, or are getting their disks back from the trash.
-_vm_spared: "{{ _unfinished_vms | default([]) }}"
+_vm_unfinished: "{{ _unfinished_vms | default([]) }}"
+_vm_spared: "{{ _vm_unfinished + cairn_plan.out_of_reach }}"

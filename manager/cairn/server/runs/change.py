@@ -29,9 +29,11 @@ MODULES = (
 )
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",
+    steps.LOCAL_DISKS: "Prepare the local disks",
     steps.CLUSTER: "Change the VMs",
     steps.NODE: "Change the VMs of a node",
     steps.REMOVE: "Remove the disks and seeds",
+    steps.LOCAL_REMOVE: "Remove the local disks",
 }
 # The fields in the modules' diffs on which no rule or port of a network depends.
 SIZE_FIELDS = {"memory", "memory_max", "vcpus", "vcpus_max", "disks", "resource"}
@@ -93,6 +95,7 @@ class Change:
         facts = [node.facts or {} for node in planner.inventory.nodes.values()]
         links = {link["name"] for one in facts for link in one["interfaces"]}
         pools = {pool for one in facts for pool in one.get("pool_room") or ()}
+        pools |= {pool for one in facts for pool in one.get("pools") or ()} if pools else set()
         bridges = {nic["bridge"] for one in own for nic in one.get("nics", ())}
         wanted = {disk["pool"] for one in own for disk in one.get("disks", ())}
         return not self.order.check and (not bridges <= links or bool(pools and wanted - pools))
@@ -119,6 +122,10 @@ class Change:
             "another run gives out addresses": pooled
             and not self.order.check
             and any(word in one for one in holders for word in CREATING),
+            "a pool with one of the disks is silent": not set(vms).isdisjoint(whole["out_of_reach"]),
+            "a node with one of the disks is away": any(
+                vm in vms and node not in self.order.logins for vm, node in whole["holders"].items()
+            ),
             "a node with one of the VMs is away": any(
                 own and node not in self.order.logins for node, own in plan["domains"].items()
             ),
@@ -186,7 +193,7 @@ class Change:
         made = steps.Steps(plan, timeout, self.order.check, partial(complete_seeds, hostvars=planner.hostvars))
         found: list[tuple[str, str, list[Object]]] = []
         for stage in steps.STAGES:
-            for node in plan["domains"] if stage == steps.NODE else [speaker]:
+            for node in plan["domains"] if stage in steps.ON_EACH_NODE else [speaker]:
                 if own := made.of(stage, node):
                     joins = bool(found) and found[-1][1] == node
                     found.append(

@@ -66,6 +66,9 @@ class Facts:
             if name not in fresh:
                 # Pacemaker's VMs have left it.
                 facts["domains"] = [one for one in facts["domains"] if not one["transient"]]
+                # What it once had in its pools may have changed since.
+                unknown = {"volumes": None, "size": None, "free": None}
+                facts["pools"] = {pool: one | unknown for pool, one in (facts.get("pools") or {}).items()}
             if whole and name in fresh:
                 facts["has_key"] = facts["images"] is not None
             merged[name] = {"node": facts | {key: cluster[key] if facts["has_key"] else None for key in NOTHING}}

@@ -1,0 +1,251 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The pools outside Ceph: what is refused in storage_pools and on their VMs, and their part of the plan. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator
+from fnmatch import fnmatchcase
+
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
+    Inventory,
+    Machine,
+    answers,
+    first_pool,
+    pools,
+)
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
+
+# The options that each kind needs, and those that it may have.
+OPTIONS = {
+    "local": (("devices",), ("wipe",)),
+    "nfs": (("server", "path"), ("options",)),
+    "san": (("wwids",), ("iscsi",)),
+}
+# It becomes part of the names of a volume group, of a folder and of a unit.
+NAME = re.compile(r"[a-z][a-z0-9_-]{0,23}")
+# What each text of an option must look like, and the words for that.
+FORMS = {
+    "devices": (re.compile(r"/dev/\S+"), "a path below /dev, such as /dev/disk/by-id/nvme-NAME"),
+    "wipe": (re.compile(r"\S+@\w+"), "what the error about the disk shows; a disk's name alone could erase later data"),
+    "server": (re.compile(r"\w[\w.-]*|[0-9a-fA-F:.]+", re.ASCII), "the name or address of the server alone"),
+    "path": (re.compile(r"/[^\x00-\x1f]*"), "an absolute path"),
+    "wwids": (re.compile(r"\w[\w.:-]*", re.ASCII), "the WWID that 'multipath -ll' shows, without a path"),
+    "portals": (
+        re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
+        "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",
+    ),
+    "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
+}
+# The part of a thin pool that must be free for a new or larger disk.
+LEAST_FREE = 0.05
+
+
+def plan(node: Machine) -> dict[str, Object]:
+    """The settings of a node's pools for its programs: without the login, and without the consent to erase."""
+
+    def public(options: Object) -> Object:
+        shown = {key: value for key, value in options.items() if key not in ("wipe", "user", "password")}
+        return {key: public(one) if isinstance(one, dict) else one for key, one in shown.items() if one is not None}
+
+    return {name: public(settings) for name, settings in node.pools.items()}
+
+
+def _check_forms(where: str, options: Object) -> Iterator[str]:
+    """Check the texts among some options."""
+    for option, (form, words) in FORMS.items():
+        texts = options.get(option) or []
+        for text in [texts] if isinstance(texts, str) else texts:
+            if not form.fullmatch(text):
+                yield mistake(where, f"{where}.{option}: {text!r} is invalid; write {words}.")
+
+
+def _check_settings(name: str, settings: Object) -> Iterator[str]:
+    """Check one pool of one node."""
+    where, kind, iscsi = f"{POOLS}.{name}", settings["kind"], settings["iscsi"] or {}
+    needed, optional = OPTIONS[kind]
+    if not NAME.fullmatch(name):
+        yield mistake(
+            where, f"{where}: use at most 24 small letters, digits, '-' and '_' for a name, and begin with a letter."
+        )
+    for option, value in settings.items():
+        if option in needed and not value:
+            yield mistake(where, f"{where}.{option} is missing; a pool of the kind {kind} needs it.")
+        elif option not in ("kind", *needed, *optional) and value is not None:
+            yield mistake(where, f"{where}.{option} has no meaning for a pool of the kind {kind}; remove it.")
+    yield from _check_forms(where, settings)
+    yield from _check_forms(f"{where}.iscsi", iscsi)
+    if iscsi and not iscsi["portals"]:
+        yield mistake(where, f"{where}.iscsi.portals is empty; list the addresses of the target.")
+    if bool(iscsi.get("user")) != bool(iscsi.get("password")):
+        yield mistake(where, f"{where}.iscsi: CHAP needs both user and password; set both, or neither.")
+
+
+def _check_alike(inventory: Inventory) -> Iterator[str]:
+    """Check that a name means the same on all nodes, and that no other pool has it."""
+    servers = [node for name, node in inventory.nodes.items() if name not in inventory.witnesses]
+    in_ceph = {*(inventory.cluster("ceph_pools") or {}), *pools(inventory)}
+    in_ceph.update(pool for facts in answers(inventory) for pool in facts.get("pool_room") or ())
+    for name, can in inventory.storage_pools.items():
+        where, having = f"{POOLS}.{name}", [node for node in servers if name in node.pools]
+        first = having[0]
+        if name in in_ceph:
+            yield mistake(where, f"{where}: Ceph has a pool of this name; choose another.")
+        if other := next((node for node in having if node.pools[name]["kind"] != first.pools[name]["kind"]), None):
+            yield mistake(where, f"{where}.kind differs between {first.name} and {other.name}; use two names.")
+        elif can.shared and (
+            other := next((node for node in servers if _shared(node, name) != _shared(first, name)), None)
+        ):
+            yield mistake(
+                where, f"{where} differs between {first.name} and {other.name}; set it once, for the group nodes."
+            )
+
+
+def _shared(node: Machine, pool: str) -> Object | None:
+    """The settings that all nodes must agree on. Each may have its own login."""
+    return plan(node).get(pool)
+
+
+def _check_overlap(node: Machine) -> Iterator[str]:
+    """Check that no disk, LUN or share is in two pools."""
+    owners: dict[str, str] = {}
+    for name, settings in node.pools.items():
+        share = (
+            [f"{settings['server']}:{settings['path'].rstrip('/')}"] if settings["server"] and settings["path"] else []
+        )
+        for one in (*(settings["devices"] or ()), *(settings["wwids"] or ()), *share):
+            if one in owners:
+                yield mistake(
+                    f"{POOLS}.{name}", f"{POOLS}.{name}: {one} is already in the pool {owners[one]}; list it once."
+                )
+            owners[one] = name
+
+
+def _check_dropped(node: Machine) -> Iterator[str]:
+    """Check that a node keeps each pool that has volumes."""
+    for name, report in node.pool_reports.items():
+        if report["volumes"] and node.pools.get(name, {}).get("kind") != report["kind"]:
+            yield mistake(
+                POOLS,
+                f"{POOLS}: the pool {name} of the kind {report['kind']} still has volumes "
+                f"({some(sorted(report['volumes']))}); list it until they are moved or removed, also from the trash.",
+            )
+
+
+def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check that a node is really off before its VMs start elsewhere. Ceph's blocklist doesn't stop other writes."""
+    exposed = [name for name in node.pools if inventory.can(name).shared and not inventory.can(name).fences]
+    if not (exposed and inventory.cluster("ha_enabled")):
+        return
+    pool = exposed[0]
+    text = f"{POOLS}.{pool} is {inventory.can(pool).title}, to which a node that is cut off could go on writing"
+    if not inventory.cluster("ha_fencing"):
+        yield mistake("ha_fencing", f"{text}; set ha_fencing: true, with ha_bmc or ha_watchdog.")
+    elif [STORAGE] in levels(node, inventory) and (node.facts or node.get("ha_watchdog") in ("auto", "none")):
+        yield mistake("ha_storage_fencing", f"{text}; set ha_storage_fencing: with, and ha_bmc or ha_watchdog.")
+
+
+def check(inventory: Inventory, problems: Problems) -> None:
+    """Check storage_pools."""
+    for node in inventory.nodes.values():
+        for name, settings in node.pools.items():
+            problems.extend(node.name, _check_settings(name, settings))
+            if error := node.pool_reports.get(name, {}).get("error"):
+                problems.warn(node.name, error)
+        problems.extend(node.name, (*_check_overlap(node), *_check_dropped(node), *_check_fencing(node, inventory)))
+    problems.extend("", _check_alike(inventory))
+
+
+def check_devices(inventory: Inventory, osds: dict[str, list[Object]], problems: Problems) -> None:
+    """Check that Ceph, which is set up first, takes no disk or LUN of another pool. `osds` are its disks by node."""
+    for node in (node for node in inventory.nodes.values() if node.pools):
+        facts, chosen = node.facts or {}, {device["path"] for device in osds[node.name]}
+        taken = [*(one for one in facts["osd_devices"] if one["path"] in chosen), *facts["osd_db_devices"]]
+        for name, settings in node.pools.items():
+            # A LUN's links end with its WWID; in wwn-0x..., without the first digit, which says its type.
+            patterns = [*(settings["devices"] or ()), *(f"*{wwid[1:]}" for wwid in settings["wwids"] or ())]
+            for device in taken:
+                if any(fnmatchcase(alias, pattern) for alias in device["aliases"] for pattern in patterns):
+                    text = f"Ceph takes {device['path']}, too; choose Ceph's disks more narrowly, or another one here."
+                    problems.add(node.name, mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}"))
+
+
+def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
+    """Refuse what the pools of a VM's disks can't do."""
+    for number, disk in enumerate(vm_options.vm_disks(vm, inventory)):
+        if disk["pool"] not in inventory.storage_pools:
+            continue
+        can, where = inventory.can(disk["pool"]), f"vm_disks[{number}]"
+        wishes = (
+            ("vm_snapshots", any(backup.rules(vm).values()) and not can.snapshots, "has no snapshots"),
+            ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
+            ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and not can.shared, "allows no failover"),
+        )
+        for variable, _refused, lack in (wish for wish in wishes if wish[1]):
+            yield mistake(
+                variable,
+                f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
+                f"{variable} from this VM, or put the disk into another pool, such as {first_pool(inventory)}.",
+            )
+        # LVM would round it up, and the next run would refuse to shrink it.
+        if disk.get("size") and can.disk_type == "block" and (size := parse_size(disk["size"])) % MIB:
+            yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")
+
+
+def check_vms(inventory: Inventory, problems: Problems) -> None:
+    """Check the VMs against their pools, and say which lose their failover, or are left alone."""
+    if not inventory.storage_pools:
+        return
+    bad, together = problems.hosts(), [bond for bond in affinities(inventory) if not bond.apart]
+    for vm in (vm for vm in inventory.ordinary_vms() if vm.name not in bad):
+        problems.extend(vm.name, _check_vm(vm, inventory))
+        tying = local_pools(vm, inventory)
+        for bond in (bond for bond in together if tying and vm.name in bond.vms):
+            text = f"vm_together {bond.label} is strict, but a VM with a disk in the local pool {min(tying)}"
+            problems.add(
+                vm.name, mistake("vm_together", f"{text} migrates alone; remove vm_affinity_strict, or the label.")
+            )
+        now = {
+            pool for disk in vm_options.vm_disks(vm, inventory) for pool in vm_options.disk_pools(vm, disk, inventory)
+        }
+        if reason := inventory.once(vm_options.out_of_reach).get(vm.name):
+            problems.warn(vm.name, f"left alone, because {reason}, so its disks can't be found.")
+        elif tying and not tying & now and protected(vm, inventory) and inventory.answered():
+            problems.warn(
+                vm.name, f"with a disk in the local pool {min(tying)}, it goes down with its node, without failover."
+            )
+
+
+def check_room(inventory: Inventory, holders: dict[str, str], report: Callable[[str, str], None]) -> None:
+    """Report new and larger disks that a pool can't take. `holders` has the node of each VM with local disks."""
+    waiting = inventory.once(vm_options.out_of_reach)
+    for pool, added in growth(inventory).items() if inventory.storage_pools else ():
+        can = inventory.can(pool)
+        rooms = {name: node.pool_reports.get(pool) or {} for name, node in inventory.nodes.items()}
+        rooms = {name: room for name, room in rooms.items() if room.get("size")}
+        by_node: dict[str | None, Counter[str]] = {}
+        for vm in added.keys() - waiting.keys():
+            by_node.setdefault(next(iter(rooms), None) if can.shared else holders.get(vm), Counter())[vm] = added[vm]
+        for node, own in by_node.items():
+            if (room := rooms.get(node or "")) and room["free"] < (
+                LEAST_FREE * room["size"] if can.thin else own.total()
+            ):
+                place = pool if can.shared else f"{pool} on {node}"
+                text = f"the pool {place} has only {human(room['free'])} free, too little for {human(own.total())} more"
+                for vm in sorted(own):
+                    report(vm, mistake("vm_disks", f"vm_disks: {text}; make room first, or choose another pool."))

@@ -1,0 +1,65 @@
+---
+argument_specs:
+  main:
+    short_description: Set up pools on local disks, on a NAS and on a SAN
+    description:
+      - Sets up the pools outside Ceph. A disk of a VM names one as its C(pool), like any pool of C(ceph_pools).
+      - A disk, share or LUN with somebody else's data is refused.
+    options:
+      storage_pools:
+        type: dict
+        default: {}
+        description:
+          - "The pools by name, such as C({nas: {kind: nfs, server: 192.0.2.5, path: /srv/vms}})."
+          - A name has at most 24 small letters, digits, hyphens and underscores, begins with a letter, and is not that of a pool in Ceph.
+          - A local pool is on the nodes that declare it, each with its own devices. All others must be the same on all nodes but the witnesses.
+  storage_pools:
+    short_description: The options of a pool
+    options:
+      kind:
+        type: str
+        required: true
+        choices: [local, nfs, san]
+        description: Thin LVM on the node's own disks, files on an NFS share, or shared LVM on LUNs.
+      devices:
+        type: list
+        elements: str
+        description: The disks of a local pool, as paths or patterns in C(/dev/disk/by-id). They must be empty, or be listed in C(wipe).
+      wipe:
+        type: list
+        elements: str
+        description: Contents of the disks of a local pool that may be erased. The error about a disk that isn't empty contains the value to enter.
+      server:
+        type: str
+        description: The name or address of the NFS server.
+      path:
+        type: str
+        description: The absolute path of the share on the NFS server.
+      options:
+        type: list
+        elements: str
+        description: More options for mounting the share, such as V(nconnect=4). NFS 3, V(soft) and V(nolock) are refused.
+      wwids:
+        type: list
+        elements: str
+        description: The LUNs of a pool on a SAN, by the WWIDs that C(multipath -ll) shows. They must be empty, and are never erased.
+      iscsi:
+        type: dict
+        description: How the nodes log in to the SAN. Leave it out for Fibre Channel.
+        options:
+          portals:
+            type: list
+            elements: str
+            required: true
+            description: The addresses of the target, one for each path, such as V(192.0.2.5) or V(192.0.2.5:3260).
+          target:
+            type: str
+            required: true
+            description: The name of the target, such as V(iqn.2026-01.com.example:vms).
+          user:
+            type: str
+            description: The user for CHAP.
+          password:
+            type: str
+            no_log: true
+            description: The password for CHAP.
