@@ -54,7 +54,7 @@ class NodePlan(NetworkPlan):
     storage_vm: str | None  # the VM that runs its OSDs
     pci_devices: list[Object]  # those that it keeps for VMs, as options of pci_device
     ceph: Object  # what node_info has reported about Ceph
-    pools: dict[str, Object]  # the settings of its pools outside Ceph, without secrets
+    pools: dict[str, Object]  # the settings of the pools outside Ceph, without secrets; some are only `elsewhere`
 
 
 class CephCluster(TypedDict):

@@ -106,7 +106,7 @@ def node_plans(inventory: Inventory, devices: dict[str, list[Object]]) -> dict[s
             "storage_vm": vm_of.get(name),
             "pci_devices": inventory.kept_devices.get(name, []),
             "ceph": facts["ceph"],
-            "pools": kinds.plan(node),
+            "pools": kinds.plan(node, inventory),
         }
     return plans
 

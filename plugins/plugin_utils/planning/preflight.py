@@ -164,12 +164,12 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
         one(inventory, problems)
     if problems.hosts() & inventory.nodes.keys():
         return None
+    kinds.check_vms(inventory, problems)
     mirror.complete_mirror(inventory, problems)
     leases.complete_addresses(inventory, problems, check_mode=options.check_mode)
     storage_vms.check(inventory, problems, problems.hosts())
     among = vm_options.check(inventory, VmNetworks(inventory), problems, problems.hosts())
     hardware.check(inventory, problems)
-    kinds.check_vms(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
     pci.complete_devices(inventory, problems)

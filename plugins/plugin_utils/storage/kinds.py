@@ -56,14 +56,26 @@ FORMS = {
 LEAST_FREE = 0.05
 
 
-def plan(node: Machine) -> dict[str, Object]:
-    """The settings of a node's pools for its programs: without the login, and without the consent to erase."""
+def _public(options: Object) -> Object:
+    """The settings of a pool without the login, and without the consent to erase."""
+    shown = {key: one for key, one in options.items() if key not in ("wipe", "user", "password") and one is not None}
+    return {key: _public(one) if isinstance(one, dict) else one for key, one in shown.items()}
 
-    def public(options: Object) -> Object:
-        shown = {key: value for key, value in options.items() if key not in ("wipe", "user", "password")}
-        return {key: public(one) if isinstance(one, dict) else one for key, one in shown.items() if one is not None}
 
-    return {name: public(settings) for name, settings in node.pools.items()}
+def _shared(node: Machine, pool: str) -> Object:
+    """The settings that all nodes must agree on. Each may have its own login."""
+    return _public(node.pools.get(pool, {}))
+
+
+def _elsewhere(inventory: Inventory) -> dict[str, Object]:
+    """What a node knows of each pool if it lacks it. It would take an unknown one for a pool of Ceph."""
+    every = (pool for node in inventory.nodes.values() for pool in node.pools.items())
+    return {name: {"kind": settings["kind"], "elsewhere": True} for name, settings in every}
+
+
+def plan(node: Machine, inventory: Inventory) -> dict[str, Object]:
+    """The settings of the pools for the programs of a node."""
+    return inventory.once(_elsewhere) | {name: _public(settings) for name, settings in node.pools.items()}
 
 
 def _check_forms(where: str, options: Object) -> Iterator[str]:
@@ -114,11 +126,6 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
             yield mistake(
                 where, f"{where} differs between {first.name} and {other.name}; set it once, for the group nodes."
             )
-
-
-def _shared(node: Machine, pool: str) -> Object | None:
-    """The settings that all nodes must agree on. Each may have its own login."""
-    return plan(node).get(pool)
 
 
 def _check_overlap(node: Machine) -> Iterator[str]:

@@ -4,6 +4,7 @@
 """The nodes that hold VMs with disks in pools that only one node reaches. Pure.
 
 Such a VM runs where its volumes are. A new one gets a node here, because its disks are made before it is started.
+A shared block device is only active on the node that runs its VM, so that node works on it, too.
 
 Private to the collection.
 """
@@ -11,7 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -56,9 +57,13 @@ class Holders:
         self.inventory, self.among = inventory, dict(among)
         self.nodes: dict[str, str] = {}
         self.tied: dict[str, frozenset[str]] = {}
-        if all(can.shared for can in inventory.storage_pools.values()):
+        if not inventory.storage_pools:
             return
         self.homes, self.copies = vm_options.homes(inventory), _with_volumes(inventory)
+        paths = (path.partition("/") for path in inventory.volume_nodes)
+        self.on_blocks = {
+            name.rpartition(".")[0] for pool, _slash, name in paths if inventory.can(pool).disk_type == "block"
+        }
         self.memory = {name: self.free_memory(node) for name, node in inventory.nodes.items()}
         self.labels = Counter[tuple[str, str, str]]()
         vms = [vm for vm in inventory.vms.values() if vm.name not in inventory.storage_vms]
@@ -87,9 +92,21 @@ class Holders:
         if source and source.kind == VM and (copies := self.copies.get(source.vm)):
             running = [node for node in copies if node in self.homes.get(source.vm, ())]
             return running[:1] or copies, f"the local disks of {source.vm} are"
+        if source and source.kind == VM and (user := self.user(source.vm)):
+            return [user], f"its origin {source.vm} runs"
+        if user := self.user(vm.name, {disk["pool"] for disk in vm_options.vm_disks(vm, self.inventory)}):
+            return [user], "it is"
         # Its disks move into a local pool. If it is off, vm_node can still send it elsewhere.
         stays = home and (there[home[0]]["active"] or not vm.get("vm_node"))
         return (home[:1], "it is") if stays and local_pools(vm, self.inventory) else None
+
+    def user(self, vm: str, wanted: Iterable[str] = ()) -> str | None:
+        """The node that runs a VM with a disk on a block device, now or in one of the `wanted` pools."""
+        blocks = vm in self.on_blocks or any(self.inventory.can(pool).disk_type == "block" for pool in wanted)
+        running = [
+            (domain.get("paused", False), node) for node, domain in self.homes.get(vm, {}).items() if domain["active"]
+        ]
+        return min(running)[1] if blocks and running else None
 
     def settle(self, vm: Machine, nodes: list[str], why: str) -> Iterator[str]:
         """Keep a VM on the node that it is tied to, or say why it can't stay there."""

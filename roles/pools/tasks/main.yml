@@ -33,4 +33,4 @@
     path: /etc/cairn/pools.json
     content: "{{ _pools_here | to_nice_json }}\n"
     mode: "0644"
-  when: _pools_kinds | length > 0 or '/etc/cairn/pools.json' in cairn_node.files | default({}, true)
+  when: _pools_here | length > 0 or '/etc/cairn/pools.json' in cairn_node.files | default({}, true)

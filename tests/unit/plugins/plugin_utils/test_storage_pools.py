@@ -129,7 +129,7 @@ def test_the_plan_has_the_settings_without_login_and_consent(pooled: World) -> N
     both(pool("fast", FAST | {"wipe": ["ata-FAST@c0ffee"]}), lacks_fast("node3"))(pooled)
     plan = pooled.plan()
     assert plan["nodes"]["node1"]["pools"] == POOLS | {"san": SAN | {"iscsi": ISCSI}}
-    assert list(plan["nodes"]["node3"]["pools"]) == ["nas", "san"]
+    assert plan["nodes"]["node3"]["pools"]["fast"] == {"kind": "local", "elsewhere": True}
     assert "Chap-secret" not in json.dumps(plan)
 
 
@@ -198,6 +198,22 @@ def test_only_its_node_makes_a_local_disk(pooled: World) -> None:
     plan = pooled.plan()
     assert images(plan, steps.DISKS, "node1")[1:] == ["db1.disk0"]
     assert [images(plan, steps.LOCAL_DISKS, node) for node in plan["nodes"]] == [[], [], ["web1.disk0"]]
+
+
+@pytest.mark.parametrize(
+    ("change", "holders"),
+    [
+        (disk("san"), {"web1": "node2"}),
+        (both(disk("nas"), volume("node1", "san")), {"web1": "node2"}),
+        (both(volume("node1", "san"), put("hosts", "db1", "vm_from", "web1")), {"web1": "node2", "db1": "node2"}),
+        (disk("nas"), {}),
+    ],
+)
+def test_the_node_that_runs_a_vm_works_on_its_san_disks(pooled: World, change: Change, holders: Any) -> None:
+    both(runs("node2"), change)(pooled)
+    plan = pooled.plan()
+    assert plan["holders"] == holders
+    assert ("disks_on" in spec(plan), spec(plan)["nodes"]) == (False, None)
 
 
 def test_a_node_without_a_monitor_uses_the_key_of_the_guests(pooled: World) -> None:
