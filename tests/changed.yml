@@ -167,6 +167,7 @@ first:
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
+  - {what: pools outside Ceph, run: [test-pools], paths: [roles/pools, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]}
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
