@@ -11,6 +11,7 @@
   vars:
     _verb: none
     need_speaker: false
+    need_images: true # For the disks in its local pools.
 
 - name: Check that the cluster can do without the node
   ansible.builtin.import_playbook: node/check_removal.yml

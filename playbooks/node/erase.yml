@@ -112,7 +112,7 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json]
+  loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json, /etc/cairn/pools.json]
 
 - name: Stop cairn-guard, which would keep asking the external cluster
   ansible.builtin.systemd_service:

@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from fnmatch import fnmatchcase
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
@@ -37,14 +38,14 @@ OPTIONS = {
     "nfs": (("server", "path"), ("options",)),
     "san": (("wwids",), ("iscsi",)),
 }
+# The checks that a kind brings. Each sentence begins with the name of an option.
+FAULTS = {"nfs": nfs.faults}
 # It becomes part of the names of a volume group, of a folder and of a unit.
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,23}")
 # What each text of an option must look like, and the words for that.
 FORMS = {
     "devices": (re.compile(r"/dev/\S+"), "a path below /dev, such as /dev/disk/by-id/nvme-NAME"),
     "wipe": (re.compile(r"\S+@\w+"), "what the error about the disk shows; a disk's name alone could erase later data"),
-    "server": (re.compile(r"\w[\w.-]*|[0-9a-fA-F:.]+", re.ASCII), "the name or address of the server alone"),
-    "path": (re.compile(r"/[^\x00-\x1f]*"), "an absolute path"),
     "wwids": (re.compile(r"\w[\w.:-]*", re.ASCII), "the WWID that 'multipath -ll' shows, without a path"),
     "portals": (
         re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
@@ -100,6 +101,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
             yield mistake(where, f"{where}.{option} is missing; a pool of the kind {kind} needs it.")
         elif option not in ("kind", *needed, *optional) and value is not None:
             yield mistake(where, f"{where}.{option} has no meaning for a pool of the kind {kind}; remove it.")
+    if kind in FAULTS and all(map(settings.get, needed)):
+        yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
     yield from _check_forms(where, settings)
     yield from _check_forms(f"{where}.iscsi", iscsi)
     if iscsi and not iscsi["portals"]:
@@ -231,7 +234,7 @@ def check_vms(inventory: Inventory, problems: Problems) -> None:
             pool for disk in vm_options.vm_disks(vm, inventory) for pool in vm_options.disk_pools(vm, disk, inventory)
         }
         if reason := inventory.once(vm_options.out_of_reach).get(vm.name):
-            problems.warn(vm.name, f"left alone, because {reason}, so its disks can't be found.")
+            problems.warn(vm.name, f"left alone, because {reason}.")
         elif tying and not tying & now and protected(vm, inventory) and inventory.answered():
             problems.warn(
                 vm.name, f"with a disk in the local pool {min(tying)}, it goes down with its node, without failover."

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from hashlib import sha256
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reaches_ceph
@@ -61,7 +62,19 @@ def remove_node(run: Run) -> Object:
         if unknown := ", ".join(run.unknown_vms(name)):
             text = f"Nothing was changed: {name} has {unknown}, not in the inventory; declare or remove it first."
             run.refuse("unknown_vms", text, name)
+        if held := ", ".join(_with_local_disks(run, name)):
+            text = (
+                f"Nothing was changed: {name} has the local disks of {held}; drain it with playbooks/drain.yml while "
+                "they run, or move the disks to another pool."
+            )
+            run.refuse("local_disks", text, name)
     return {"staying": staying, "reached": reached, "silent": [name for name in names if name not in reached]}
+
+
+def _with_local_disks(run: Run, node: str) -> list[str]:
+    """Return the VMs of the inventory that have disks which only this node reaches."""
+    own = [one for one in (run.facts(node).get("pools") or {}).values() if not CAPABILITIES[one["kind"]].shared]
+    return sorted({name.rpartition(".")[0] for one in own for name in one["volumes"] or ()} & set(run.group("vms")))
 
 
 def do_without_node(run: Run) -> Object:

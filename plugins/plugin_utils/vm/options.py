@@ -292,23 +292,34 @@ def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
 
 
 def out_of_reach(inventory: Inventory) -> dict[str, str]:
-    """The VMs with a disk that looks new, but may be in a silent pool or on an absent node, each with that reason."""
+    """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     silent = {
         pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
     }
-    local = [pool for pool, can in inventory.storage_pools.items() if not can.shared]
-    away = dict.fromkeys(local if inventory.absent else (), f"the inventory leaves out {some(inventory.absent)}")
-    if not (doubts := away | silent):
+    local = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
+    if not (silent or local) or not inventory.answered():
         return {}
-    existing = {name for name, there in homes(inventory).items() if there}
-    existing.update(name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ())
+    missing = sorted({*inventory.absent, *inventory.leaving})
+    doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
+    domains = homes(inventory)
+    defined = {name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ()}
     found = {}
     for vm in inventory.ordinary_vms():
-        for disk in (disk for disk in vm_disks(vm, inventory) if not disk_pools(vm, disk, inventory)):
-            # A new VM can name its node. The disk of an existing one may be on its way from any pool.
-            if disk["pool"] in (silent if vm.get("vm_node") else doubts) or vm.name in existing:
-                found[vm.name] = doubts.get(disk["pool"]) or next(iter(doubts.values()))
+        disks = vm_disks(vm, inventory)
+        lacking = [disk["pool"] for disk in disks if not disk_pools(vm, disk, inventory)]
+        # A new VM can name its node. The disk of an existing one may be on its way from any pool.
+        named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
+        if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
+            found[vm.name] = doubts[named[0] if named else min(doubts)]
+        elif vm.name in defined and len(lacking) == len(disks) and local.intersection(lacking) and not _from_backup(vm):
+            found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
     return found
+
+
+def _from_backup(vm: Machine) -> bool:
+    """Whether disks that don't exist come from a backup."""
+    source = or_none(origin, vm)
+    return source is not None and source.kind == BACKUP
 
 
 def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:

@@ -71,6 +71,8 @@ def images(plan: Any, stage: str, node: str) -> list[str]:
     return [image["name"] for step in made if step["module"] == "rbd_image" for image in step["params"]["images"]]
 
 
+DEFINED = put("facts", "node1", "vm_macs", {"web1": []})
+BACKED_UP = both(put("nodes", "backup_repository", "nfs:nas:/backups"), put("nodes", "backup_password", "x" * 20))
 TOGETHER = both(put("vms", "vm_together", ["pair"]), put("vms", "vm_affinity_strict", True))
 REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
@@ -78,8 +80,9 @@ REFUSED: list[tuple[Change, str]] = [
     (pool("nas", NAS | {"kind": "smb"}), "storage_pools.nas.kind is 'smb'; choose one of local, nfs, san"),
     (pool("nas", {"server": "nas"}), "storage_pools.nas.kind is missing"),
     (pool("nas", {"kind": "nfs", "server": "nas"}), "storage_pools.nas.path is missing"),
-    (pool("nas", NAS | {"path": "vms"}), "storage_pools.nas.path: 'vms' is invalid; write an absolute path"),
-    (pool("nas", NAS | {"server": "nas:/srv"}), "storage_pools.nas.server: 'nas:/srv' is invalid"),
+    (pool("nas", NAS | {"path": "vms"}), "storage_pools.nas.path: 'vms' must begin with /"),
+    (pool("nas", NAS | {"server": "nas:/srv"}), "storage_pools.nas.server: 'nas:/srv' is not a name"),
+    (pool("nas", NAS | {"options": ["soft"]}), "storage_pools.nas.options: soft "),
     (pool("again", NAS | {"path": "/srv/vms/"}), "192.0.2.5:/srv/vms is already in the pool nas"),
     (pool("again", SAN), "36001405abc is already in the pool san"),
     (pool("san", SAN | {"wipe": ["lun@c0ffee"]}), "storage_pools.san.wipe has no meaning for a pool of the kind san"),
@@ -248,6 +251,9 @@ def test_a_disk_that_leaves_a_local_pool_is_moved_by_its_node_and_frees_its_vm(p
         (both(disk("nas"), silent("nas", "node1")), []),
         (both(disk("fast"), silent("fast", "node2")), ["web1"]),
         (both(disk("fast"), silent("fast", "node2"), volume("node1")), []),
+        # Its node is gone for good, and only a backup has its data.
+        (both(disk("fast"), DEFINED), ["web1"]),
+        (both(disk("fast"), DEFINED, put("hosts", "web1", "vm_from", "backup"), BACKED_UP), []),
         # Its disk may be on the share that it is to leave.
         (both(runs("node1"), silent("nas", "node1", "node2", "node3")), ["web1"]),
     ],

@@ -162,6 +162,8 @@ THEIRS = {"ceph": {"ours": False}}
     ({"node": "node9", "node3": {"ha": {"peers": {"node9": {}}}}}, {"silent": ["node9"]}),
     (LIMITED, "limit: all nodes have to forget"),
     ({"node2": runs("web1", "mine")}, "unknown_vms: node2 has mine, not in the inventory"),
+    ({"node2": {"pools": {"a": {"kind": "local", "volumes": {"web1.disk0": 1}}}}}, "local_disks: disks of web1; drain"),
+    ({"node2": {"pools": {"a": {"kind": "nfs", "volumes": {"web1.disk0": 1}}}}}, {}),
     ({"node2": THEIRS}, "foreign_ceph: node2 belongs to the Ceph cluster abc-1"),
     ({"node1": THEIRS, "node2": NO_CEPH}, {}),
     ({"node2": {"ceph": {"ours": False, "marked": True}}}, {}),

@@ -142,6 +142,11 @@ def test_variables_have_the_precedence_of_ansible(role, given, work):
     assert Host(answer={}, **given).has_work() == work
 
 
+def test_a_cluster_without_other_pools_has_no_work_for_them():
+    host = Host(cairn_plan={"nodes": {"a": {"pools": {}}}})
+    assert not host.rehearsal.has_work("pools")
+
+
 def test_a_reason_quotes_no_error(role):
     role(file("{{ 'hunter2' | from_json }}") | {"name": "Write"})
     host = Host()
