@@ -69,6 +69,15 @@ def volumes(pool: Path) -> dict[str, str]:
     return found
 
 
+def sizes(pool: Path) -> dict[str, int]:
+    """Return the virtual size of each volume, from the header of its qcow2 file."""
+    found = {}
+    for name in volumes(pool):
+        with suppress(FileNotFoundError), (pool / name / DATA).open("rb", buffering=0) as handle:
+            found[name] = int.from_bytes(handle.read(32)[24:], "big")
+    return found
+
+
 def begin(pool: Path) -> str:
     """Make the folder of a new volume under a temporary name, and return that. QEMU's user must pass through it."""
     identity = os.urandom(8).hex()

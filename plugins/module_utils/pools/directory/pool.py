@@ -101,6 +101,10 @@ class DirectoryPool(Pool):
         """List the directory."""
         return dict(self.call(files.volumes))
 
+    def sizes(self) -> dict[str, int]:
+        """Read them all in one process."""
+        return dict(self.call(files.sizes))
+
     def create(self, name: str, size: int) -> None:
         """Create the volume under another name, so that it is complete when it appears."""
         new = self.call(files.begin)

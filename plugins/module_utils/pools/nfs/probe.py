@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path("/mnt")
+MOUNTS = Path("/proc/self/mounts")
 # Begins the names of the marker and of our temporary files.
 OURS = ".cairn-"
 # What file systems and NAS put into a share that is empty.
@@ -60,7 +61,7 @@ def probe(source: str, options: str, marker: str, owner: str, mode: str) -> dict
     command = ["mount", "--no-mtab", "-t", "nfs4", "-o", f"{options},retry=0", source, str(FOLDER)]
     if (done := subprocess.run(command, capture_output=True, text=True, check=False)).returncode:
         return {"error": " ".join(done.stderr.split())}
-    versions = re.findall(rf" {FOLDER} nfs4 \S*\bvers=([\d.]+)", Path("/proc/self/mounts").read_text(errors="replace"))
+    versions = re.findall(rf" {FOLDER} nfs4 \S*\bvers=([\d.]+)", MOUNTS.read_text(errors="replace"))
     names = os.listdir(FOLDER)
     others = sorted(name for name in names if name not in OF_THE_SERVER and not name.startswith(OURS))
     file = FOLDER / marker
