@@ -94,7 +94,7 @@ class Room:
         tied: Collection[str] = (),
     ) -> None:
         """Work out what each VM needs. The `tied` ones have local disks."""
-        self.inventory, vms, homes = inventory, inventory.vms, vm_options.homes(inventory)
+        self.inventory, vms = inventory, inventory.vms
         self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
         # The memory of a storage VM includes that of its OSDs.
         self.osds = {
@@ -110,16 +110,7 @@ class Room:
         allowed = {name: nodes & {vms[name].get("vm_node")} or nodes for name, nodes in among.items()}
         self.too_large = [vms[name] for name, nodes in allowed.items() if nodes.isdisjoint(self.among[name])]
         self.free = {name for name in among if protected(vms[name], inventory)}
-        # A VM that can't move would keep its node from sleeping.
-        sleepers = {name for name, node in inventory.nodes.items() if node.get("ha_sleep")}
-        awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
-        self.needs = [
-            vm_options.needs_of(vms[name], homes[name], nodes, False)
-            if name in self.free
-            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
-            for name, nodes in self.among.items()
-        ]
-        self.needs = [replace(vm, tied=True) if vm.name in tied else vm for vm in self.needs]
+        self.needs = self.needs_of_all(tied)
         self.page_of = {
             name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
         }
@@ -128,6 +119,20 @@ class Room:
         for vm in inventory.present():
             if inventory.vm_devices.get(vm.name) and vm.name not in self.paged:
                 self.with_devices[vm.get("vm_node")] += parse_size(vm.get("vm_memory"))
+
+    def needs_of_all(self, tied: Collection[str]) -> list[VmNeeds]:
+        """What each VM needs, and where it can run."""
+        vms, homes = self.inventory.vms, vm_options.homes(self.inventory)
+        # A VM that can't move would keep its node from sleeping.
+        sleepers = {name for name, node in self.inventory.nodes.items() if node.get("ha_sleep")}
+        awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
+        needs = (
+            vm_options.needs_of(vms[name], homes[name], nodes, False)
+            if name in self.free
+            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
+            for name, nodes in self.among.items()
+        )
+        return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
 
     def settle(self, problems: Problems) -> Placement | None:
         """Place the VMs within the advised reserves if they fit, or else within the least ones."""

@@ -48,7 +48,9 @@ class Steps:
     def _held(self, part: str, holder: str) -> list[Object]:
         """Return the entries of a part whose disks a node holds; without a `holder`, those that all nodes reach."""
         entries, holders = cast("Object", self.plan)[part], self.plan["holders"]
-        vms = (one["name"] if part in OF_VMS else holders and owner(one["name"], self.plan["vms"]) for one in entries)
+        if holder and holder not in holders.values():
+            return []
+        vms = (one["name"] if part in OF_VMS else owner(one["name"], self.plan["vms"]) for one in entries)
         return [one for one, vm in zip(entries, vms, strict=True) if holders.get(vm or "", "") == holder]
 
     def _login(self, holder: str) -> Object:
