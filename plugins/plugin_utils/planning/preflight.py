@@ -35,12 +35,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, leases
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
+from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, controller, inherited, pci, values
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster, plan_osds
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, settings
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
@@ -88,7 +90,7 @@ def without_collector() -> Iterator[None]:
 
 def refused(hostvars: Mapping[str, Any], groups: Mapping[str, list[str]], answers: Iterable[Any] = ()) -> list[Problem]:
     """Why nothing is checked: the inventory is too large or half-read, or another run has the lock on a node."""
-    source = inventory_sources.manager_of(hostvars)
+    source = manager_of(hostvars)
     return (
         [Problem("too_large", text=text) for text in reader.too_large(groups)]
         or (inventory_sources.unread_parts(source) if source else [])
