@@ -17,6 +17,7 @@ module:
   - first_login
   - health_info
   - installation
+  - local_pool
   - mirrored_vm
   - node_library
   - preflight
@@ -24,6 +25,8 @@ module:
   - rbd_import
   - recovery
   - restored_vm
+  - san_access
+  - san_pool
   - secure_boot_certificates
   - selftest
   - selftest_probe

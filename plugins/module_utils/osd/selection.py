@@ -12,21 +12,13 @@ from collections.abc import Iterable
 from itertools import combinations
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
-from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility, erasing
 from ansible_collections.cairn.hci.plugins.module_utils.disk.block_device import matches_filter
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lvm import BLOCK, DB, GROUP
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 KEEP, ENROL, ERASE, FINISH = "keep", "enrol", "erase", "finish"
-
-
-class NotEmpty(ResourceError):
-    """A device whose content may be erased only if ceph_osd_wipe contains `word`."""
-
-    def __init__(self, device: Object, lost: str) -> None:
-        self.word = disk_content.word(device["aliases"], device["content"])
-        super().__init__(f"{device['path']} {lost}; to erase it, add {self.word} to ceph_osd_wipe.")
 
 
 def may_erase(device: Object, wipe: list[str]) -> bool:
@@ -122,16 +114,7 @@ def unfinished(device: Object, osds: dict[str, Object] | None) -> bool:
 def contents(device: Object, fsid: str | None) -> str | None:
     """Describe what would be lost if a device were erased; None if it is empty."""
     osd = next(iter(osds_on(device)), None)
-    if osd:
-        return _foreign(osd, fsid)
-    if device["lvm"]:
-        names = [volume["name"] for volume in device["lvm"]["volumes"]]
-        return f"has logical volumes ({', '.join(names)})" if names else "is an LVM physical volume"
-    if device["partitions"]:
-        return f"has partitions ({', '.join(device['partitions'])})"
-    if device["signatures"]:
-        return f"is not empty ({', '.join(device['signatures'])})"
-    return None
+    return _foreign(osd, fsid) if osd else erasing.contents(device)
 
 
 def _foreign(osd: Object, fsid: str | None) -> str:
@@ -143,43 +126,9 @@ def _foreign(osd: Object, fsid: str | None) -> str:
     return f"holds osd.{osd['id']} of another Ceph cluster ({osd['ceph_fsid']})"
 
 
-def check_use(device: Object, variable: str) -> None:
-    """Raise ResourceError for a device that is mounted, read-only or in use, whatever ceph_osd_wipe contains."""
-    path = device["path"]
-    if device["mounts"]:
-        raise ResourceError(
-            f"{path} is mounted on {', '.join(device['mounts'])}; unmount it, or leave it out of {variable}, where "
-            f"'!{path}' excludes it from a pattern."
-        )
-    if device.get("read_only"):
-        raise ResourceError(f"{path} is read-only; make it writable, or leave it out of {variable}.")
-    if device["lvm"]:
-        # The device itself counts as in use as soon as one of its volumes is active.
-        by = [volume["name"] for volume in device["lvm"]["volumes"] if volume["busy"]]
-        used = bool(by)
-    else:
-        by, used = device["holders"], bool(device["holders"] or device["busy"])
-    if used:
-        who = f" by {', '.join(by)}" if by else ""
-        raise ResourceError(f"{path} is in use{who}; free it, or leave it out of {variable}.")
-
-
 def claim(device: Object, fsid: str | None, wipe: list[str], variable: str) -> str:
     """Return ENROL for an empty device, ERASE for one that may be erased. Raise ResourceError for all others."""
-    check_use(device, variable)
-    lost = contents(device, fsid)
-    if lost is None:
-        return ENROL
-    if device["content"] is None:
-        raise ResourceError(f"{device['path']} can't be read; replace it, or remove it from {variable}.")
-    if not may_erase(device, wipe):
-        raise NotEmpty(device, lost)
-    if device["lvm"] and device["lvm"]["devices"] > 1:
-        raise ResourceError(
-            f"{device['path']} shares the volume group {device['lvm']['group']} with other devices; "
-            f"remove it from that group with pvmove and vgreduce, or from {variable}."
-        )
-    return ERASE
+    return ERASE if erasing.claim(device, contents(device, fsid), wipe, variable, "ceph_osd_wipe") else ENROL
 
 
 def verdict(
@@ -300,7 +249,7 @@ def filtered(devices: list[Object], wanted: Object, fsid: str | None, wipe: list
     for device in devices:
         try:
             choice = verdict(device, fsid, None, wipe) if matches_filter(device, wanted) else None
-        except NotEmpty as error:
+        except erasing.NotEmpty as error:
             used.append(str(error))
             continue
         except ResourceError:

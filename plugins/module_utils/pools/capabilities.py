@@ -44,4 +44,6 @@ CAPABILITIES = {
         mirroring=True,
     ),
     "directory": Capabilities("a pool in a directory", "file", "qcow2", thin=True, snapshots=True),
+    "local": Capabilities("a local pool", "block", thin=True, snapshots=True),
+    "san": Capabilities("a pool on a SAN", "block", shared=True),
 }

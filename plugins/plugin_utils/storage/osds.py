@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk.erasing import NotEmpty
 from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -65,7 +66,7 @@ def _osds(node: Machine, fsid: str | None, problems: Problems) -> list[Object]:
                 chosen.append(entry | _osd_count(device, fsid, layout["per_device"]))
             except ResourceError as error:
                 problems.add(node.name, error.sentence)
-                words += [error.word] if isinstance(error, selection.NotEmpty) else []
+                words += [error.word] if isinstance(error, NotEmpty) else []
         _check_wipe(node, words, problems)
         _check_layout(node, chosen, fsid, problems)
     except ResourceError as error:

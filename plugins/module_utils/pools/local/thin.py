@@ -1,0 +1,82 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The thin pool of a local pool: its shape, and where its volumes have data.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+import tempfile
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import IO
+from xml.etree import ElementTree
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, run
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import OWN
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents
+from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
+
+THIN = OWN + "pool"
+SECTOR, SMALLEST_CHUNK = 512, 64 << 10
+# lvmthin(7): a chunk takes 64 bytes of metadata. As much again is for snapshots.
+METADATA_PER_CHUNK = 128
+LEAST_METADATA, MOST_METADATA = 16 * MIB, 16_128 * MIB
+# The steps in which the data of a volume is located.
+GRAIN = MIB
+
+
+def chunk_for(size: int) -> int:
+    """Return the chunk of a new pool. It is small, as a first write zeroes all of it, but lets the pool double."""
+    chunk = SMALLEST_CHUNK
+    while 2 * size // chunk * METADATA_PER_CHUNK > MOST_METADATA:
+        chunk *= 2
+    return chunk
+
+
+def metadata_for(size: int, chunk: int) -> int:
+    """Return the bytes of metadata that a pool needs."""
+    return min(MOST_METADATA, max(LEAST_METADATA, whole_extents(size // chunk * METADATA_PER_CHUNK)))
+
+
+def mapped(dump: IO[bytes], size: int) -> Iterator[tuple[int, int]]:
+    """Yield place and length of the parts that have data, from thin_dump's XML for one volume. Pure."""
+    grains, chunk, parents = bytearray(-(-size // GRAIN)), 0, list[ElementTree.Element]()
+    for event, element in ElementTree.iterparse(dump, ("start", "end")):
+        if event == "end":
+            parents.pop()
+            if parents:
+                parents[-1].clear()  # There may be millions.
+            continue
+        parents.append(element)
+        if element.tag == "superblock":
+            chunk = int(element.attrib["data_block_size"]) * SECTOR
+        elif element.tag.endswith("_mapping"):
+            start = int(element.get("origin_block") or element.attrib["origin_begin"]) * chunk
+            end = min(size, start + int(element.get("length", 1)) * chunk)
+            first, behind = start // GRAIN, -(-end // GRAIN)
+            grains[first:behind] = b"\1" * (behind - first)
+    for match in re.finditer(b"\1+", grains):
+        yield match.start() * GRAIN, min(size, match.end() * GRAIN) - match.start() * GRAIN
+
+
+def extents(group: Group, logical: str, size: int) -> list[tuple[int, int]]:
+    """Return the parts of an active thin volume that have data. Hold the group's lock: a pool has only one snapshot
+    of its metadata.
+    """
+    (row,) = group.report("lvs", ["thin_id"], group.path(logical))
+    message = ("dmsetup", "message", f"{group.device(THIN).name}-tpool", "0")
+    with suppress(CommandFailed):  # that of an interrupted run
+        run(*message, "release_metadata_snap")
+    run(*message, "reserve_metadata_snap")
+    with tempfile.NamedTemporaryFile(dir="/var/tmp") as dump:
+        try:
+            options = ("--metadata-snap", "--dev-id", row["thin_id"], "--output", dump.name)
+            run("thin_dump", *options, str(group.device(f"{THIN}_tmeta")), harmless=True)
+        finally:
+            run(*message, "release_metadata_snap")
+        return list(mapped(dump, size))

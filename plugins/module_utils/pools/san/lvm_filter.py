@@ -1,0 +1,49 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hide the LUNs of SAN pools from the node's own LVM. Pure.
+
+It would activate a foreign group on them, change ours without the cluster's lock, and hang while the SAN is away, also
+when it starts an OSD.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+MAIN, LOCAL = "/etc/lvm/lvm.conf", "/etc/lvm/lvmlocal.conf"
+BEGIN, END = "# Written by cairn.hci: the LUNs of SAN pools, then the filter of lvm.conf.\n", "# End of cairn.hci.\n"
+BLOCK = re.compile(f"{re.escape(BEGIN)}.*?{re.escape(END)}", re.DOTALL)
+STRING = r'"(?:\\.|[^"\\])*"'
+
+
+def pattern(wwid: str) -> str:
+    """Return what rejects a LUN."""
+    return f'"r|{wwid}$|"'
+
+
+def filter_in(text: str) -> list[str] | None:
+    """Return the patterns of global_filter in a file, as they are written; None if it has no such setting."""
+    bare = re.sub(f"({STRING})|#.*", lambda match: match[1] or "", text)
+    found = re.search(rf"\bglobal_filter\s*=\s*({STRING}|\[(?:\s|,|{STRING})*\])", bare)
+    return re.findall(STRING, found[1]) if found else None
+
+
+def hiding(wwids: list[str], main: str, local: str) -> str:
+    """Return the text of lvmlocal.conf that hides these LUNs, and keeps all that the two files say."""
+    rest, ours = BLOCK.sub("", local), [pattern(wwid) for wwid in wwids]
+    theirs = filter_in(rest)
+    if theirs is None:
+        patterns = ours + (filter_in(main) or [])
+        # At the end, this says nothing, but would accept a LUN by another of its names.
+        if patterns[-1:] in (['"a|.*|"'], ['"a/.*/"']):
+            patterns.pop()
+        newline = "\n" if rest and not rest.endswith("\n") else ""
+        return f"{rest}{newline}{BEGIN}devices {{\n\tglobal_filter = [{', '.join(patterns)}]\n}}\n{END}"
+    if missing := [one for one in ours if one not in theirs]:
+        raise ResourceError(f"{LOCAL} has its own global_filter; begin it with {', '.join(missing)}.")
+    return rest
