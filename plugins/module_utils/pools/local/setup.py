@@ -73,6 +73,12 @@ def erase(device: Object) -> None:
     block_device.erase(device)
 
 
+def is_complete(group: Group) -> bool:
+    """Whether the last step of creating the thin pool is done."""
+    rows = group.report("lvs", ("lv_name", "lv_when_full"), group.name)
+    return {"lv_name": thin.THIN, "lv_when_full": "error"} in rows
+
+
 def fill(group: Group) -> None:
     """Give all room of a group to its thin pool."""
     (row,) = group.report("vgs", ("vg_size", "vg_free"), group.name)
@@ -80,14 +86,16 @@ def fill(group: Group) -> None:
     if thin.THIN not in group.logicals():
         chunk = thin.chunk_for(size)
         shape = ("--chunksize", f"{chunk}b", "--poolmetadatasize", f"{thin.metadata_for(size, chunk)}b")
-        # A full pool answers ENOSPC at once, and QEMU pauses the VM.
-        conduct = ("--zero", "y", "--errorwhenfull", "y", "--discards", "passdown")
+        conduct = ("--zero", "y", "--discards", "passdown")
         group.run("lvcreate", "--type", "thin-pool", "--extents", "100%FREE", *shape, *conduct, "--name", path)
     elif int(row["vg_free"]) >= members.LEAST_GROWTH:
         (pool,) = group.report("lvs", ("chunk_size", "lv_metadata_size"), path)
         if (need := thin.metadata_for(size, int(pool["chunk_size"]))) > int(pool["lv_metadata_size"]):
             group.run("lvextend", "--poolmetadatasize", f"{need}b", path)
         group.run("lvextend", "--extents", "+100%FREE", path)
+    if not is_complete(group):
+        # A full pool answers ENOSPC at once, and QEMU pauses the VM. lvcreate does not take this option.
+        group.run("lvchange", "--errorwhenfull", "y", path)
 
 
 class LocalPools(Resource):
@@ -116,9 +124,9 @@ class LocalPools(Resource):
             for row in rows:
                 if int(row["pv_count"]) > len(own.kept):
                     warn(f"The pool {name} has devices that are missing or not declared; see 'pvs'.")
-                pool = group.logicals().get(thin.THIN)
+                size = group.logicals()[thin.THIN].size if is_complete(group) else None
                 unused = int(row["vg_free"]) >= members.LEAST_GROWTH or any(one.grown for one in own.kept.values())
-                found[name] = {"name": name, "devices": list(own.kept), "size": pool and pool.size, "unused": unused}
+                found[name] = {"name": name, "devices": list(own.kept), "size": size, "unused": unused}
         return found
 
     def check_paths(self) -> None:
