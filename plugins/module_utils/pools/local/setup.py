@@ -40,7 +40,7 @@ def survey(group: Group, item: Object) -> Survey:
     """Inspect the devices that match a pool's patterns."""
     found = Survey()
     for device in attachment.candidates(item["devices"], f"storage_pools.{item['name']}.devices"):
-        member = members.inspect(group, device)
+        member = members.inspect(group, device["path"]) if device["lvm"] else None
         if member and member.group == group.name and TAG in member.tags:
             found.kept[device["path"]] = member
         elif doubt := eligibility.passed_over(device):

@@ -41,10 +41,10 @@ class Member:
         return self.ours and not self.group
 
 
-def inspect(group: Group, device: Object) -> Member | None:
-    """Return the physical volume on a described device; None if it has none."""
+def inspect(group: Group, path: str) -> Member | None:
+    """Return the physical volume on a device; None if it has none."""
     columns = ("pv_uuid", "vg_name", "vg_uuid", "vg_tags", "pv_count", "pv_size", "pe_start", "dev_size")
-    for row in replace(group, devices=(device["path"],)).report("pvs", columns, device["path"]) if device["lvm"] else ():
+    for row in replace(group, devices=(path,)).report("pvs", columns):
         unused = int(row["dev_size"]) - int(row["pe_start"]) - int(row["pv_size"])
         own = row["pv_uuid"].startswith(OURS), row["vg_name"], row["vg_uuid"], tuple(row["vg_tags"].split(","))
         return Member(*own, int(row["pv_count"]), unused >= LEAST_GROWTH)

@@ -32,9 +32,11 @@ class Lun:
 
 
 def inspect(group: Group, wwid: str, path: str) -> Lun:
-    """Read a LUN."""
-    device = block_device.describe(path)
-    return Lun(wwid, device, members.inspect(group, device), not device["lvm"] and content.looks_empty(Path(path)))
+    """Read a LUN. If it is the pool's, only LVM does: this node's cache doesn't know what other nodes write."""
+    member = members.inspect(group, path)
+    if member and member.group == group.name and TAG in member.tags:
+        return Lun(wwid, {}, member, False)
+    return Lun(wwid, block_device.describe(path), member, content.looks_empty(Path(path)))
 
 
 def belongs(lun: Lun, pool: str, group: str, cluster: str) -> bool:
