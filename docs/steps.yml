@@ -19,6 +19,7 @@ module:
   - installation
   - local_pool
   - mirrored_vm
+  - nfs_pool
   - node_library
   - preflight
   - proposal

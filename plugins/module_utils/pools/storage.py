@@ -14,9 +14,11 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
@@ -26,7 +28,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import C
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
 # What makes a pool of each kind from its name and settings.
-KINDS: dict[str, Callable[[str, Object], Pool]] = {}
+KINDS: dict[str, Callable[[str, Object], Pool]] = {
+    "directory": DirectoryPool,
+    "nfs": NfsPool,
+}
 
 
 def declared() -> dict[str, Object]:
@@ -37,6 +42,11 @@ def declared() -> dict[str, Object]:
         return {}
     except (OSError, ValueError) as error:
         raise ResourceError(f"{SETTINGS} can't be read ({error}); run site.yml.") from error
+
+
+def is_served(pool: str) -> bool:
+    """Whether a pool belongs to a storage client, so that nothing in it is a part of a VM."""
+    return pool.startswith(SERVED)
 
 
 class Storage:
