@@ -24,7 +24,7 @@ def tend(pool: SanPool, settings: Object) -> None:
     try:
         pool.owners.sweep()
     finally:
-        for failure in iscsi.log_in(iscsi.portals(settings.get("iscsi"))):
+        for failure in iscsi.log_in(iscsi.portals(settings.get("iscsi")), "--no_wait"):
             say(failure, problem=True)
     pool.tidy()
 

@@ -17,9 +17,11 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local.pool import LocalPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import SanPool
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
@@ -30,7 +32,9 @@ SETTINGS = Path("/etc/cairn/pools.json")
 # What makes a pool of each kind from its name and settings.
 KINDS: dict[str, Callable[[str, Object], Pool]] = {
     "directory": DirectoryPool,
+    "local": LocalPool,
     "nfs": NfsPool,
+    "san": SanPool,
 }
 
 

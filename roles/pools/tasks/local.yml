@@ -1,7 +1,7 @@
 ---
 - name: Create the local pools
   cairn.hci.local_pool:
-    pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('rejectattr', 'key', 'eq', 'kind') | map('items2dict') | list }}"
+    pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'devices', 'wipe']) | map('items2dict') | list }}"
 
 - name: Keep udev out of the local volumes
   cairn.hci.config_file:

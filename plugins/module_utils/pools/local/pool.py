@@ -17,7 +17,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities impor
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, Logical, locked
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import LvmPool, LvmVolume, each, new_identity, whole_extents
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import (
+    LvmPool,
+    LvmVolume,
+    each,
+    new_identity,
+    whole_extents,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 

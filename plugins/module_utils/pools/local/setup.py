@@ -17,7 +17,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.local.pool import 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import members
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import KIND_TAG
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Refusal, Resource, ResourceError, warn
+from ansible_collections.cairn.hci.plugins.module_utils.resource import (
+    Change,
+    Object,
+    Refusal,
+    Resource,
+    ResourceError,
+    warn,
+)
 
 OPTIONS: Object = {
     "name": {"type": "str", "required": True},

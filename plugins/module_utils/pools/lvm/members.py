@@ -59,6 +59,8 @@ def add(group: Group, devices: list[Object], exists: bool, tags: list[str], *opt
         group.run("pvcreate", *identity, "--metadatasize", f"{room}b", device["path"])
     paths = [device["path"] for device in devices]
     if not exists:
-        group.run("vgcreate", "--physicalextentsize", f"{EXTENT}b", *each("--addtag", tags), *options, group.name, *paths)
+        group.run(
+            "vgcreate", "--physicalextentsize", f"{EXTENT}b", *each("--addtag", tags), *options, group.name, *paths
+        )
     elif paths:
         group.run("vgextend", group.name, *paths)

@@ -20,7 +20,13 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, Logical
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, QemuImage, Volume, VolumeBusy, VolumeMissing
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
+    Pool,
+    QemuImage,
+    Volume,
+    VolumeBusy,
+    VolumeMissing,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
@@ -82,6 +88,10 @@ class LvmPool(Pool):
         """Yield the group, for changes of its metadata."""
         with self.metadata_lock() as lock:
             yield self.group.under(lock)
+
+    def place(self, name: str) -> str:
+        """Return the device of a volume."""
+        return names.device_of(self.name, name)
 
     def logicals(self) -> dict[str, Logical]:
         """Return all logical volumes by their names."""
@@ -190,7 +200,9 @@ class LvmVolume(Volume):
                     os.posix_fadvise(self._handle, 0, 0, os.POSIX_FADV_DONTNEED)
             yield self._handle
         except OSError as error:
-            raise ResourceError(f"{self.path}: {error.strerror}; check the room and the devices of its pool.") from error
+            raise ResourceError(
+                f"{self.path}: {error.strerror}; check the room and the devices of its pool."
+            ) from error
 
     def _close(self, handle: int) -> None:
         # Closing alone would drop a failed write in silence.

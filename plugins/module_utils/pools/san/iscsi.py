@@ -93,12 +93,12 @@ def without_session(wanted: list[Portal]) -> list[Portal]:
     return [portal for portal in wanted if (str(portal), portal.target) not in sessions]
 
 
-def log_in(wanted: list[Portal]) -> list[str]:
+def log_in(wanted: list[Portal], *options: str) -> list[str]:
     """Log in where there is no session, and return what has failed."""
     failures = []
     for portal in without_session(wanted):
         try:
-            run(*portal.command("--login"), expected=(0, EXISTS), seconds=LOGIN_SECONDS)
+            run(*portal.command("--login", *options), expected=(0, EXISTS), seconds=LOGIN_SECONDS)
         except ResourceError as error:
             failures.append(str(error))
     return failures

@@ -43,5 +43,7 @@ def works(wwid: str) -> bool:
 
 def settings(wwids: list[str]) -> str:
     """Return the settings for these LUNs: without a path, requests wait; and nobody looks for partitions."""
-    parts = [f'  multipath {{\n    wwid "{wwid}"\n    no_path_retry queue\n    skip_kpartx yes\n  }}\n' for wwid in wwids]
+    parts = [
+        f'  multipath {{\n    wwid "{wwid}"\n    no_path_retry queue\n    skip_kpartx yes\n  }}\n' for wwid in wwids
+    ]
     return f"# Written by cairn.hci.\nmultipaths {{\n{''.join(parts)}}}\n"

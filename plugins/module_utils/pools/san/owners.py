@@ -33,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open
 METADATA = OWN + "metadata"
 # A VM has so long to open a volume that was acquired for it.
 START_SECONDS = 300.0
+LONGEST_PAUSE_SECONDS = 2.0
 
 
 def fenced_at(shown: Element) -> dict[str, float]:
@@ -85,7 +86,7 @@ class Owners:
             return unfenced(self.holders(store, logical))
 
     def record(self, logical: str, beside: bool) -> None:
-        """Write this node's record, and remove those of fenced nodes. Raise VolumeBusy, unless `beside` allows others."""
+        """Write this node's record, and remove those of fenced nodes. Without `beside`, others raise VolumeBusy."""
         with self.store() as store:
             while True:
                 revision, holders = store.revision(self.table), self.holders(store, logical)
@@ -122,15 +123,16 @@ class Owners:
 
         A command that inherits the yielded file keeps the record until it ends.
         """
-        deadline = time.monotonic() + seconds
+        began = time.monotonic()
         while True:
             try:
                 handle = self.take(logical, alone, beside)
                 break
             except VolumeBusy:
-                if time.monotonic() >= deadline:
+                if (waited := time.monotonic() - began) >= seconds:
                     raise
-                time.sleep(LOOK)
+                # Each attempt asks the store and Pacemaker.
+                time.sleep(min(LOOK + waited / 4, LONGEST_PAUSE_SECONDS))
         try:
             yield handle
         finally:

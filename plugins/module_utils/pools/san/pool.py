@@ -17,7 +17,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import EXTENT, LvmPool, LvmVolume, new_identity, whole_extents
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import (
+    EXTENT,
+    LvmPool,
+    LvmVolume,
+    new_identity,
+    whole_extents,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import multipath
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.owners import METADATA, Owners
@@ -27,6 +33,8 @@ KIND = "san"
 # New extents have the data of removed volumes. They are zeroed in a logical volume with this before its name.
 BLANK = names.OWN + "new."
 ZEROING_STEP = 1 << 30
+# After a power cut, a VM may start before its last node has cleared its records, which cairn-san.timer does.
+HANDOVER_SECONDS = 60.0
 
 
 def group_on(pool: str, wwids: list[str]) -> lvm.Group:
@@ -163,7 +171,7 @@ class SanPool(LvmPool):
     def acquire(self, name: str, *, incoming: bool = False) -> None:
         """Activate a volume for its VM. Unless that is `incoming`, refuse while an unfenced node has it."""
         self.check_paths()
-        with self.owners.held(names.logical_name(name), beside=incoming) as lock:
+        with self.owners.held(names.logical_name(name), beside=incoming, seconds=HANDOVER_SECONDS) as lock:
             self.refresh(name, lock)
             self.owners.keep(names.logical_name(name))
 

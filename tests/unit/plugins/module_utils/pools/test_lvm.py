@@ -34,7 +34,7 @@ def test_other_devices_are_no_volumes(device: str) -> None:
 
 @pytest.mark.parametrize("name", ["", "-a", "a+", "a/b", "ü", "a-" * 40])
 def test_a_name_that_lvm_can_not_have_is_refused(name: str) -> None:
-    with pytest.raises(ResourceError, match=r"use only letters|shorten it by 12 characters"):
+    with pytest.raises(ResourceError, match=r"use only letters|shorten it by 13 characters"):
         names.check_name("fast", name)
 
 

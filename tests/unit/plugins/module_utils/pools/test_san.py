@@ -13,7 +13,15 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import Member
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy
-from ansible_collections.cairn.hci.plugins.module_utils.pools.san import access, iscsi, luns, lvm_filter, multipath, owners, setup
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san import (
+    access,
+    iscsi,
+    luns,
+    lvm_filter,
+    multipath,
+    owners,
+    setup,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
