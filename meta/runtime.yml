@@ -63,9 +63,11 @@ action_groups:
     - installation
     - libvirt_secret
     - libvirt_secret_info
+    - local_pool
     - migration
     - migration_info
     - mirrored_vm
+    - nfs_pool
     - node_info
     - node_library
     - outdated_info
@@ -83,6 +85,8 @@ action_groups:
     - recovery
     - restored_vm
     - s3_user
+    - san_access
+    - san_pool
     - secure_boot_certificates
     - selftest
     - selftest_probe
