@@ -24,6 +24,8 @@ NOWHERE = "no node can take it; see 'crm_mon -1'"
 CALM = 30.0
 # Seconds between two polls, for each VM. Each poll has Pacemaker send the whole CIB twice, just when it is busiest.
 PAUSE = 0.025
+# Most starts end within these seconds, and somebody waits for them. So long, a poll is smaller and comes sooner.
+SOON_SECONDS = 2.0
 
 
 def unsettled(powers: dict[str, str], shown: ET.Element, failed: dict[str, str]) -> dict[str, str]:
@@ -47,7 +49,7 @@ def await_powers(
     wait goes on until `seconds` pass without progress, be it a probe or a start that begins. Pacemaker also shows a VM
     as stopped if it has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
     """
-    if not powers:
+    if not powers or _arrive_soon(powers, running):
         return
     late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
@@ -78,6 +80,19 @@ def await_powers(
         raise ResourceError(f"Pacemaker no longer answers; see 'journalctl -u pacemaker' on the node. ({silent})")
     if late:
         raise ResourceError("\n".join(_reason(name, powers[name], late, old) for name in sorted(late)))
+
+
+def _arrive_soon(powers: dict[str, str], running: Callable[[], Iterable[str]]) -> bool:
+    """Return whether all VMs get their power within SOON_SECONDS."""
+
+    def there() -> bool:
+        try:
+            late = unsettled(powers, cli.monitor(), {})
+        except ResourceError:
+            return False
+        return not late and ("stopped" not in powers.values() or "stopped" not in map(powers.get, running()))
+
+    return wait(there, SOON_SECONDS, pause=PAUSE * (len(powers) + 1))
 
 
 def _starting(shown: ET.Element) -> dict[str, str]:

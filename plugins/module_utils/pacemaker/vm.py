@@ -83,7 +83,7 @@ NEVER = "{} can't run on {}, which can't provide the CPU model; remove vm_cpu_mo
 # Seconds that Pacemaker may take in addition to a guest's shutdown timeout.
 PATIENCE = 180.0
 # Seconds for which the load is measured before new VMs are placed.
-MEASURE = 0.5
+MEASURE = 0.2
 
 
 class RunningDomain(Domain):

@@ -23,6 +23,8 @@ NAME = re.compile(r"^\d+-\d+-[0-9a-f]+\.bundle$", re.MULTILINE)
 KEPT = 5
 # Whoever has taken over the address of a node gets nothing, until site.yml has made it that node.
 OPTIONS = ("BatchMode=yes", "ConnectTimeout=10", "StrictHostKeyChecking=yes", "UserKnownHostsFile=/dev/null")
+# A login costs a node more than the copy, and would compete with the task of that commit.
+SHARED = ("ControlMaster=auto", "ControlPersist=60", "ServerAliveInterval=5")
 # Seconds between two looks at the repository, until a silent node is tried again, and until a copy is checked again.
 LOOK, RETRY, REFRESH = 1, 60, 3600
 # Only a whole file gets its name.
@@ -58,7 +60,8 @@ class Copies(Background):
     def on(self, node: str, command: str, data: bytes = b"") -> bytes | None:
         """Run a command on a node, and return its output; None if it fails."""
         own = ["-F", str(self.settings.ssh)] if self.settings.ssh else []
-        words = ["ssh", *own, *(f"-o{option}" for option in OPTIONS), "--", f"root@{node}", command]
+        options = (*OPTIONS, *SHARED, f"ControlPath={self.settings.home}/copy-%C")
+        words = ["ssh", *own, *(f"-o{option}" for option in options), "--", f"root@{node}", command]
         try:
             return subprocess.run(words, input=data, capture_output=True, timeout=120, check=True).stdout
         except subprocess.SubprocessError:

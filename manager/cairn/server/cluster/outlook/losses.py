@@ -16,6 +16,8 @@ from cairn.server.cluster.outlook.room import Room
 
 # After Pacemaker has worked on an answer, the manager rests for so many times as long.
 REST = 2
+# The start or stop of a VM is several changes within these seconds, and only the last one counts.
+CALM_SECONDS = 1.5
 log = logging.getLogger(__name__)
 
 
@@ -39,6 +41,7 @@ class Losses:
         """Work until the task is canceled."""
         while True:
             await self.news.wait()
+            await asyncio.sleep(CALM_SECONDS if self.known else 0)
             self.news.clear()
             if (status := self.status) is None:
                 continue

@@ -69,11 +69,12 @@ def test_the_wait_lasts_while_a_slow_node_starts_a_vm(monkeypatch: pytest.Monkey
 def test_the_wait_outlasts_a_restart_of_pacemakers_daemons(monkeypatch: pytest.MonkeyPatch) -> None:
     """Pacemaker restarts those that are too busy to answer."""
     gone = ResourceError("Could not connect to the CIB")
-    monkeypatch.setattr(cli, "query", Mock(side_effect=[gone, gone, Element("empty")]))
-    monkeypatch.setattr(cli, "monitor", lambda: Element("empty"))
+    monkeypatch.setattr(outcome, "SOON_SECONDS", 0)
+    monkeypatch.setattr(cli, "query", lambda: Element("empty"))
+    monkeypatch.setattr(cli, "monitor", Mock(side_effect=[gone, gone, gone, Element("empty")]))
     monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED})
     outcome.await_powers({"web1": "running"}, 0, 300)
-    monkeypatch.setattr(cli, "query", Mock(side_effect=gone))
+    monkeypatch.setattr(cli, "monitor", Mock(side_effect=gone))
     with pytest.raises(ResourceError, match=r"^Pacemaker no longer answers.*Could not connect"):
         outcome.await_powers({"web1": "running"}, 0, 0)
 
@@ -93,3 +94,14 @@ def test_a_start_does_not_depend_on_the_libvirt_of_all_nodes(monkeypatch: pytest
     for name in ("query", "monitor"):
         monkeypatch.setattr(cli, name, lambda: shown)
     outcome.await_powers({"web1": "running"}, 0, 0, Mock(side_effect=ResourceError("node3 is lost")))
+
+
+def test_a_quick_start_is_noticed_at_once_without_the_cib(monkeypatch: pytest.MonkeyPatch) -> None:
+    naps: list[float] = []
+    for module in (command, outcome):
+        monkeypatch.setattr(module, "time", SimpleNamespace(sleep=naps.append, monotonic=lambda: sum(naps)))
+    monkeypatch.setattr(cli, "resources", lambda _shown: {"vm-web1": STARTED} if sum(naps) > 0.52 else {})
+    monkeypatch.setattr(cli, "monitor", lambda: Element("empty"))
+    monkeypatch.delattr(cli, "query")
+    outcome.await_powers({"web1": "running"}, 0, 300)
+    assert sum(naps) < 0.6
