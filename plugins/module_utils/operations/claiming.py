@@ -155,8 +155,9 @@ class PartOfVms(ClaimsChanged):
         return WISH.get() is not None and super().reserve(unsettled)
 
     def vm_of(self, item: Object) -> str | None:
-        """Return web1 for web1.disk0."""
-        return str(item["name"]).rpartition(".")[0] or None
+        """Return web1 for web1.disk0. The step names the owner of a disk such as web1.log.old."""
+        name = str(item["name"])
+        return self.params.get("owners", {}).get(name) or name.rpartition(".")[0] or None
 
     def operation(self, item: Object, changes: list[Change]) -> Operation:
         """Tell a removal from a change."""

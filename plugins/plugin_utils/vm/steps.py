@@ -39,7 +39,15 @@ class Steps:
     def of(self, stage: str, node: str) -> list[Object]:
         """Return the steps of a stage on a node, without those that have no objects."""
         calls = {DISKS: self._disks, CLUSTER: self._cluster, NODE: self._node, REMOVE: self._remove}[stage](node)
-        return [library.step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
+        return [self._step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
+
+    def _step(self, module: str, arguments: Object) -> Object:
+        """Return one step. A node can't tell from its name whose disk an image is, if the disk's name has a dot."""
+        step = library.step(module, arguments)
+        owners = {one["name"]: owner(one["name"], self.plan["vms"]) for one in arguments.get("images", ())}
+        if dotted := {image: vm for image, vm in owners.items() if vm and vm != image.rpartition(".")[0]}:
+            step["params"]["owners"] = dotted
+        return step
 
     def _disks(self, _node: str) -> Iterator[tuple[str, Object]]:
         plan, timeout = self.plan, {"timeout": self.timeout}

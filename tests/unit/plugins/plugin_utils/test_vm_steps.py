@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import re
+from contextlib import closing
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
+from ansible_collections.cairn.hci.plugins.module_utils.operations.stamps import Wish
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from tests.unit.programs import ROOT
+from tests.unit.store import Cluster
 
 from .conftest import domain
 
@@ -67,3 +72,18 @@ def test_a_run_can_leave_vms_out(world):
     plan = steps.without(world.plan(), ["web1"])
     assert [(vm["name"], vm["power"]) for vm in made(plan, steps.CLUSTER)["vm"]["vms"]] == [("db1", "running")]
     assert [name for name in names(plan["disks"] + plan["seeds"]) if name.startswith("web1")] == []
+
+
+@pytest.mark.parametrize(
+    ("stage", "settings", "operation"),
+    [(steps.DISKS, {}, "change"), (steps.REMOVE, {"vm_state": "absent", "vm_delete_disks": True}, "removal")],
+)
+def test_a_disk_with_a_dot_is_claimed_for_its_vm(world, monkeypatch, stage, settings, operation):
+    world.hosts["db1"] |= settings
+    world.hosts["db1"]["vm_disks"][1]["name"] = "log.old"
+    world.facts["node1"]["images"] = {"vms/db1.disk0": 1 << 30, "vms/db1.log.old": 1 << 30}
+    store, params = Cluster(monkeypatch), made(world.plan(), stage)["rbd_image"]
+    with on_behalf_of(Wish()), closing(Images(params)) as images:
+        images.wanted = params["images"]
+        images.reserve({"vms/db1.log.old": []})
+        assert store.claimed() == [{"db1": operation}]
