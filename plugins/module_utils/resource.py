@@ -206,6 +206,9 @@ class Resource:
         """
         return False
 
+    def begin_changes(self) -> None:
+        """Called before the first change, when nothing can be refused any more."""
+
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Carry out the plan of one object; safe to repeat after an interruption."""
         raise NotImplementedError
@@ -303,6 +306,7 @@ def converge(resource: Resource, items: list[Object], check_mode: bool) -> Objec
     if check_mode:
         after |= {name: resource.predict(current.get(name), normal[name], plans[name]) for name in todo}
     elif todo:
+        resource.begin_changes()
         resource.apply_all([(current.get(name), normal[name], plans[name]) for name in todo])
         found = resource.read([wanted[name] for name in todo])
         after |= {name: found.get(name) for name in todo}

@@ -34,6 +34,12 @@ options:
   only:
     description: The only VMs that may change, each with its operation. They are claimed throughout.
     type: dict
+  untouched:
+    description:
+      - Whether these are the steps of a task that has changed nothing yet. If they fail before their first change,
+        older runs no longer leave the task's VMs alone.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -75,6 +81,7 @@ OPTIONS: Object = {
     "age": {"type": "float", "default": 0},
     "commit": {"type": "str"},
     "only": {"type": "dict"},
+    "untouched": {"type": "bool", "default": False},
 }
 ENTRY = Entry(act, perform, OPTIONS, repeated=())
 

@@ -22,12 +22,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, 
 WISH: ContextVar[stamps.Wish | None] = ContextVar("wish", default=None)
 # The only VMs that a task changes. Resources get others for their constraints alone.
 ONLY: ContextVar[Collection[str] | None] = ContextVar("only", default=None)
+# Whether one of these resources has begun to change a VM.
+TOUCHED: ContextVar[bool] = ContextVar("touched", default=False)
 
 
 @contextmanager
 def on_behalf_of(wish: stamps.Wish, only: Collection[str] | None = None) -> Iterator[None]:
     """Have resources leave those VMs alone about which there is a newer wish, and all but `only` some."""
     tokens = WISH.set(wish), ONLY.set(only)
+    TOUCHED.set(False)
     try:
         yield
     finally:
@@ -58,6 +61,10 @@ class Claiming(Resource):
         """Wait for VMs."""
         by = self.params.get("by") or (WISH.get() or stamps.Wish()).by
         self.claims.enter_context(claim(vms, by=by, needs_store=self.needs_store))
+
+    def begin_changes(self) -> None:
+        """From here on, the stamps of a task stay even if it fails."""
+        TOUCHED.set(True)
 
     def close(self) -> None:
         """Disconnect, and give the claims up."""

@@ -13,10 +13,11 @@ from __future__ import annotations
 import os
 import time
 import uuid
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"
@@ -46,7 +47,10 @@ class Wish:
 def newer(store: Store, wish: Wish, part: str, vms: Collection[str] | None) -> dict[str, Wish]:
     """Return those of `vms` (None: all) whose SETTINGS or POWER somebody has wanted later, each with that wish."""
     keys = None if vms is None else {f"{vm}/{part}" for vm in vms}
-    found = {} if keys == set() else store.read(TABLE, keys)
+    return _newer({} if keys == set() else store.read(TABLE, keys), wish, part)
+
+
+def _newer(found: Mapping[str, Object], wish: Wish, part: str) -> dict[str, Wish]:
     return {
         key.rpartition("/")[0]: Wish(one["by"], one["as_of"], one["run"], one["commit"])
         for key, one in found.items()
@@ -58,7 +62,21 @@ def newer(store: Store, wish: Wish, part: str, vms: Collection[str] | None) -> d
 
 def stamp(store: Store, wish: Wish, part: str, vms: Collection[str]) -> dict[str, Wish]:
     """Record a wish for VMs, except for those that have a newer one; return these."""
-    found = newer(store, wish, part, vms)
-    if own := {f"{vm}/{part}": asdict(wish) for vm in vms if vm not in found}:
+    keys = {vm: f"{vm}/{part}" for vm in vms}
+    there = store.read(TABLE, set(keys.values())) if keys else {}
+    found = _newer(there, wish, part)
+    if own := {key: _over(there.get(key), wish) for vm, key in keys.items() if vm not in found}:
         store.write(TABLE, own)
     return found
+
+
+def _over(old: Object | None, wish: Wish) -> Object:
+    """Return the stamp of a wish. It keeps the last one of another run, for `withdraw`."""
+    former = old and (old.get("former") if old["run"] == wish.run else old | {"former": None})
+    return asdict(wish) | {"former": former}
+
+
+def withdraw(store: Store, wish: Wish) -> None:
+    """Take back all stamps of a run. Those that it has replaced count again."""
+    if own := {key: one.get("former") for key, one in store.read(TABLE).items() if one["run"] == wish.run}:
+        store.write(TABLE, {key: one for key, one in own.items() if one}, [key for key, one in own.items() if not one])

@@ -10,15 +10,15 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from ansible_collections.cairn.hci.plugins.module_utils import calls
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of, say_spared
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import TOUCHED, on_behalf_of, say_spared
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.operations.store import StoreSilent, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 
@@ -59,5 +59,14 @@ def perform(params: Object, check_mode: bool) -> Object:
     """Return the result of the module vm_steps. A task has its VMs from its first step to its last."""
     wish, only = wish_of(params), {vm: Operation(name) for vm, name in (params["only"] or {}).items()}
     with on_behalf_of(wish, only or None), nullcontext() if check_mode else claim(only, by=wish.by):
-        outdated = bool(only) and not check_mode and refuse_outdated(wish, only)
-        return make_calls([] if outdated else params["steps"], check_mode)
+        result: Object = {"failed": True}
+        try:
+            outdated = bool(only) and not check_mode and refuse_outdated(wish, only)
+            result = make_calls([] if outdated else params["steps"], check_mode)
+        finally:
+            # What a task has half changed must stay as it is: an older run would take that back.
+            if result.get("failed") and params["untouched"] and not (check_mode or TOUCHED.get()):
+                with suppress(StoreSilent), open_store(stamps.HURRY_SECONDS) as store:
+                    if store:
+                        stamps.withdraw(store, wish)
+        return result

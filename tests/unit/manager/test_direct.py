@@ -138,7 +138,7 @@ def test_a_change_touches_only_its_vm_and_takes_no_lock(tmp_path, bring):
     assert (run.state, [step.notes for step in run.steps]) == (RunState.DONE, [["web1: memory 2GiB → 4GiB"]])
     *looks, (_name, _node, _check, call) = site.asked()
     assert [(params["only_vms"], params["run"]) for *_other, params in looks] == [(True, None)] * 3
-    assert call["only"] == {"web1": "change"}
+    assert (call["only"], call["untouched"]) == ({"web1": "change"}, True)
     assert [(vm["name"], vm["memory"], vm["power"]) for vm in site.steps()["vm"]["vms"]] == [("web1", "4GiB", None)]
     assert [seed["user_data"]["password"] for seed in site.steps()["cloud_init_seed"]["seeds"]] == ["hunter2"]
     files = [*(tmp_path / "home/runs").rglob("*"), tmp_path / "home/facts.json"]
@@ -274,3 +274,4 @@ def test_an_undone_removal_gets_its_disks_back_or_nothing(tmp_path, bring):
     assert site.apply(back).state == RunState.DONE
     assert (next(iter(site.steps())), site.steps()["vm"]["vms"][0]["power"]) == ("rbd_trash", "running")
     assert [one["name"] for one in site.steps()["rbd_trash"]["images"]] == ["web1.disk0"]
+    assert [params["untouched"] for name, *_other, params in site.asked() if name == "perform"] == [True, False]

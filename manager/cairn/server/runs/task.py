@@ -81,6 +81,7 @@ class Task:
         unable = None
         for node in nodes:
             given = {"steps": steps, "age": time.time() - self.order.as_of, "commit": self.order.commit, "only": only}
+            given["untouched"] = not self.recorder.changed
             result = self.nodes.call(node, checked(STEPS, given, check=check or self.order.check), self.says)
             self.recorder.progress.waits, self.recorder.progress.steps[-1].notes = "", []
             if result is None:

@@ -7,7 +7,7 @@ from contextvars import Context
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
 from ansible_collections.cairn.hci.plugins.plugin_utils import library
@@ -31,6 +31,22 @@ def steps(request, run_module, monkeypatch):
         result = run_module("vm_steps", steps=[call], as_of=as_of, only=only and dict.fromkeys(only, "change"))
         assert not result.get("failed"), result["msg"]
         return result
+
+    return run
+
+
+@pytest.fixture
+def task(request, run_module, monkeypatch):
+    """Make one call of the manager's task for the VM a: `task("vm_power", power="reset")`."""
+    request.getfixturevalue("steps")
+    own = {"vm": {"members": list(NODES), "conf": str(basics.SETTINGS)}, "vm_power": {"nodes": list(NODES)}}
+
+    def run(module, *, untouched=True, **options):
+        call = library.step(module, {"name": "a", "uri": "test:///default", **own[module], **options})
+        with monkeypatch.context() as patched:
+            patched.setenv(stamps.RUN, "task")
+            only = {"a": "change"} if module == "vm" else None
+            return run_module("vm_steps", steps=[call], only=only, untouched=untouched)
 
     return run
 
@@ -135,3 +151,38 @@ def test_a_change_just_after_a_migration_keeps_its_override(steps):
     assert not steps(a={})["changed"]
     assert steps(only="a", a={"priority": 3})["changed"]
     assert list(cib_migrations.overrides(cli.query())) == ["a"]
+
+
+REFUSED = {"memory": "plenty"}
+
+
+def test_a_task_that_fails_before_any_change_does_not_shield_its_vm(steps, task, there):
+    steps(a={})
+    began = time.time()
+    assert not task("vm")["changed"]
+    assert task("vm", **REFUSED)["failed"]
+    steps(began, a={"vcpus": 2})
+    assert "current='2'" in there.registry()["a"]
+
+
+def test_a_task_that_fails_leaves_the_shield_of_the_task_before_it(steps, task):
+    began = time.time()
+    steps(only="a", a={"vcpus": 3})
+    assert not task("vm")["changed"]
+    assert task("vm", **REFUSED)["failed"]
+    assert not steps(began, a={"vcpus": 2})["changed"]
+
+
+def test_what_a_task_has_changed_before_it_failed_is_not_undone(steps, task):
+    began = time.time()
+    assert "no node can take it" in task("vm", memory="1TiB", vcpus=1, power="running")["msg"]
+    assert not steps(began, a={})["changed"]
+    assert task("vm", untouched=False, **REFUSED)["failed"]
+    assert not steps(began, a={})["changed"]
+
+
+def test_a_refused_shutdown_does_not_keep_an_older_run_from_starting_the_vm(steps, task, there):
+    began = time.time()
+    assert "no node that answers has this VM" in task("vm_power", power="stopped")["msg"]
+    steps(began, a={"power": "running"})
+    assert there.running().keys() == {"a"}
