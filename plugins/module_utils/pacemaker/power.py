@@ -82,6 +82,7 @@ class PoweredVms(ClaimsFirst):
         self.connections: dict[str, Any] = {}
         self.clustered = True
         self.managed: set[str] = set()
+        self.drained: set[str] = set()
         self.guests: dict[str, Guest] = {}
         # Those whose power is about to change without this request.
         self.turning: set[str] = set()
@@ -161,6 +162,7 @@ class PoweredVms(ClaimsFirst):
         }
         self.turning = {name for name, vm in vms.items() if (vm["target_role"] == "Stopped") == bool(homes[name])}
         nodes = cli.nodes(shown)
+        self.drained = {name for name, node in nodes.items() if node.get("standby")}
         for node, guest in self.domains(self.needed(names, homes, nodes), names):
             # Pacemaker's VMs count only where it runs them.
             if homes.get(guest.name, node) == node:
@@ -209,6 +211,12 @@ class PoweredVms(ClaimsFirst):
             raise ResourceError(f"{name} is a storage VM; drain its node instead, with playbooks/drain.yml.")
         if power == "reset" and current["node"] and name not in self.guests:
             raise ResourceError(f"{name} can't be reset, because libvirt on {current['node']} does not answer.")
+        starts = current["power"] == "stopped" and power not in OPERATIONS and not self.params.get("step_since")
+        if starts and name not in self.managed and current["node"] in self.drained:
+            raise ResourceError(
+                f"{name} belongs to {current['node']}, which is drained and may reboot at any moment; start it after "
+                "the rolling run, or after playbooks/undrain.yml."
+            )
         there = current["power"] == ("stopped" if power == "powered_off" else power)
         return [] if there and name not in self.turning else [Change("power", current["power"], power)]
 

@@ -275,3 +275,13 @@ def test_an_undone_removal_gets_its_disks_back_or_nothing(tmp_path, bring):
     assert (next(iter(site.steps())), site.steps()["vm"]["vms"][0]["power"]) == ("rbd_trash", "running")
     assert [one["name"] for one in site.steps()["rbd_trash"]["images"]] == ["web1.disk0"]
     assert [params["untouched"] for name, *_other, params in site.asked() if name == "perform"] == [True, False]
+
+
+def test_a_vm_of_a_drained_node_starts_after_the_rolling_run(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    site.runs.resting = lambda: ["node2"]
+    for node, waits in (("node2", True), ("node3", False)):
+        new = Edit(host=f"on-{node}", new=True, group="vms", settings={"vm_node": node, "vm_image": ""})
+        change = site.changes.propose([new], OPS1)
+        assert site.wait(change.run).direct
+        assert (reaches_playbook(site.apply(change)), "domain" not in site.steps()) == (waits, waits)

@@ -106,6 +106,7 @@ class Change:
         own_uefi = {path for path in uefi if steps.owner(path.partition("/")[2], vms)}
         pooled = not only_sizes and any(seed.get("addresses") for seed in plan["seeds"])
         holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not self.order.upkeep]
+        resting = [one for node in self.order.resting for one in plan["domains"].get(node, ())]
         reasons = {
             "a node is being installed or adopted": whole["in_memory"]
             or any(map(whole["adoption"].get, ("nodes", "checkout"))),
@@ -119,6 +120,9 @@ class Change:
             "another run gives out addresses": pooled
             and not self.order.check
             and any(word in one for one in holders for word in CREATING),
+            # The playbook waits for a rolling run, which a VM on its drained node would stop.
+            "a VM would start on a drained node": not self.order.check
+            and not {"running", "paused"}.isdisjoint(one.get("power") for one in resting),
             "a node with one of the VMs is away": any(
                 own and node not in self.order.logins for node, own in plan["domains"].items()
             ),
