@@ -18,7 +18,7 @@ from cairn.server.inventory.files.rename import USERS, check_renamed, referrers,
 from cairn.server.inventory.git import GitError
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.inventory import Draft
-from cairn.server.inventory.networks.edits import rebased
+from cairn.server.inventory.networks.edits import rebased, removal
 from cairn.server.inventory.revert import merge, opposite
 from cairn.server.inventory.words import image_effects, renaming_effects, title_of
 
@@ -179,6 +179,9 @@ class Drafts:
         return new
 
     def _edits_back(self, record: Record, user: User) -> Draft:
+        before, after, now = map(self.inventory.declared, (record.base, record.commit, None))
+        if edits := removal(record.edits, before, after, now):
+            return self.inventory.draft(edits, now.commit)
         # A VM that comes back by an edit must be the tenant's again.
         own = {vm: group for vm, groups in record.left.items() for group in groups if group in user.groups}
         edits = [edit.model_copy(update={"group": own.get(edit.host, edit.group)}) for edit in record.edits]

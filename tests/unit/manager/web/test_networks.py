@@ -110,6 +110,18 @@ def test_the_nodes_remove_a_link_until_it_is_back(desk: Desk) -> None:
     assert declared(desk, "network_absent") == []
 
 
+@pytest.mark.parametrize("later", [[], ["two"]])
+def test_reverting_a_new_bridge_takes_it_off_the_nodes(desk: Desk, later: list[str]) -> None:
+    changes, before = desk.parts.changes, set(declared(desk, "network_bridges"))
+    first, *_others = [applied(desk, "/networks/new/bridge", {"name": name}) for name in ("one", *later)]
+    back = changes.revert(first.id, OPS1)
+    assert "The bridge one is removed from node1, node2 and node3." in said(back)
+    changes.apply(back.id, OPS1)
+    assert (declared(desk, "network_absent"), set(declared(desk, "network_bridges"))) == (["one"], {*before, *later})
+    changes.apply(changes.revert(back.id, OPS1).id, OPS1)
+    assert (declared(desk, "network_absent"), "one" in declared(desk, "network_bridges")) == ([], True)
+
+
 def test_rules_in_and_out(desk: Desk) -> None:
     typed = {"name": "web", "allow.0.protocol": "tcp", "allow.0.ports": "80, 443"}
     typed |= {"allow.1.protocol": "icmp", "allow.1.peer": "lan"}

@@ -13,7 +13,7 @@ from cairn.models import Edit, NetworkEdit, NetworkPart, Problem
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.inventory import Inventory
 from cairn.server.inventory.networks.kinds import ABSENT, KINDS, VARIABLES, Kind
-from cairn.server.inventory.networks.parts import Options, on_node, part_of, parts_of
+from cairn.server.inventory.networks.parts import Options, differences, on_node, part_of, parts_of, variants
 from cairn.server.inventory.secrets import Secrets
 from cairn.words import hint, names
 
@@ -67,6 +67,17 @@ def edits_for(declared: Declared, wish: NetworkEdit) -> list[Edit]:
         if new != written:
             found.append(Edit(host=holder, whole_group=holder not in declared.nodes, settings={kind.variable: new}))
     return _with_absence(declared, wish, found) if kind.link and (wish.new or wish.remove) else found
+
+
+def removal(edits: Sequence[Edit], before: Declared, after: Declared, now: Declared) -> list[Edit]:
+    """Return the way back from edits that have only created one link; none for others. Nodes would keep it."""
+    changed = differences(before, after) if all(edit.settings.keys() <= VARIABLES for edit in edits) else []
+    if len({(one.kind.name, one.name) for one in changed}) != 1 or any(edit.new or edit.remove for edit in edits):
+        return []
+    kind, name = changed[0].kind, changed[0].name
+    if not kind.link or name in variants(before, kind) or name not in variants(now, kind):
+        return []
+    return edits_for(now, NetworkEdit(kind=kind.name, name=name, remove=True))
 
 
 def _with_absence(declared: Declared, wish: NetworkEdit, edits: Sequence[Edit]) -> list[Edit]:
