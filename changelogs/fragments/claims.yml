@@ -8,6 +8,7 @@ minor_changes:
 breaking_changes:
   - vm_power - A stopped VM that belongs to one node is not started while that node is drained, because it would stop a rolling run. Undrain the node first.
 bugfixes:
+  - manager - A node that reboots leaves no traceback in the journal.
   - >-
     A snapshot during a migration no longer pauses the VM until the copy ends, and can no longer resume the copy, which let the VM run twice.
   - A rollback, restart, rename or restore no longer starts a VM that somebody has switched off meanwhile.

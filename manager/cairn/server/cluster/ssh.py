@@ -9,6 +9,7 @@ import shutil
 import tempfile
 import zipfile
 from asyncio.subprocess import DEVNULL, PIPE, Process
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
@@ -86,5 +87,7 @@ async def end(process: Process) -> None:
         async with asyncio.timeout(LAST):
             await process.wait()
     except TimeoutError:
-        process.kill()
+        # It may have ended just now: ssh gives up on a silent node after about as long.
+        with suppress(ProcessLookupError):
+            process.kill()
         await process.wait()

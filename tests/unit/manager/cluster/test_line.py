@@ -5,10 +5,12 @@ from __future__ import annotations
 import asyncio
 import os
 from collections.abc import Awaitable, Callable
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from cairn.server.cluster import ssh as connections
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.ssh import Ssh, end
@@ -71,3 +73,28 @@ def test_a_shutdown_is_not_lost_when_a_connection_ends_at_the_same_moment() -> N
         return ending.cancelled()
 
     assert asyncio.run(cancelled())
+
+
+def test_a_connection_may_end_just_when_its_time_is_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(connections, "LAST", 0)
+    exited = asyncio.Event()
+
+    def kill() -> None:
+        exited.set()
+        raise ProcessLookupError
+
+    process: Any = SimpleNamespace(stdin=None, wait=exited.wait, kill=kill)
+    asyncio.run(end(process))
+    assert exited.is_set()
+
+
+def test_a_node_that_is_cut_off_within_a_line_is_only_lost(
+    run: Callable[[Test], None], tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    (tmp_path / "bin/ssh").write_text("#!/bin/sh\nprintf '{\"cpu'\nexec cat >/dev/null\n")
+
+    async def test(_line: Line, heard: Heard) -> None:
+        assert await heard.get() is None
+
+    run(test)
+    assert not caplog.records

@@ -42,7 +42,8 @@ class Line:
         self.input = process.stdin
         try:
             self.order(self.orders)
-            while line := await process.stdout.readline():
+            # A node that goes down may leave its last line unfinished.
+            while (line := await process.stdout.readline()).endswith(b"\n"):
                 self.hear(self.name, await asyncio.to_thread(json.loads, line))
         finally:
             self.input = None
