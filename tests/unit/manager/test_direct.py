@@ -45,6 +45,11 @@ if answers[address]:
 DISKS = ["vms/web1.disk0", "vms/db1.disk0", "vms/db1.disk1"]
 CONNECTION = ROOT / "roles/manager/templates/connection.yml.j2"
 MORE = {"before": {"web1": {"memory": "2GiB"}}, "after": {"web1": {"memory": "4GiB"}}, "module": "vm"}
+RULED = {
+    "nodes": {"network_security_groups": {"web": {"allow": ["tcp/80"]}}},
+    "vms": {"vm_nics": [{"network": "lan", "groups": ["web"]}]},
+}
+SECURE = {"vms": {"vm_firmware": "uefi", "vm_secure_boot": True, "vm_secure_boot_update": True}}
 
 
 class Site:
@@ -201,8 +206,7 @@ def test_a_failure_says_what_was_done_before_it(tmp_path, bring):
 
 
 def test_no_vm_starts_before_the_rules_of_its_network(tmp_path, bring):
-    groups = {"network_security_groups": {"web": {"allow": ["tcp/80"]}}}
-    site = Site(tmp_path, bring, nodes=groups, vms={"vm_nics": [{"network": "lan", "groups": ["web"]}]})
+    site = Site(tmp_path, bring, **RULED)
     change = site.predict(vm_memory="4GiB")
     assert site.runs.get(change.run).direct
     site.answers["perform"]["diff"] = [{"after": {"web1": {"power": "running"}}}]
@@ -285,3 +289,15 @@ def test_a_vm_of_a_drained_node_starts_after_the_rolling_run(tmp_path, bring):
         change = site.changes.propose([new], OPS1)
         assert site.wait(change.run).direct
         assert (reaches_playbook(site.apply(change)), "domain" not in site.steps()) == (waits, waits)
+
+
+@pytest.mark.parametrize("variables", [RULED, SECURE], ids=["groups", "secure boot"])
+def test_what_no_rule_or_certificate_depends_on_is_a_call(tmp_path, bring, variables):
+    site = Site(tmp_path, bring, **variables)
+    site.answers["192.0.2.11"]["node"]["images"]["vms/web1.nvram"] = 1 << 20
+    site.answers["perform"]["diff"] = [{"after": {"web1": {"resource": {}, "watchdog": True, "cdroms": []}}}]
+    change = site.predict(vm_priority=2, vm_watchdog=True, vm_user="ops")
+    assert site.runs.get(change.run).direct
+    assert site.apply(change).state == RunState.DONE
+    assert site.steps()["vm"]["vms"][0]["priority"] == 2
+    assert reaches_playbook(site.runs.get(site.predict(vm_nics=[{"network": "lan"}] * 2).run))

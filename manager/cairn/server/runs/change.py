@@ -34,7 +34,10 @@ TITLES = {
     steps.REMOVE: "Remove the disks and seeds",
 }
 # The fields in the modules' diffs on which no rule or port of a network depends.
-SIZE_FIELDS = {"memory", "memory_max", "vcpus", "vcpus_max", "disks", "resource"}
+SELF_CONTAINED_FIELDS = {
+    *("memory", "memory_max", "vcpus", "vcpus_max", "disks", "cdroms", "cpu_model", "node_cpus", "resource"),
+    *("clock", "console_log", "guest_agent", "hyperv", "rng", "vnc", "watchdog"),
+}
 # Not the folder of the role, which removes that.
 UPLOADS = "/var/tmp/cairn-tasks"
 # The playbooks that may give out addresses from pools.
@@ -99,12 +102,12 @@ class Change:
 
     def why_playbook(self, planner: Planner, whole: Plan, plan: Plan) -> str:
         """Return which work only the role can do, if any."""
-        inventory, vms, only_sizes = planner.inventory, self.scope.vms, self.scope.resizes
+        inventory, vms, contained = planner.inventory, self.scope.vms, self.scope.self_contained
         facts = [node.facts or {} for node in inventory.nodes.values()]
         secure = whole["secure_boot"]["images"] if whole["secure_boot"] else []
         uefi = {f"{one['pool']}/{one['name']}" for one in secure}
         own_uefi = {path for path in uefi if steps.owner(path.partition("/")[2], vms)}
-        pooled = not only_sizes and any(seed.get("addresses") for seed in plan["seeds"])
+        pooled = not contained and any(seed.get("addresses") for seed in plan["seeds"])
         holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not self.order.upkeep]
         resting = [one for node in self.order.resting for one in plan["domains"].get(node, ())]
         reasons = {
@@ -113,9 +116,9 @@ class Change:
             "a storage VM changes": not set(vms).isdisjoint(inventory.storage_vms),
             "disks come from a backup": plan["restores"],
             "Secure Boot needs certificates": own_uefi
-            and not (only_sizes and own_uefi <= known_images(inventory).keys()),
-            "the rules of a network change": self.scope.ruled and not only_sizes,
-            "PCI devices are reserved": not only_sizes and any(map(inventory.vm_devices.get, vms)),
+            and not (contained and own_uefi <= known_images(inventory).keys()),
+            "the rules of a network change": self.scope.ruled and not contained,
+            "PCI devices are reserved": not contained and any(map(inventory.vm_devices.get, vms)),
             "addresses are unknown": whole["leases"] and whole["leases"]["waiting"],
             "another run gives out addresses": pooled
             and not self.order.check
@@ -163,13 +166,13 @@ class Change:
                 return node
         raise Uncertain("Ceph doesn't tell of clones")
 
-    def require_sizes(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
+    def require_self_contained(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
         """No VM may start or get an interface before the rules of its network are there."""
         for _title, node, own in calls:
             result = self.task.call([node], [one for one in own if one["returns"]], only, check=True)[1]
             fields = {field for diff in result.get("diff", ()) for after in diff["after"].values() for field in after}
-            if result.get("failed") or not {field.partition(".")[0] for field in fields} <= SIZE_FIELDS:
-                raise Uncertain("a VM with rules changes in more than its sizes")
+            if result.get("failed") or not {field.partition(".")[0] for field in fields} <= SELF_CONTAINED_FIELDS:
+                raise Uncertain("a VM with rules would start, or change in more than its own settings")
 
     def upload(self, plan: Plan, node: str) -> list[str]:
         """Copy the files of images to a node, under names that no other task uses. Return these."""
@@ -236,7 +239,7 @@ class Change:
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
         speaker = self.refuse_origins(plan, self.speakers(plan))
         if self.scope.ruled and not self.order.check:
-            self.require_sizes(self.calls(planner, plan, speaker), only)
+            self.require_self_contained(self.calls(planner, plan, speaker), only)
         copies = self.upload(plan, speaker)
         try:
             for title, node, own in self.calls(planner, plan, speaker):

@@ -18,8 +18,14 @@ if TYPE_CHECKING:
 # The verbs that are calls; see `verbs.py`. Those of the trash come with the state of their image.
 TRASH = {"move_to_trash": "trashed", "restore_from_trash": "restored", "delete_from_trash": "absent"}
 CALLS = {"backup", "cancel_migration", "migrate", "power", "remove_snapshot", "rollback", "snapshot", *TRASH}
-# The variables on which no rule, port or address of a network depends.
-SIZES = {"vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks"}
+# The variables on which no rule, port or address of a network depends, and no certificate or PCI device.
+SELF_CONTAINED = {
+    *("vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks", "vm_cdroms", "vm_cpu_model"),
+    *("vm_clock", "vm_console_log", "vm_guest_agent", "vm_hyperv", "vm_rng", "vm_vnc", "vm_watchdog"),
+    *("vm_priority", "vm_prefer", "vm_apart", "vm_apart_by", "vm_together", "vm_affinity_strict", "vm_start_after"),
+    *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks"),
+    *("vm_user", "vm_ssh_keys", "vm_user_data", "vm_snapshots", "vm_backup", "vm_backup_keep", "vm_backup_test"),
+}
 # With these, a change also establishes the power that the inventory says.
 POWERING = {"vm_power", "vm_autostart", "vm_state", "vm_node", "vm_nodes", "vm_ha", "vm_pci_devices", "vm_usb_devices"}
 IMAGES = "vm_images"
@@ -46,7 +52,7 @@ class Scope(BaseModel):
     related: list[str]  # the VMs that have shared a constraint with them until now
     powered: list[str]  # those of `vms` that get the inventory's power
     images: list[str]  # that it adds or changes
-    resizes: bool  # it changes nothing but sizes and disks
+    self_contained: bool  # it only sets such variables, of VMs that the inventory had
     ruled: bool  # one of the VMs is in an isolated network or has security groups, now or until now
     restored: list[dict[str, str]]
 
@@ -129,7 +135,7 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
         related=related(before, vms),
         powered=vms if POWERING.intersection(edited.variables) else new,
         images=[name for name, image in after.images.items() if before.images.get(name) != image],
-        resizes=not new and bool(edited.variables) and SIZES.issuperset(edited.variables),
+        self_contained=not new and bool(edited.variables) and SELF_CONTAINED.issuperset(edited.variables),
         ruled=any(is_ruled(declared, name) for declared in (before, after) for name in vms),
         restored=list(edited.restored),
     )
@@ -137,7 +143,7 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
 
 def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozenset[str]]:
     """Return what a change makes beside its VMs, and what it needs to be finished."""
-    nics = [] if scope.resizes else [nic for vm in scope.vms for nic in nics_of(after, vm)]
+    nics = [] if scope.self_contained else [nic for vm in scope.vms for nic in nics_of(after, vm)]
     pools = {ADDRESSES} if any(map(after.pool_of, nics)) else set()
     values = [after.vms[name] for name in scope.vms if name in after.vms]
     used = {name for vm in values for name in (vm.get("vm_image"), *(vm.get("vm_cdroms") or ()))}
