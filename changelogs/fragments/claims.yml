@@ -5,8 +5,6 @@ minor_changes:
     renames, restores, disk moves and power. The second one waits and says for what; timers are postponed. A power-off never waits.
   - "``vm/snapshot.yml``, ``vm/remove_snapshot.yml``, ``vm/rollback.yml`` and ``vm/export.yml`` no longer take the cluster's lock."
   - vm_power - ``step_since`` makes a request a step of a longer operation.
-breaking_changes:
-  - vm_power - A stopped VM that belongs to one node is not started while that node is drained, because it would stop a rolling run. Undrain the node first.
 bugfixes:
   - manager - A node that reboots leaves no traceback in the journal.
   - >-

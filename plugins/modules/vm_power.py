@@ -14,7 +14,7 @@ author: The cairn.hci authors (!UNKNOWN)
 description:
   - Changes the power of any number of VMs with one task on one node, and nothing else of them.
   - VMs that Pacemaker manages are started and stopped by Pacemaker, so that none runs twice. The others are domains of
-    one of O(nodes). Those of a drained node are not started.
+    one of O(nodes).
   - All guests are asked to shut down at once. Then the module waits until they are off.
   - It waits while another operation has a VM, such as a snapshot. V(powered_off) never waits, and V(stopped) ends a
     migration. If Ceph is silent, the module goes ahead with a warning.

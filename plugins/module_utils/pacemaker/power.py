@@ -213,10 +213,7 @@ class PoweredVms(ClaimsFirst):
             raise ResourceError(f"{name} can't be reset, because libvirt on {current['node']} does not answer.")
         starts = current["power"] == "stopped" and power not in OPERATIONS and not self.params.get("step_since")
         if starts and name not in self.managed and current["node"] in self.drained:
-            raise ResourceError(
-                f"{name} belongs to {current['node']}, which is drained and may reboot at any moment; start it after "
-                "the rolling run, or after playbooks/undrain.yml."
-            )
+            warn(f"{name} starts on {current['node']}, which is drained; a rolling run will stop there, or end the VM.")
         there = current["power"] == ("stopped" if power == "powered_off" else power)
         return [] if there and name not in self.turning else [Change("power", current["power"], power)]
 

@@ -14,7 +14,7 @@ from tests.lab.harness.changes import of_vms, predicted
 pytestmark = pytest.mark.lab("default")
 VM, OTHER, RENAMED, BRIDGE = "mind1", "mind2", "mind3", "mind0"
 # A guest that ignores its shutdown makes a Stop that lasts.
-DEAF = "rm /sbin/poweroff && echo '#!/bin/sh' > /sbin/poweroff && chmod +x /sbin/poweroff"
+DEAF = "cd /sbin && echo '#!/bin/sh' > deaf && chmod +x deaf && ln -sf deaf poweroff && ln -sf deaf shutdown"
 SLOW = SMALL | {"vm_shutdown_timeout": 600}
 
 

@@ -32,7 +32,7 @@ from cairn.server.inventory.networks.words import foretell, network_title
 from cairn.server.inventory.outline import Excerpt, Outline, footprints_in, narrowed, outline, texts, updated
 from cairn.server.inventory.pushes import compare
 from cairn.server.inventory.reader import Reader
-from cairn.server.inventory.revert import merge, opposite
+from cairn.server.inventory.revert import drops_later, merge, opposite
 from cairn.server.inventory.secrets import Secrets
 from cairn.server.inventory.trees import Trees
 from cairn.server.inventory.words import title_of
@@ -303,7 +303,7 @@ class Inventory:
         try:
             return self.draft_files(edits, merge(self.git, self.head(), record))
         except GitError:
-            if not edits:
+            if not edits or drops_later(edits, self.declared(record.commit), self.declared()):
                 text = f"{record.title}: the same lines have changed since; revert the later change first."
                 raise Refused(text) from None
             return self.draft(edits)

@@ -32,6 +32,17 @@ def opposite(edits: Sequence[Edit], before: Declared) -> Iterator[Edit]:
         yield Edit(host=edit.host, settings=settings, new=edit.remove, group=edit.group, whole_group=whole)
 
 
+def drops_later(edits: Sequence[Edit], then: Declared, now: Declared) -> bool:
+    """Whether edits replace a list or dictionary that has changed since, such as with a further disk or network."""
+    values = (
+        [(declared.find(edit.host) or {}).get(name) for declared in (then, now)]
+        for edit in edits
+        if not edit.new
+        for name in edit.settings
+    )
+    return any(old != new and isinstance(new, list | dict) for old, new in values)
+
+
 def merge(git: Git, head: str, record: Record) -> dict[str, str | None]:
     """Take a change out of the newest files. Raise GitError if others have changed the same lines."""
     there, after, before = (git.files(commit) for commit in (head, record.commit, record.base))

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import os
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -533,17 +532,10 @@ def test_the_power_of_a_domain_that_pacemaker_does_not_manage(
     assert "run site.yml to create it" in switch("stopped", "nobody")["msg"]
 
 
-@pytest.mark.parametrize("power", ["running", "paused", "restarted", "reset"])
-def test_a_vm_of_one_node_is_not_started_while_that_is_drained(
-    site: Site, switch: Run, connections: dict[str, Any], power: str
-) -> None:
+@pytest.mark.parametrize("drained", [False, True])
+def test_a_start_on_a_drained_node_warns(site: Site, switch: Run, connections: dict[str, Any], drained: bool) -> None:
     own = "<domain type='test'><name>own</name><memory unit='GiB'>1</memory><os><type>hvm</type></os></domain>"
     connections["node2"].defineXML(own)
-    site.cluster.standby("node2", on=True)
-    assert switch(power, "own")["msg"].startswith("own belongs to node2, which is drained")
-    assert not switch("stopped", "own")["changed"]
-    assert site.running() == {}
-    # One that was left there may go on, also after a rollback.
-    assert switch("running", "own", step_since=time.time())["changed"]
-    assert switch("restarted", "own")["changed"]
+    site.cluster.standby("node2", on=drained)
+    assert ("own starts on node2, which is drained" in str(switch("running", "own").get("warnings"))) == drained
     assert site.running() == {"own": "node2"}
