@@ -141,3 +141,11 @@ def test_a_kill_after_a_rebased_commit_loses_nothing(changes, runs, monkeypatch)
     done(again, memory("5GiB")[0])
     assert "Apply it, or revert it" in again.get(removal.id).problems[0].text
     assert anew.declared(again.apply(removal.id, OPS1).commit).vms["db1"]["vm_state"] == "absent"
+
+
+def test_a_revert_does_not_drop_what_was_added_to_the_same_list(changes):
+    first = changes.propose([Edit(host="web1", settings={"vm_apart": ["one"]})], OPS1)
+    done(changes, first)
+    done(changes, Edit(host="web1", settings={"vm_apart": ["one", "two"]}))
+    with pytest.raises(Refused, match="revert the later change first"):
+        changes.revert(first.id, OPS1)
