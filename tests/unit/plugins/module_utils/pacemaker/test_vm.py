@@ -533,9 +533,12 @@ def test_the_power_of_a_domain_that_pacemaker_does_not_manage(
 
 
 @pytest.mark.parametrize("drained", [False, True])
-def test_a_start_on_a_drained_node_warns(site: Site, switch: Run, connections: dict[str, Any], drained: bool) -> None:
+def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch, drained) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(f"{vms.__package__}.power.warn", warnings.append)
     own = "<domain type='test'><name>own</name><memory unit='GiB'>1</memory><os><type>hvm</type></os></domain>"
     connections["node2"].defineXML(own)
     site.cluster.standby("node2", on=drained)
-    assert ("own starts on node2, which is drained" in str(switch("running", "own").get("warnings"))) == drained
+    switch("running", "own")
+    assert ("own starts on node2, which is drained" in str(warnings)) == drained
     assert site.running() == {"own": "node2"}
