@@ -101,7 +101,8 @@ class Site(Machines):
         node = self.cairn.vm(VM).node
         with self.cairn.http.stream("GET", f"{self.cairn.http.base_url.copy_with(path='/live')}?part=vms") as page:
             lines = (line for line in page.iter_lines() if line.startswith("data:"))
-            next(lines)
+            # The page may still show the pause of the last round.
+            next(line for line in lines if VmState.PAUSED not in line)
             start = time.monotonic()
             self.run(node, f"virsh -q suspend {VM}")
             try:
