@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.watch.serial import replayed
 
-from cairn.server.cluster.ssh import Ssh, end
+from cairn.server.cluster.ssh import Ssh, end, send
 
 Stream = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 # Bytes of a console that somebody who joins later sees, and that may wait for a slow viewer.
@@ -97,7 +97,7 @@ class Console:
         """Pass on what a viewer types."""
         with suppress(OSError):
             while data := await reader.read(4096):
-                self.input.write(data)
+                send(self.input, data)
                 await self.input.drain()
         self.leave(writer)
 

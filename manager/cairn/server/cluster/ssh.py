@@ -75,8 +75,14 @@ class Ssh:
         command = [*self.command(address, master=master), words]
         process = await asyncio.create_subprocess_exec(*command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, limit=limit)
         assert process.stdin
-        process.stdin.write(packed(program))
+        send(process.stdin, packed(program))
         return process
+
+
+def send(pipe: asyncio.StreamWriter, data: bytes) -> None:
+    """Write to a program, unless its connection has ended: uvloop raises then, and the reader notices it anyway."""
+    if not pipe.is_closing():
+        pipe.write(data)
 
 
 async def end(process: Process) -> None:

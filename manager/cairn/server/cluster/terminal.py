@@ -9,7 +9,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.shell import BLOCK
 
 from cairn.errors import Unavailable
 from cairn.models import Window
-from cairn.server.cluster.ssh import Ssh, end
+from cairn.server.cluster.ssh import Ssh, end, send
 
 PATIENCE = 20  # seconds until the shell must have started
 
@@ -31,7 +31,7 @@ class Terminal:
 
     async def write(self, said: bytes | Window) -> None:
         """Type something, or set the size."""
-        self.input.write(keys(said) if isinstance(said, bytes) else window(said.columns, said.rows))
+        send(self.input, keys(said) if isinstance(said, bytes) else window(said.columns, said.rows))
         await self.input.drain()
 
     async def close(self) -> None:

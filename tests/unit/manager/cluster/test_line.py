@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 import os
 from collections.abc import Awaitable, Callable
+from contextlib import closing
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 from cairn.server.cluster import ssh as connections
@@ -98,3 +100,11 @@ def test_a_node_that_is_cut_off_within_a_line_is_only_lost(
 
     run(test)
     assert not caplog.records
+
+
+def test_a_connection_may_end_before_it_has_got_its_program(monkeypatch: pytest.MonkeyPatch) -> None:
+    """As to a node that reboots. The server's uvloop, unlike asyncio, raises an error for a write to a closed pipe."""
+    pipe = SimpleNamespace(is_closing=lambda: True, write=Mock(side_effect=RuntimeError))
+    monkeypatch.setattr(asyncio, "create_subprocess_exec", AsyncMock(return_value=SimpleNamespace(stdin=pipe)))
+    with closing(Ssh()) as ssh:
+        assert asyncio.run(ssh.start("127.0.0.1", "watch")).stdin is pipe

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any
 
 from cairn.server.background import cancel
-from cairn.server.cluster.ssh import Ssh, end
+from cairn.server.cluster.ssh import Ssh, end, send
 
 News = dict[str, Any]
 log = logging.getLogger(__name__)
@@ -52,8 +52,8 @@ class Line:
     def order(self, orders: News) -> None:
         """Say what the manager wants to know, now and after each new connection."""
         self.orders = orders
-        if self.input and not self.input.is_closing():
-            self.input.write(json.dumps(orders).encode() + b"\n")
+        if self.input:
+            send(self.input, json.dumps(orders).encode() + b"\n")
 
     async def close(self) -> None:
         """Hang up."""
