@@ -165,6 +165,23 @@ def test_a_record_says_what_a_problem_is_about(tmp_path: Path) -> None:
     assert [(one.about, one.field) for one in recorder.progress.problems] == [("web1", "vm_memory"), ("node1", "")]
 
 
+@pytest.mark.parametrize(
+    ("waits", "notes", "kept"),
+    [("", [], True), ("Pacemaker.", ["web1: 99 %"], True), ("the backup of web1 (on node2)", [], False)],
+)
+def test_a_cancelled_task_keeps_the_step_that_had_begun(
+    tmp_path: Path, waits: str, notes: list[str], kept: bool
+) -> None:
+    folder, step = Folder(tmp_path), Step(title="Migrate the VMs", state="now", notes=notes)
+    folder.write_progress(Progress(started=datetime.now(UTC), steps=[step], waits=waits))
+    folder.stop.touch()
+    recorder = Recorder(tmp_path)
+    recorder.progress.direct, recorder.progress.waits = True, ""
+    recorder.close(1)
+    assert folder.progress().state == RunState.CANCELED
+    assert [(one.state, one.notes) for one in folder.progress().steps] == ([("failed", notes)] if kept else [])
+
+
 def test_a_failure_is_at_its_step(runs: Runs) -> None:
     done = await_run(runs, runs.start("fail", {}, OPS1))
     assert done.state == RunState.FAILED

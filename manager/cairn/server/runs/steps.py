@@ -143,12 +143,21 @@ class Recorder:
     def close(self, code: int) -> None:
         """Record the result of ansible-playbook."""
         progress, now = self.progress, datetime.now(UTC)
+        if code and self.is_cut_off():
+            self.worth, progress.steps[-1].state = True, "failed"
         self.end_step(now)
         progress.ended, progress.state = now, self.result(code)
         if progress.state == RunState.FAILED and not progress.problems:
             text = " ".join(" ".join(self.errors).split())
             progress.problems = [Problem(text=text or f"ansible-playbook ended with status {code}; see its output.")]
         self.folder.write_progress(progress)
+
+    def is_cut_off(self) -> bool:
+        """Whether somebody has stopped a task in a call that was at work, and didn't only wait for its VMs."""
+        steps = self.progress.steps
+        if self.worth or not (self.progress.direct and steps and self.folder.stop.exists()):
+            return False
+        return bool(steps[-1].notes) or not self.folder.progress().waits
 
     def result(self, code: int) -> RunState:
         """Return how the run has ended."""
