@@ -12,3 +12,4 @@ bugfixes:
   - manager - The form for a new VM suggests no disk that is larger than the free space of its pool.
   - manager - ``cairn runs cancel`` exits with 0 when it has cancelled a run.
   - A run that finds the cluster locked by the manager no longer advises ``cluster_lock=false``.
+  - manager - After Ctrl-C, ``cairn`` says that the task goes on, and how to cancel it.

@@ -17,10 +17,20 @@ from cairn.errors import Refused
 from cairn.models import UNDER_WAY, Change, ChangeState, Run, RunState
 
 
-def follow(cairn: Cairn, run: Run, *, wait: bool = True) -> Run:
-    """Show the progress of a run until it has ended."""
-    if not wait:
-        return run
+def follow(cairn: Cairn, run: Run, *, wait: bool = True, cancels: bool = False) -> Run:
+    """Show the progress of a run until it has ended. Ctrl-C only ends that, unless it `cancels` the run."""
+    try:
+        return watch(cairn, run) if wait else run
+    except KeyboardInterrupt:
+        if cancels:
+            return follow(cairn, cairn.cancel(run.id, now=True))
+        ways = f"'cairn runs cancel {run.id}' cancels it, and 'cairn tasks' shows it"
+        say(f"The task goes on in the manager: {ways}.", "yellow")
+        raise
+
+
+def watch(cairn: Cairn, run: Run) -> Run:
+    """Show what a run waits for and its steps, and return it when it has ended."""
     said = ""
     live = Live(console=err, auto_refresh=False, transient=True)
     with live if err.is_terminal else nullcontext():

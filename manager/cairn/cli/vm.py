@@ -143,12 +143,8 @@ def reset(vms: VmNames, *, wait: Wait = True) -> Run:
 def migrate(vms: VmNames, *, to: Node = "", wait: Wait = True) -> Run:
     """Move VMs to another node. They keep running. Ctrl-C cancels that."""
     cairn = connect()
-    run = cairn.start("migrate", {"vms": vms, "to": to})
-    try:
-        return follow(cairn, run, wait=wait)
-    except KeyboardInterrupt:
-        # The nodes cancel the migrations of a run that has ended.
-        return follow(cairn, cairn.cancel(run.id, now=True))
+    # The nodes cancel the migrations of a run that has ended.
+    return follow(cairn, cairn.start("migrate", {"vms": vms, "to": to}), wait=wait, cancels=True)
 
 
 @command(app, "cancel-migration")

@@ -298,3 +298,19 @@ def test_rename_and_empty_disks(cairn: Run) -> None:
         one for one in json.loads(cairn("changes", "list", "--json")[1]) if one["title"] == "share1: removed"
     )
     assert "share1 does not get its data back" in cairn("changes", "revert", removal["id"], "--empty-disks", "--yes")[2]
+
+
+def test_ctrl_c_says_that_the_task_goes_on(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    waiting, cancelled = runs()["for1"].model_copy(update={"state": RunState.QUEUED}), []
+
+    def follow(_cairn: Cairn, run: object) -> list[object]:
+        if run is waiting:
+            raise KeyboardInterrupt
+        return [run]
+
+    monkeypatch.setattr(Cairn, "start", lambda *_other, **_how: waiting)
+    monkeypatch.setattr(Cairn, "follow", follow)
+    monkeypatch.setattr(Cairn, "cancel", lambda _cairn, run, **_how: cancelled.append(run) or runs()[run])
+    code, _output, said = cairn("run", "rollback", "--vm", "web1", "--snapshot", "monday", "--yes")
+    assert (code, "goes on" in said, "'cairn runs cancel for1'" in said, cancelled) == (130, True, True, [])
+    assert ("goes on" in cairn("vm", "migrate", "web1")[2], cancelled) == (False, ["for1"])
