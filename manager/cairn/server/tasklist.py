@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.job import BY as 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 
-from cairn.models import UNDER_WAY, Run, RunState, Task, User
+from cairn.models import UNDER_WAY, Run, RunState, Step, Task, User
 from cairn.server.access.scope import claim_for, run_for
 from cairn.server.manager import Manager
 from cairn.server.runs.past import KEPT
@@ -57,10 +57,16 @@ def of_run(run: Run) -> Task:
         **{name: getattr(run, name) for name in ("title", "author", "about", "queued", "started", "ended", "change")},
         state=state,
         waits=waits,
-        step=run.steps[-1].title if run.steps and state == RunState.RUNNING else "",
+        step=_doing(run.steps[-1]) if run.steps and state == RunState.RUNNING else "",
         problems=run.problems,
         run=run.id,
     )
+
+
+def _doing(step: Step) -> str:
+    """Return how far a step is, such as the share of a copy, or else its title. Notes with an effect are results."""
+    results = {one.text for one in step.effects}
+    return next((note for note in reversed(step.notes) if note not in results), step.title)
 
 
 def of_claim(claim: Entry) -> Task:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 import time
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from cairn.models import Run, RunState, Task
+from cairn.models import Run, RunState, Step, Task
 from cairn.server.runs.folder import Folder
 from cairn.server.tasklist import belongs
 from fastapi.testclient import TestClient
@@ -180,3 +181,16 @@ def test_a_typo_starts_no_run(site: Site, user: str, typed: str, meant: str) -> 
 
 def test_a_backup_that_only_the_repository_knows_can_be_restored(site: Site) -> None:
     site.post(site.user("ops1"), "runs", 202, {"verb": "restore", "answers": {"vm": "gone1"}})
+
+
+def running(site: Site, monkeypatch: pytest.MonkeyPatch, verb: str, *notes: str, seconds: float = 30) -> str:
+    """Let a verb be at work on web1, and return its run."""
+    run = site.post(site.user("ops1"), "runs", 202, {"verb": verb, "answers": {"vms": "web1"}})["id"]
+    steps, started = [Step(title="Work", state="now", notes=list(notes))], datetime.now(UTC) - timedelta(0, seconds)
+    pretend(site, monkeypatch, run, state=RunState.RUNNING, steps=steps, started=started)
+    return str(run)
+
+
+def test_a_long_task_says_how_far_it_is(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    running(site, monkeypatch, "migrate", "web1: 12 % of 524288 MiB")
+    assert [tasks(site.user(name))[0].step for name in ("ops1", "shop1")] == ["web1: 12 % of 524288 MiB", "Work"]
