@@ -169,6 +169,8 @@ class Entry:
             return f"{self.result.capitalize()}{took}. A prediction changes nothing."
         if self.state == RunState.CANCELED and self.run and not self.run.steps:
             return "Cancelled before it began."
+        if self.state == RunState.CANCELED and self.run and self.run.verb == "backup":
+            return "No longer followed. The nodes finish the backup."
         if self.state in VERDICTS:
             return VERDICTS[self.state]
         return f"Done{took}."

@@ -194,3 +194,20 @@ def running(site: Site, monkeypatch: pytest.MonkeyPatch, verb: str, *notes: str,
 def test_a_long_task_says_how_far_it_is(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     running(site, monkeypatch, "migrate", "web1: 12 % of 524288 MiB")
     assert [tasks(site.user(name))[0].step for name in ("ops1", "shop1")] == ["web1: 12 % of 524288 MiB", "Work"]
+
+
+@pytest.mark.parametrize(
+    ("verb", "button", "end"),
+    [
+        ("migrate", "Cancel the migration", "Cancelled. What was done until then stays."),
+        ("backup", "Stop following", "No longer followed. The nodes finish the backup."),
+        ("snapshot", "Stop after this step", "Cancelled. What was done until then stays."),
+    ],
+)
+def test_the_button_of_a_running_task_says_what_it_does(
+    site: Site, monkeypatch: pytest.MonkeyPatch, verb: str, button: str, end: str
+) -> None:
+    run, admin = running(site, monkeypatch, verb), site.user("ops1")
+    assert text(admin, f"/parts/buttons/{run}").startswith(button)
+    admin.post(f"/runs/{run}/stop")
+    assert end in text(admin, f"/parts/change/{run}")
