@@ -211,3 +211,29 @@ def test_the_button_of_a_running_task_says_what_it_does(
     assert text(admin, f"/parts/buttons/{run}").startswith(button)
     admin.post(f"/runs/{run}/stop")
     assert end in text(admin, f"/parts/change/{run}")
+
+
+def took(site: Site, monkeypatch: pytest.MonkeyPatch, run: str, seconds: float, **more: Any) -> None:
+    now = datetime.now(UTC)
+    pretend(site, monkeypatch, run, started=now - timedelta(0, seconds), ended=now, **more)
+
+
+@pytest.mark.parametrize(("vm", "seconds", "estimate"), [("web1", 30, True), ("db1", 30, False), ("web1", 900, False)])
+def test_a_copy_takes_as_long_as_those_of_the_same_vm(
+    site: Site, monkeypatch: pytest.MonkeyPatch, vm: str, seconds: float, estimate: bool
+) -> None:
+    admin = site.user("ops1")
+    took(site, monkeypatch, site.post(admin, "runs", 202, {"verb": "migrate", "answers": {"vms": vm}})["id"], 120)
+    said = text(admin, f"/parts/change/{running(site, monkeypatch, 'migrate', seconds=seconds)}")
+    assert ("of about 2 min" in said) == estimate
+
+
+def test_a_call_and_a_playbook_have_their_own_times(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    admin, times = site.user("ops1"), {True: 2, False: 120}
+    for vm, direct in (("web1", True), ("web2", False)):
+        change = site.propose(admin, host=vm, settings={"vm_vcpus": 3})
+        took(site, monkeypatch, site.post(admin, f"changes/{change}/apply", 202)["id"], times[direct], direct=direct)
+    for vm, direct, said in (("db1", True, "Takes about 2 s."), ("db2", False, "Takes about 2 min.")):
+        change = site.propose(admin, host=vm, settings={"vm_vcpus": 3})
+        took(site, monkeypatch, site.parts.changes.get(change).run, 1, direct=direct)
+        assert said in text(admin, f"/parts/buttons/{change}")

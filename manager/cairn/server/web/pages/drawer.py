@@ -12,7 +12,7 @@ from fastapi import APIRouter, Form
 from fastapi.responses import HTMLResponse, PlainTextResponse, RedirectResponse, Response
 from markupsafe import escape
 
-from cairn.errors import Conflict
+from cairn.errors import Conflict, Missing
 from cairn.models import Effect, Restart, Role, Run, RunState, VmState
 from cairn.server.access import check_cancel, check_change
 from cairn.server.access.rights import may_cancel
@@ -23,6 +23,8 @@ from cairn.server.web.live import part
 from cairn.server.web.pages import vm, vmlist
 from cairn.server.web.view import Look, View
 
+# Their time depends on the size of their VMs.
+COPYING = {"backup", "export", "migrate", "restore", "restore_over", "rollback"}
 router = APIRouter()
 
 
@@ -98,13 +100,23 @@ def usual(view: View, run: Run | None) -> float | None:
     """Return how many seconds such a run takes, from the last ones."""
     if not run:
         return None
+    direct = _is_direct(view, run)
     alike = [
         entry.seconds
         for entry in view.history
         if entry.run and entry.run.state == RunState.DONE and not entry.run.check and entry.run.verb == run.verb
-        if bool(entry.change) == bool(run.change)
+        if bool(entry.change) == bool(run.change) and direct in (None, entry.run.direct)
+        if run.verb not in COPYING or entry.run.about == run.about
     ]
     return median([seconds for seconds in alike if seconds is not None][:9] or [0]) or None
+
+
+def _is_direct(view: View, run: Run) -> bool | None:
+    """Whether the prediction of a run's change has needed no playbook; None if there is none."""
+    with suppress(Missing):
+        if run.change and (check := view.parts.changes.history.get(run.change).check):
+            return view.parts.runs.get(check).direct
+    return None
 
 
 @router.post("/changes/{identity}/apply")
