@@ -45,6 +45,7 @@ def established(view: View) -> Entry | None:
 
 
 def under_way(view: View) -> dict[str, Entry]:
-    """Return what is being done to each VM and node."""
+    """Return what is being done to each VM and node: what runs, or else the last task that waits."""
     busy = [entry for entry in view.history if entry.run and entry.run.state in UNDER_WAY and not entry.run.check]
+    busy.sort(key=lambda entry: entry.state == RunState.QUEUED)
     return {name: entry for entry in reversed(busy) for name in entry.about}

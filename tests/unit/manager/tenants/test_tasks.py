@@ -237,3 +237,10 @@ def test_a_call_and_a_playbook_have_their_own_times(site: Site, monkeypatch: pyt
         change = site.propose(admin, host=vm, settings={"vm_vcpus": 3})
         took(site, monkeypatch, site.parts.changes.get(change).run, 1, direct=direct)
         assert said in text(admin, f"/parts/buttons/{change}")
+
+
+def test_a_vm_shows_the_task_that_runs_before_one_that_waits(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    running(site, monkeypatch, "migrate")
+    waiting_change(site, monkeypatch, RunState.QUEUED, MIGRATION)
+    said = text(site.user("ops1"), "/parts/vm/web1")
+    assert ("Moved to another node, step 1" in said, "waits" in said) == (True, False)
