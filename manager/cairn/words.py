@@ -156,7 +156,7 @@ class Clock:
         there, today = self.at(time), self.at(self.now).date()
         if there.date() == today:
             return f"{there:%H:%M}"
-        if today - there.date() < timedelta(days=7):
+        if timedelta() < today - there.date() < timedelta(days=7):
             return f"{there:%a %H:%M}"
         return self.date(time)
 

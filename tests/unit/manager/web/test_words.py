@@ -49,5 +49,6 @@ def test_times_are_those_of_the_users_clock() -> None:
     assert clock.moment(NOW - timedelta(hours=17)) == "Mon 17:42"
     assert clock.moment(datetime(2026, 2, 3, tzinfo=UTC)) == "3 February"
     assert clock.moment(datetime(2025, 2, 3, tzinfo=UTC)) == "3 February 2025"
+    assert clock.moment(NOW + timedelta(days=30)) == "9 April"
     assert clock.day(NOW) == "Today"
     assert clock.day(NOW - timedelta(days=1)) == "Monday, 9 March"
