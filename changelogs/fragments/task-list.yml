@@ -13,3 +13,4 @@ bugfixes:
   - manager - ``cairn runs cancel`` exits with 0 when it has cancelled a run.
   - A run that finds the cluster locked by the manager no longer advises ``cluster_lock=false``.
   - manager - After Ctrl-C, ``cairn`` says that the task goes on, and how to cancel it.
+  - manager - ``cairn`` no longer folds an ID over two lines, nor any row when its output goes to a pipe or file.

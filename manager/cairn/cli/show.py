@@ -44,6 +44,8 @@ from cairn.models import (
 
 out = Console(highlight=False, soft_wrap=True)
 err = Console(highlight=False, soft_wrap=True, stderr=True)
+# So that grep finds a whole row.
+PIPE_COLUMNS = 10_000
 NOTES = 5  # of a step, as in the console
 RED = {NodeState.LOST, NodeState.SILENT, VmState.FAILED, "failed", "refused", "interrupted"}
 
@@ -59,14 +61,17 @@ def show(result: Any) -> None:
         return say("There is none.")
     several = isinstance(result, list)
     view = (LISTS if several else VIEWS).get(type(result[0] if several else result))
+    if not out.is_terminal:
+        out.width = PIPE_COLUMNS
     return out.print(view(result) if view else Text(str(result)))
 
 
 def table(titles: str, rows: Iterable[Sequence[Any]]) -> Table:
-    """Return a table without lines. The columns with > are figures."""
+    """Return a table without lines. The columns with > are figures. IDs, and those with =, are never folded."""
     found = Table(box=None, pad_edge=False, padding=(0, 2, 0, 0), header_style="dim", show_header=bool(titles))
     for title in titles.split(",") if titles else ("", ""):
-        found.add_column(title.strip(">"), justify="right" if ">" in title else "left", overflow="fold")
+        whole = title.startswith("=") or title == "ID"
+        found.add_column(title.strip(">="), justify="right" if ">" in title else "left", overflow="fold", no_wrap=whole)
     for row in rows:
         found.add_row(*(Text("" if cell is None else str(cell), "red" if str(cell) in RED else "") for cell in row))
     return found
@@ -241,7 +246,7 @@ def tasks(found: list[Task]) -> Table:
         more = one.step or (one.problems[0].text if one.problems and one.state in RED else "")
         state = f"{outcome(one)}: {more}" if more else outcome(one)
         rows.append((one.run or f"(on {one.node})", moment(one.queued), one.author, one.title, took, state))
-    return table("Run,Since,Who,Task,>Time,State", rows)
+    return table("=Run,Since,Who,Task,>Time,State", rows)
 
 
 def run(found: Run) -> Group:

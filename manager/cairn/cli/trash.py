@@ -34,9 +34,9 @@ def rows(found: list[StoredImage]) -> Table:
     own = [(one.path, one.id, one.owner, words.size(one.size)) for one in found]
     if found[0].trashed:
         times = [(moment(one.trashed), moment(one.kept_until)) for one in found]
-        return table("Image,ID,Of,>Size,Since,Kept until", [a + b for a, b in zip(own, times, strict=True)])
+        return table("=Image,ID,Of,>Size,Since,Kept until", [a + b for a, b in zip(own, times, strict=True)])
     needs = [(words.names(one.needed_by),) for one in found]
-    return table("Image,ID,Of,>Size,Needed by", [a + b for a, b in zip(own, needs, strict=True)])
+    return table("=Image,ID,Of,>Size,Needed by", [a + b for a, b in zip(own, needs, strict=True)])
 
 
 LISTS[StoredImage] = rows

@@ -18,6 +18,7 @@ from cairn.cli import main
 from cairn.cli.show import out
 from cairn.client import Cairn
 from cairn.models import RunState
+from rich.console import Console
 
 from ..demo.manager import TOKEN
 from ..demo.parts import DemoRuns
@@ -314,3 +315,15 @@ def test_ctrl_c_says_that_the_task_goes_on(cairn: Run, monkeypatch: pytest.Monke
     code, _output, said = cairn("run", "rollback", "--vm", "web1", "--snapshot", "monday", "--yes")
     assert (code, "goes on" in said, "'cairn runs cancel for1'" in said, cancelled) == (130, True, True, [])
     assert ("goes on" in cairn("vm", "migrate", "web1")[2], cancelled) == (False, ["for1"])
+
+
+@pytest.mark.parametrize("terminal", [True, False])
+def test_an_id_is_never_folded_and_neither_is_a_row_in_a_pipe(
+    cairn: Run, monkeypatch: pytest.MonkeyPatch, terminal: bool
+) -> None:
+    long = {"id": "20270104-195513-f4328a", "state": RunState.QUEUED, "waits": "the backup of web2 (alice, on node1)"}
+    monkeypatch.setattr(DemoRuns, "list", lambda *_other, **_only: [runs()["for1"].model_copy(update=long)])
+    monkeypatch.setattr("cairn.cli.show.out", Console(width=80, force_terminal=terminal, soft_wrap=True))
+    for words in (["tasks"], ["runs", "list"]):
+        (row,) = [line for line in cairn(*words)[1].splitlines() if long["id"] in line]
+        assert (long["waits"] in row) != terminal
