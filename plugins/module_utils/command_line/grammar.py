@@ -52,17 +52,38 @@ EDITS = {
     ("network",): "change the variables of the networks, and run site.yml",
     ("changes",): "commit your change, and run site.yml",
 }
+# Words of the manager's command that leave the inventory alone, and that a node doesn't have.
+ELSEWHERE = {
+    ("alerts",),
+    ("changes", "list"),
+    ("changes", "show"),
+    ("image", "list"),
+    ("image", "uploads"),
+    ("network", "list"),
+    ("networks",),
+    ("node", "show"),
+    ("runs",),
+    ("trash",),
+    ("vm", "backup"),
+    ("vm", "settings"),
+    ("vm", "show"),
+}
+SNAPSHOTS = ("snapshot", "snapshots", "rollback")
 # Other words that people will try for these.
 SYNONYMS = {"create": "add", "set": "edit", "modify": "edit", "delete": "remove"}
 
 
 def way_to(words: list[str]) -> str:
-    """Return why a node doesn't do something that changes the inventory, and who does; empty for other commands."""
+    """Return why a node doesn't do something, and who does; empty for its own commands, and for unknown ones."""
     plain = [SYNONYMS.get(word, word) for word in words if not word.startswith("-")]
+    if plain[:1] == ["vm"] and plain[1:] and plain[1] in SNAPSHOTS:
+        return f"That is below 'run'; see 'cairn run {plain[1]} --help'."
     if plain[:1] == ["run"] and len(plain) > 1:
         plain = ["node", "remove"] if plain[1] == "remove_node" else ["vm", plain[1]]
     if plain[:2] == ["node", "add"]:
         plain = ["node", "confirm"]
+    if {tuple(plain[:2]), tuple(plain[:1])} & ELSEWHERE:
+        return "Only the manager's command cairn has that. 'cairn --help' lists what a node can do by itself."
     if how := EDITS.get(tuple(plain[:2])) or EDITS.get(tuple(plain[:1])):
         return (
             "Nothing was changed: that would change the inventory, which the nodes don't have. Use the manager's "

@@ -255,6 +255,20 @@ def test_what_changes_the_inventory_is_refused_with_the_way_to_do_it(cairn, line
     assert (status, "Nothing was changed" in errors, how in errors) == (3, True, True)
 
 
+@pytest.mark.parametrize(
+    "line",
+    ["image list", "network list", "changes show 1a2b", "trash list", "runs cancel 1", "vm show a", "run backup"],
+)
+def test_what_only_the_manager_can_do_is_no_change_of_the_inventory(cairn, line):
+    status, _shown, errors = cairn(line)
+    assert (status, "Only the manager's command" in errors, "inventory" in errors) == (3, True, False)
+
+
+@pytest.mark.parametrize("word", ["snapshot", "snapshots", "rollback"])
+def test_snapshots_are_found_below_vm(cairn, word):
+    assert f"'cairn run {word} --help'" in cairn(f"vm {word} a")[2]
+
+
 def test_it_needs_root(cairn, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     assert cairn("status")[::2] == (5, "cairn needs root on a node; use sudo.\n")
