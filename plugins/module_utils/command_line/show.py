@@ -198,10 +198,16 @@ def node_lines(nodes: list[Object]) -> list[str]:
     return table("Node,State,VMs", ((one["name"], one["state"], len(one["vms"])) for one in nodes))
 
 
+def moment(at: float) -> str:
+    """Write a time, with its date unless that is today."""
+    then = time.localtime(at)
+    return time.strftime("%H:%M:%S" if then[:3] == time.localtime()[:3] else "%Y-%m-%d %H:%M", then)
+
+
 def task_lines(found: list[Object]) -> list[str]:
     """Return the table of tasks, with a row for each of their VMs."""
     rows = [
-        (vm, operation, one["by"], one["node"], time.strftime("%H:%M:%S", time.localtime(one["since"])), word)
+        (vm, operation, one["by"], one["node"], moment(one["since"]), word)
         for one in found
         for word in [f"waits for {one['waits']}" if one["waits"] else "running"]
         for vm, operation in sorted(one["vms"].items())

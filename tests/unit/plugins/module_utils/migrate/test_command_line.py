@@ -100,6 +100,12 @@ def test_the_status_and_the_tasks_say_what_waits(cairn, living):
     assert cairn("tasks --vm b")[1] == "There is none.\n"
 
 
+def test_a_task_of_another_day_has_its_date():
+    task = {"vms": {"a": "backup"}, "by": "alice", "node": "node2", "waits": ""}
+    _titles, old, new = show.task_lines([task | {"since": time.time() - age} for age in (2 * 86400, 0)])
+    assert [bool(re.search(r"node2 +\d{4}-\d\d-\d\d \d\d:\d\d ", line)) for line in (old, new)] == [True, False]
+
+
 def test_without_a_quorum_it_shows_what_it_can_and_changes_nothing(cairn, living, monkeypatch):
     living.cib.set("have-quorum", "0")
     monkeypatch.setattr(call, "QUORUM_SECONDS", 0)
