@@ -244,3 +244,18 @@ def test_a_vm_shows_the_task_that_runs_before_one_that_waits(site: Site, monkeyp
     waiting_change(site, monkeypatch, RunState.QUEUED, MIGRATION)
     said = text(site.user("ops1"), "/parts/vm/web1")
     assert ("Moved to another node, step 1" in said, "waits" in said) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("edit", "said"),
+    [
+        ({"remove": True}, "ops1 has removed it. To undo that, revert"),
+        ({"new_name": "www"}, "ops1 has renamed it to www."),
+    ],
+)
+def test_the_page_of_a_vm_that_is_gone_says_who_took_it(site: Site, edit: dict[str, Any], said: str) -> None:
+    admin, cluster = site.user("ops1"), site.cluster
+    site.apply(admin, site.propose(admin, host="mon1", **edit))
+    cluster.now = cluster.now.model_copy(update={"vms": [vm for vm in cluster.now.vms if vm.name != "mon1"]})
+    pages = [client.get("/vms/mon1") for client in (admin, site.user("shop1"))]
+    assert [(one.status_code, said in one.text) for one in pages] == [(404, True), (404, False)]

@@ -11,8 +11,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 from fastapi import APIRouter
 from fastapi.responses import Response
 
-from cairn.errors import Refused
-from cairn.models import Role, Vm, VmState
+from cairn.errors import Missing, Refused
+from cairn.models import ChangeState, Role, Vm, VmState
 from cairn.server.access import check_console
 from cairn.server.changes.disks import detached
 from cairn.server.inventory.declared import disk_names, first_cd
@@ -44,7 +44,24 @@ router = APIRouter()
 @router.get("/vms/{name}")
 def page(view: Look, name: str, hours: str = "3") -> Response:
     """Show a VM."""
-    return view.page("pages/vm.html", **about(view, name, hours))
+    try:
+        context = about(view, name, hours)
+    except Missing:
+        if fate := _fate(view, name):
+            raise Missing(f"There is no VM {name}. {fate}") from None
+        raise
+    return view.page("pages/vm.html", **context)
+
+
+def _fate(view: View, name: str) -> str:
+    """Say who has removed or renamed a VM lately, as far as the user may know."""
+    for entry in view.history:
+        for edit in entry.change.edits if entry.change and entry.state == ChangeState.APPLIED else ():
+            if edit.host == name and edit.new_name:
+                return f"{entry.author} has renamed it to {edit.new_name}."
+            if edit.host == name and edit.remove:
+                return f'{entry.author} has removed it. To undo that, revert "{entry.title}" under Tasks.'
+    return ""
 
 
 def about(view: View, name: str, hours: str = "3") -> dict[str, Any]:
