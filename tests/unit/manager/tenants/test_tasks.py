@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 import time
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from cairn.models import Run, RunState, Task
+from cairn.models import Run, RunState, Step, Task
 from cairn.server.runs.folder import Folder
 from cairn.server.tasklist import belongs
 from fastapi.testclient import TestClient
@@ -180,3 +181,81 @@ def test_a_typo_starts_no_run(site: Site, user: str, typed: str, meant: str) -> 
 
 def test_a_backup_that_only_the_repository_knows_can_be_restored(site: Site) -> None:
     site.post(site.user("ops1"), "runs", 202, {"verb": "restore", "answers": {"vm": "gone1"}})
+
+
+def running(site: Site, monkeypatch: pytest.MonkeyPatch, verb: str, *notes: str, seconds: float = 30) -> str:
+    """Let a verb be at work on web1, and return its run."""
+    run = site.post(site.user("ops1"), "runs", 202, {"verb": verb, "answers": {"vms": "web1"}})["id"]
+    steps, started = [Step(title="Work", state="now", notes=list(notes))], datetime.now(UTC) - timedelta(0, seconds)
+    pretend(site, monkeypatch, run, state=RunState.RUNNING, steps=steps, started=started)
+    return str(run)
+
+
+def test_a_long_task_says_how_far_it_is(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    running(site, monkeypatch, "migrate", "web1: 12 % of 524288 MiB")
+    assert [tasks(site.user(name))[0].step for name in ("ops1", "shop1")] == ["web1: 12 % of 524288 MiB", "Work"]
+
+
+@pytest.mark.parametrize(
+    ("verb", "button", "end"),
+    [
+        ("migrate", "Cancel the migration", "Cancelled. What was done until then stays."),
+        ("backup", "Stop following", "No longer followed. The nodes finish the backup."),
+        ("snapshot", "Stop after this step", "Cancelled. What was done until then stays."),
+    ],
+)
+def test_the_button_of_a_running_task_says_what_it_does(
+    site: Site, monkeypatch: pytest.MonkeyPatch, verb: str, button: str, end: str
+) -> None:
+    run, admin = running(site, monkeypatch, verb), site.user("ops1")
+    assert text(admin, f"/parts/buttons/{run}").startswith(button)
+    admin.post(f"/runs/{run}/stop")
+    assert end in text(admin, f"/parts/change/{run}")
+
+
+def took(site: Site, monkeypatch: pytest.MonkeyPatch, run: str, seconds: float, **more: Any) -> None:
+    now = datetime.now(UTC)
+    pretend(site, monkeypatch, run, started=now - timedelta(0, seconds), ended=now, **more)
+
+
+@pytest.mark.parametrize(("vm", "seconds", "estimate"), [("web1", 30, True), ("db1", 30, False), ("web1", 900, False)])
+def test_a_copy_takes_as_long_as_those_of_the_same_vm(
+    site: Site, monkeypatch: pytest.MonkeyPatch, vm: str, seconds: float, estimate: bool
+) -> None:
+    admin = site.user("ops1")
+    took(site, monkeypatch, site.post(admin, "runs", 202, {"verb": "migrate", "answers": {"vms": vm}})["id"], 120)
+    said = text(admin, f"/parts/change/{running(site, monkeypatch, 'migrate', seconds=seconds)}")
+    assert ("of about 2 min" in said) == estimate
+
+
+def test_a_call_and_a_playbook_have_their_own_times(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    admin, times = site.user("ops1"), {True: 2, False: 120}
+    for vm, direct in (("web1", True), ("web2", False)):
+        change = site.propose(admin, host=vm, settings={"vm_vcpus": 3})
+        took(site, monkeypatch, site.post(admin, f"changes/{change}/apply", 202)["id"], times[direct], direct=direct)
+    for vm, direct, said in (("db1", True, "Takes about 2 s."), ("db2", False, "Takes about 2 min.")):
+        change = site.propose(admin, host=vm, settings={"vm_vcpus": 3})
+        took(site, monkeypatch, site.parts.changes.get(change).run, 1, direct=direct)
+        assert said in text(admin, f"/parts/buttons/{change}")
+
+
+def test_a_vm_shows_the_task_that_runs_before_one_that_waits(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    running(site, monkeypatch, "migrate")
+    waiting_change(site, monkeypatch, RunState.QUEUED, MIGRATION)
+    said = text(site.user("ops1"), "/parts/vm/web1")
+    assert ("Moved to another node, step 1" in said, "waits" in said) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("edit", "said"),
+    [
+        ({"remove": True}, "ops1 has removed it. To undo that, revert"),
+        ({"new_name": "www"}, "ops1 has renamed it to www."),
+    ],
+)
+def test_the_page_of_a_vm_that_is_gone_says_who_took_it(site: Site, edit: dict[str, Any], said: str) -> None:
+    admin, cluster = site.user("ops1"), site.cluster
+    site.apply(admin, site.propose(admin, host="mon1", **edit))
+    cluster.now = cluster.now.model_copy(update={"vms": [vm for vm in cluster.now.vms if vm.name != "mon1"]})
+    pages = [client.get("/vms/mon1") for client in (admin, site.user("shop1"))]
+    assert [(one.status_code, said in one.text) for one in pages] == [(404, True), (404, False)]
