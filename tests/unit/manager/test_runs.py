@@ -287,3 +287,11 @@ def test_a_killed_run_is_interrupted(runs: Runs) -> None:
     done = await_run(runs, run)
     assert done.state == RunState.INTERRUPTED
     assert "Run it again" in done.problems[0].text
+
+
+def test_a_prediction_does_not_wait_for_a_place_among_tasks(runs: Runs, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cairn.server.runs.runs.MOST", 1)
+    monkeypatch.setattr("cairn.server.runs.active.Active.changes", False)
+    started = [runs.start("refuse", {}, OPS1, check=check) for check in (False, False, True)]
+    assert [run.state for run in started] == [RunState.RUNNING, RunState.QUEUED, RunState.RUNNING]
+    assert {await_run(runs, run).state for run in started} == {RunState.REFUSED}

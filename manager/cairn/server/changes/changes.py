@@ -99,7 +99,9 @@ class Changes:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
             raise Conflict(f"{record.title}: this can't be reverted; change the user again.")
-        return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks), user))
+        run = self._run(record.run)
+        begun = not run or run.state != RunState.CANCELED or bool(run.steps)
+        return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks, begun=begun), user))
 
     def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         """Return how to establish a change. A run for VMs includes the manager if it has to watch other ones."""

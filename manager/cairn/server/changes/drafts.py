@@ -160,12 +160,12 @@ class Drafts:
 
     # -- the way back
 
-    def revert(self, record: Record, user: User, *, empty_disks: bool = False) -> Record:
+    def revert(self, record: Record, user: User, *, empty_disks: bool = False, begun: bool = True) -> Record:
         """Return the change that takes another one back. Raise Refused if later changes are in the way."""
         if renamed := [Edit(host=edit.new_name, new_name=edit.host) for edit in record.edits if edit.new_name]:
             return self._rename(renamed, user, None, None).model_copy(update={"reverts": record.id})
         draft = self._push_back(record) if record.pushed else self._edits_back(record, user)
-        there, lost = self._images(record, draft)
+        there, lost = self._images(record, draft, begun=begun)
         # What can still come back does, unless that is all: then people don't want it.
         trash = self.trash() if empty_disks else lost
         empty = [image for image in lost if image not in trash] or (lost if empty_disks else [])
@@ -199,10 +199,10 @@ class Drafts:
             list(opposite(record.edits, self.inventory.declared(record.base))), files, head
         )
 
-    def _images(self, record: Record, draft: Draft) -> tuple[list[str], list[str]]:
+    def _images(self, record: Record, draft: Draft, *, begun: bool) -> tuple[list[str], list[str]]:
         """Return the images that VMs get again: those that are in their pools, and those that are no longer."""
         hosts, stored = hosts_of(record), self.stored()
-        trashed = record.trashed or self._trashed(record.edits, record.commit)
+        trashed = (record.trashed or self._trashed(record.edits, record.commit)) if begun or stored is None else []
         back = disks.leaving(draft.after, draft.before, hosts, stored)
         # When they were taken away, Ceph may have known better than the settings which there are.
         known = {owner(image) for image in record.images}

@@ -194,9 +194,10 @@ class Runs(Background):
             others = [one for one in self._active.values() if one.run.state in UNDER_WAY]
             place, turns = others.index(active), [one.turn() for one in others]
             other = obstacle(turns[place], turns[:place], turns[place + 1 :])
-            like = [one for one in others if not one.is_queued() and not one.changes and one.calls == active.calls]
+            going = [one for one in others if not one.is_queued() and not one.changes]
+            like = [one for one in going if (one.calls, one.run.check) == (active.calls, active.run.check)]
             crowded = len(like) >= (MOST_CALLS if active.calls else MOST)
-            full = crowded and not active.changes and active.run.verb != "power"
+            full = crowded and not active.changes and active.run.verb not in ("power", "cancel_migration")
             active.wait_for(other.title if other else f"one of {len(like)} other tasks" if full else "")
             if not active.run.waits:
                 self._launch(active, others[:place], others[place + 1 :])
