@@ -18,9 +18,9 @@ from typing import Any
 from unittest.mock import patch
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import night
-from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHUNK, chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 from tests.unit.plugins.module_utils.backup.pool import Pool

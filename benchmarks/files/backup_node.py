@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONN
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 
 # In memory, because a real repository doesn't share its disk with the OSDs, as all files of the lab do.
@@ -139,8 +140,8 @@ def main() -> None:
         POOL, [os.uname().nodename], f"{FOLDER}/repository", "bench", {}, False, "00:00-23:59", 100 * MIB, vms
     )
     restic = Restic(settings)
-    with Cluster(CONNECTION) as cluster, VmFinder(cluster, POOL, settings.nodes) as finder:
-        ioctx = finder.pools[POOL]
+    with Storage(CONNECTION) as storage, VmFinder(storage, POOL, settings.nodes) as finder:
+        ioctx = storage.ceph[POOL]
         try:
             rbd.RBD().create(ioctx, IMAGE, 2 * OBJECTS * OBJECT)
             shell(f'echo "{DOMAIN}" > {FOLDER}/domain.xml; virsh -q define {FOLDER}/domain.xml')
@@ -150,7 +151,7 @@ def main() -> None:
             shell(f"virsh -q undefine {NAME} || true; rbd snap purge --no-progress {POOL}/{IMAGE} || true")
             with suppress(rbd.ImageNotFound):
                 rbd.RBD().remove(ioctx, IMAGE)
-            remove_copy(ioctx, NAME)
+            remove_copy(finder.store, NAME)
             shutil.rmtree(FOLDER)
 
 

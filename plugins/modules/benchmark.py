@@ -90,8 +90,8 @@ benchmark:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.run import run_benchmark
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 OPTIONS = {
     "probes": {"type": "dict", "default": {}},

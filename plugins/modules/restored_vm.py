@@ -91,8 +91,8 @@ vms:
        state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
 
 DISK = {

@@ -55,8 +55,8 @@ backups:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import back_up_now
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 OPTIONS = {
     "name": {"type": "list", "elements": "str", "required": True},

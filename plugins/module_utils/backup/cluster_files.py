@@ -8,28 +8,19 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-import json
 import tempfile
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, INDEX_SECONDS, Restic
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
 from ansible_collections.cairn.hci.plugins.module_utils.node.managed import POOL_ADDRESSES
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 # Written by the role backup.
 INVENTORY = Path("/usr/local/lib/cairn/inventory.tar")
-# Commands of Ceph, by the name of the file that has their answer.
-ANSWERS = {
-    "ceph/config.json": "config dump",
-    # With the certificates and keys that cairn.hci keeps there.
-    "ceph/config-key.json": "config-key dump",
-    "ceph/keys.json": "auth ls",
-    "ceph/osds.json": "osd dump",
-    "ceph/crush.json": "osd crush dump",
-}
 TEXT = """\
 Backup of the cluster's configuration
 
@@ -46,16 +37,17 @@ To restore the disks of a VM without cairn.hci, see RESTORE.txt in its backup: r
 """
 
 
-def collect(folder: Path, cluster: Cluster, pool: str) -> None:
+def collect(folder: Path, storage: Storage, store: Store) -> None:
     """Write the files into a folder."""
     if INVENTORY.exists():
         (folder / "inventory").mkdir()
         run("tar", "--extract", f"--file={INVENTORY}", f"--directory={folder / 'inventory'}")
-    answers = {} if cluster.external else ANSWERS
-    texts = {name: json.dumps(cluster.command({"prefix": prefix}), indent=1) for name, prefix in answers.items()}
-    with cluster.ioctx(pool) as ioctx:
-        texts |= {f"vms/{name}.xml": text for name, text in registry.read(ioctx)[0].items()}
-    texts |= {"pacemaker/cib.xml": output("cibadmin", "--query"), "RESTORE.txt": TEXT.format(cluster.fsid())}
+    texts = storage.configuration()
+    texts |= {f"vms/{name}.xml": text for name, text in registry.read(store)[0].items()}
+    texts |= {
+        "pacemaker/cib.xml": output("cibadmin", "--query"),
+        "RESTORE.txt": TEXT.format(storage.connection.cluster_id()),
+    }
     if POOL_ADDRESSES.exists():
         texts[f"vms/{POOL_ADDRESSES.name}"] = POOL_ADDRESSES.read_text(encoding="utf-8")
     for name, text in texts.items():
@@ -63,12 +55,12 @@ def collect(folder: Path, cluster: Cluster, pool: str) -> None:
         (folder / name).write_text(text, encoding="utf-8")
 
 
-def back_up_cluster(restic: Restic, cluster: Cluster, pool: str) -> Object:
+def back_up_cluster(restic: Restic, storage: Storage, store: Store) -> Object:
     """Back up the files, as those of the host `cluster`."""
-    restic.refuse_foreign(cluster.fsid())
-    tags = f"{HOST},cluster={cluster.fsid()}"
+    restic.refuse_foreign(storage.connection.cluster_id())
+    tags = f"{HOST},cluster={storage.connection.cluster_id()}"
     # In memory, because they have keys.
     with tempfile.TemporaryDirectory(prefix="cairn-", dir="/run") as folder:
-        collect(Path(folder), cluster, pool)
+        collect(Path(folder), storage, store)
         restic.run("backup", ".", "--host", HOST, "--tag", tags, cwd=folder, seconds=INDEX_SECONDS)
     return {"points": [{key: one[key] for key in ("id", "at", "new", "size")} for one in restic.points(HOST, HOST)]}

@@ -13,7 +13,6 @@ from __future__ import annotations
 import json
 from contextlib import suppress
 from datetime import datetime, timedelta
-from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
@@ -25,8 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import HOURLY
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, Taken
 
 # What an hourly VM keeps, unless its vm_backup_keep has a number of hours.
 HOURS = 24
@@ -62,25 +60,25 @@ def expired(restic: Restic, tag: str, *options: str) -> list[Object]:
     return [one for group in groups for one in group["remove"] or []]
 
 
-def remove(restic: Restic, ioctx: Any, snapshots: list[Object]) -> set[str]:
+def remove(restic: Restic, store: Store, snapshots: list[Object]) -> set[str]:
     """Remove snapshots, except those of VMs from whose backups disks are being restored. Return their short IDs."""
-    sources = records.restore_sources(ioctx)
+    sources = records.restore_sources(store)
     going = [one for one in snapshots if one["hostname"] not in sources]
     if going:
         restic.run("forget", *(one["id"] for one in going), seconds=INDEX_SECONDS)
     return {one["short_id"] for one in going}
 
 
-def expire(restic: Restic, ioctx: Any) -> None:
+def expire(restic: Restic, store: Store) -> None:
     """Remove the old backups of all VMs that this cluster has backed up, and those of its configuration."""
-    there, known, now = restic.by_name(), records.read_backups(ioctx), records.current_time()
+    there, known, now = restic.by_name(), records.read_backups(store), records.current_time()
     by_rules: dict[tuple[str, ...], list[str]] = {}
     for name, vm in restic.settings.vms.items():
         if (options := keep_options(vm)) and name in there and len(known.get(name, {}).get("points", [])) > 1:
             by_rules.setdefault(tuple(options), []).append(name)
     points = {name: to_points(there[name]) for names in by_rules.values() for name in names}
     # They would count.
-    remove(restic, ioctx, [one for name in points for one in there[name] if to_point(one) is None])
+    remove(restic, store, [one for name in points for one in there[name] if to_point(one) is None])
     # Those that have come since the list are not judged.
     free = {one["id"] for own in points.values() for one in own}
     free -= {one["id"] for own in points.values() for one in protected(own, now)}
@@ -88,8 +86,8 @@ def expire(restic: Restic, ioctx: Any) -> None:
     for rules, names in by_rules.items():
         hosts = (f"--host={name}" for name in names)
         old += [one for one in expired(restic, "vm", *rules, *hosts) if one["short_id"] in free]
-    gone = remove(restic, ioctx, old)
+    gone = remove(restic, store, old)
     for name in points.keys() & {one["hostname"] for one in old}:
         # A backup that holds the lock lists them again when it is next made.
-        with suppress(Taken), exclusive(ioctx, f"backup/{name}"):
-            records.drop_points(ioctx, name, gone)
+        with suppress(Taken), store.lock(f"backup/{name}"):
+            records.drop_points(store, name, gone)

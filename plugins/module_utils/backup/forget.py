@@ -8,16 +8,14 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from typing import Any
-
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 
 def choose(settings: Settings, name: str, there: list[Object], wanted: list[str]) -> list[str]:
@@ -32,22 +30,22 @@ def choose(settings: Settings, name: str, there: list[Object], wanted: list[str]
     return sorted({ids[one] for one in wanted or ids})
 
 
-def remove(restic: Restic, ioctx: Any, fsid: str, name: str, wanted: list[str]) -> int:
+def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]) -> int:
     """Remove backups of a VM, and return how many."""
     if restic.settings.append_only:
         raise ResourceError("The nodes can't remove backups (backup_append_only); use restic forget on the server.")
     key, tag = (records.CLUSTER, HOST) if name == HOST else (name, "vm")
-    with exclusive(ioctx, f"backup/{key}"):
+    with store.lock(f"backup/{key}"):
         ids = choose(restic.settings, name, restic.by_name().get(name, []), wanted)
         restic.refuse_foreign(fsid, restic.points(name, tag))
-        if name in records.restore_sources(ioctx):
+        if name in records.restore_sources(store):
             raise ResourceError(f"Disks are still being copied from a backup of {name}; wait until that is done.")
         restic.run("forget", *ids)
         left = restic.points(name, tag)
         if left or name in {HOST, *restic.settings.vms}:
-            records.note_points(ioctx, key, left)
+            records.note_points(store, key, left)
         else:
-            records.change_omap(ioctx, records.OBJECT, {}, [key])
+            store.put(records.OBJECT, {}, [key])
     return len(ids)
 
 
@@ -60,7 +58,7 @@ def main(arguments: list[str]) -> int:
             if name not in {HOST, *settings.scheduled()}:
                 say(f"{name}: {len(own)} backups, the last one of {max(one['time'] for one in own)[:10]}")
         return 0
-    with Cluster(CONNECTION) as cluster, cluster.ioctx(settings.pool) as ioctx:
-        number = remove(restic, ioctx, cluster.fsid(), arguments[0], arguments[1:])
+    with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
+        number = remove(restic, store, cluster.cluster_id(), arguments[0], arguments[1:])
     say(f"{arguments[0]}: {number} backups removed. Their space is freed after the next nightly check.")
     return 0

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The backup of one VM.
 
-The repository is the truth: the manifest of the last backup names the RBD snapshots that it was made from, and the
+The repository is the truth: the manifest of the last backup names the snapshots that it was made from, and the
 difference to them is read. If one of them is gone, or anything else is in doubt, the disk is read as a whole.
 
 Private to the collection. Programs on the nodes use it without Ansible.
@@ -17,7 +17,7 @@ from contextlib import AbstractContextManager, suppress
 from datetime import UTC, datetime
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import changes, chunks, manifests
+from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import TIMER_SECONDS, Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -65,7 +66,7 @@ class VmBackup:
         last = self.last(name, points)
         with claim_snapshots(name):
             vm = self.finder.get(name)
-            refuse_unfinished(self.finder.pools, vm.images)
+            refuse_unfinished(self.finder.storage, vm.images)
             self.tidy(name, keep=last["snapshot"] if last else None)
             snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
             record = take(self.finder, vm, snapshot, kind=BACKUP, by=BY)
@@ -76,35 +77,35 @@ class VmBackup:
         except BaseException:
             # No other: if this node stood still, another one has taken over, and reads its own.
             with suppress(Busy), claim_snapshots(name):
-                remove_snapshots(self.finder.pools, name, [snapshot])
+                remove_snapshots(self.finder.storage, name, [snapshot])
             raise
         scheduled = name in self.settings.scheduled()
         if scheduled:
-            manifests.write_copy(self.finder.pools[self.settings.pool], manifest, point["id"])
+            manifests.write_copy(self.finder.store, manifest, point["id"])
         # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
         self.tidy(name, keep=snapshot if scheduled else None)
         return [*points, point]
 
     def last(self, name: str, points: list[Object]) -> Object | None:
         """Return the manifest of the last of a VM's backups, with its `id`."""
-        self.restic.refuse_foreign(self.finder.cluster.fsid(), points)
+        self.restic.refuse_foreign(self.finder.storage.connection.cluster_id(), points)
         if not points:
             return None
         self.number, point = points[-1]["number"], points[-1]["id"]
         try:
-            copy = manifests.read_copy(self.finder.pools[self.settings.pool], name, point)
+            copy = manifests.read_copy(self.finder.store, name, point)
             return copy or self.restic.manifest(point) | {"id": point}
         except (ResourceError, ValueError):
             return None
 
     def tidy(self, name: str, keep: str | None) -> None:
-        """Remove the RBD snapshots of interrupted and older backups."""
-        found = list_snapshots(self.finder.pools, [name]).get(name, [])
+        """Remove the snapshots of interrupted and older backups."""
+        found = list_snapshots(self.finder.storage, [name]).get(name, [])
         for one in found:
             if one["kind"] == BACKUP and one["name"] != keep:
                 # One that has clones stays, and must not end the backups of its VM. Nor must a migration.
                 with suppress(ResourceError), claim_snapshots(name):
-                    remove_snapshots(self.finder.pools, name, [one["name"]])
+                    remove_snapshots(self.finder.storage, name, [one["name"]])
 
     def examine(self, vm: FoundVm, record: Object, last: Object | None, *, full: bool) -> Object:
         """Return the manifest: what each disk has, and what must be read. If it is `full`, everything will be."""
@@ -120,13 +121,12 @@ class VmBackup:
                 "image": image,
                 "full": full,
             }
-            disks.append(
-                changes.changed_chunks(self.finder.pools, disk, record["name"], old.get(disk["folder"]), number)
-            )
+            changes = self.finder.storage[pool].changes
+            disks.append(changes.changed_chunks(disk, record["name"], old.get(disk["folder"]), number))
         return {
             **{key: record[key] for key in ("vm", "at", "clean", "why")},
             "snapshot": record["name"],
-            "cluster": self.finder.cluster.fsid(),
+            "cluster": self.finder.storage.connection.cluster_id(),
             "number": number,
             "hardware": hardware_of(ET.fromstring(vm.text)),
             "full": record["at"] if last is None or all(disk["full"] for disk in disks) else last["full"],

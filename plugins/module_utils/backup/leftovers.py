@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The RBD snapshots of VMs that are no longer backed up: removed ones, and those with `vm_backup: never`.
+"""The snapshots of VMs that are no longer backed up: removed ones, and those with `vm_backup: never`.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -13,23 +13,22 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.job import claim_
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 
-def release_snapshots(pools: Pools, settings: Settings) -> None:
+def release_snapshots(storage: Storage, store: Store, settings: Settings) -> None:
     """Remove what only another backup would need. The snapshots hold all that the VMs overwrite."""
-    ioctx = pools[settings.pool]
     # By name, because the pools of an external Ceph may also have the VMs of another cluster.
-    known = {name for name in records.read_backups(ioctx) if "/" not in name} | settings.vms.keys()
+    known = {name for name in records.read_backups(store) if "/" not in name} | settings.vms.keys()
     names = known - settings.scheduled()
     for name in names:
-        manifests.remove_copy(ioctx, name)
+        manifests.remove_copy(store, name)
     try:
-        found = list_snapshots(pools, names) if names else {}
+        found = list_snapshots(storage, names) if names else {}
     except ResourceError as error:
         say(f"The snapshots of former backups stay: {error}", problem=True)
         return
@@ -37,7 +36,7 @@ def release_snapshots(pools: Pools, settings: Settings) -> None:
         for one in (one for one in there if one["kind"] == BACKUP):
             try:
                 # A requested backup may be reading it.
-                with exclusive(ioctx, f"backup/{name}"), claim_snapshots(name):
-                    remove_snapshots(pools, name, [one["name"]])
+                with store.lock(f"backup/{name}"), claim_snapshots(name):
+                    remove_snapshots(storage, name, [one["name"]])
             except ResourceError as error:
                 say(f"{name}: {one['name']} stays: {error}", problem=True)

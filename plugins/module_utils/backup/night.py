@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The queue of a night: every node takes the next VM that is due until none is left.
 
-A lock in RADOS says who works on a VM. It becomes free a minute after its node has died, and the next node takes over.
+A lock in the store says who works on a VM. It becomes free a minute after its node has died, and the next node takes over.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -11,13 +11,11 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import fcntl
-import json
 import os
 import time
 import traceback
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, leftovers, records, room, upkeep
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
@@ -38,16 +36,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
     upkeep_due,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import is_admin, options_here
 
-CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": 60}
+CONNECTION = options_here(60)
 # One job per node, whoever starts it.
 ONE = "/run/cairn-backup.lock"
 # Seconds between two reports of the progress.
@@ -66,7 +64,7 @@ class Night:
         """Use a connected finder of VMs."""
         self.settings, self.finder = settings, finder
         self.restic = Restic(settings)
-        self.ioctx: Any = finder.pools[settings.pool]
+        self.store = finder.store
         # What this run has tried, or others are working on.
         self.seen: set[str] = set()
         # The VMs that another operation had.
@@ -86,7 +84,7 @@ class Night:
         while not self.ended and (found := self.next_or_postponed()):
             name, wanted = found
             self.seen.add(name)
-            with suppress(Taken), exclusive(self.ioctx, f"backup/{name}"):
+            with suppress(Taken), self.store.lock(f"backup/{name}"):
                 # Another node may just have done it.
                 if found == self.next(name):
                     failed |= not self.attempt(name, wanted)
@@ -103,35 +101,35 @@ class Night:
 
     def expect(self) -> None:
         """Write down when a new VM must have its first backup, and that one without a schedule needs none."""
-        there, now = records.read_backups(self.ioctx), records.current_time()
+        there, now = records.read_backups(self.store), records.current_time()
         often = {name: vm["backup"] for name, vm in self.settings.vms.items()}
         changed = {}
         for name in (there.keys() | often.keys()) - {name for name in there if "/" in name}:
             record, first = there.get(name, {}), due(often.get(name, NEVER), now)
             if bool(first) != bool(record.get("due")):
-                changed[name] = json.dumps(record | {"due": first})
+                changed[name] = record | {"due": first}
         # At once, so that no other node has written a record since.
         if changed:
-            records.change_omap(self.ioctx, records.OBJECT, changed)
+            self.store.write(records.OBJECT, changed)
         if changed.keys() - self.settings.scheduled():
-            leftovers.release_snapshots(self.finder.pools, self.settings)
+            leftovers.release_snapshots(self.finder.storage, self.store, self.settings)
 
     def make_room(self) -> None:
         """Do without a cache that doesn't fit, and write down what this node lacks."""
-        check = records.read_backups(self.ioctx).get(records.REPOSITORY, {})
+        check = records.read_backups(self.store).get(records.REPOSITORY, {})
         self.restic = room.fitting(self.restic, check.get("cache", 0))
         own = os.uname().nodename.partition(".")[0]
         nodes = [node.partition(".")[0] for node in self.settings.nodes]
-        records.note_shortages(self.ioctx, nodes, own, room.shortages(self.restic, check))
+        records.note_shortages(self.store, nodes, own, room.shortages(self.restic, check))
 
     def next(self, only: str | None = None) -> tuple[str, str] | None:
         """Return what to do next, and the request for it: first what is wanted now, then what has waited longest."""
-        there, wanted = records.read_backups(self.ioctx), records.read_requests(self.ioctx)
+        there, wanted = records.read_backups(self.store), records.read_requests(self.store)
         often = {name: vm["backup"] for name, vm in self.settings.vms.items()}
         if is_admin():
             often[records.CLUSTER] = DAILY
         # They wait until their disks are complete.
-        often |= {name: NEVER for name in records.being_restored(self.ioctx) if name in often}
+        often |= {name: NEVER for name in records.being_restored(self.store) if name in often}
         now = records.current_time().astimezone()
         waiting = [
             name
@@ -152,7 +150,7 @@ class Night:
     def attempt(self, name: str, wanted: str) -> bool:
         """Do one thing, and write down how it went. Return whether it is well."""
         started = records.current_time()
-        record = records.read_backups(self.ioctx).get(name, {}) | {"tried": records.iso_time(started)}
+        record = records.read_backups(self.store).get(name, {}) | {"tried": records.iso_time(started)}
         latest = due(self.settings.vms.get(name, {"backup": DAILY})["backup"], started)
         if name == records.REPOSITORY:
             latest, record["postponed"] = records.iso_time(started + UPKEEP), ""
@@ -163,8 +161,8 @@ class Night:
             record |= {"at": records.iso_time(started), "problem": "", "due": latest}
         except Busy as busy:
             # Its request stays, and it counts neither as a failure nor as an attempt.
-            before = records.read_backups(self.ioctx).get(name, {})
-            records.write_backup(self.ioctx, name, before | {"running": None, "waits": busy.reason})
+            before = records.read_backups(self.store).get(name, {})
+            records.write_backup(self.store, name, before | {"running": None, "waits": busy.reason})
             self.postponed.add(name)
             say(f"{name}: postponed; it waits for {busy.reason}")
             return True
@@ -183,9 +181,9 @@ class Night:
             )
         failures = record.get("failures", 0) + 1 if record["problem"] else 0
         record |= {"running": None, "failures": failures, "tried": records.iso_time(records.current_time())}
-        records.write_backup(self.ioctx, name, record)
+        records.write_backup(self.store, name, record)
         if wanted:
-            records.answer_request(self.ioctx, name, wanted)
+            records.answer_request(self.store, name, wanted)
         say(f"{name}: {record['problem'] or ('postponed' if record.get('postponed') else 'done')}")
         return not record["problem"]
 
@@ -204,7 +202,7 @@ class Night:
 
         It waits as long as another node removes old data. Any other lock is a stranger's, or that of a dead node.
         """
-        with suppress(Taken), exclusive(self.ioctx, f"backup/{records.REPOSITORY}"):
+        with suppress(Taken), self.store.lock(f"backup/{records.REPOSITORY}"):
             self.patience -= 1
         if self.patience < 0:
             return False
@@ -216,19 +214,17 @@ class Night:
     def action(self, name: str) -> Callable[[str, Object], Object]:
         """Return what to do for a key of the records."""
         if name == records.CLUSTER:
-            return lambda _name, _record: cluster_files.back_up_cluster(
-                self.restic, self.finder.cluster, self.settings.pool
-            )
+            return lambda _name, _record: cluster_files.back_up_cluster(self.restic, self.finder.storage, self.store)
         if name == records.REPOSITORY:
             return self.look_after
         return self.back_up
 
     def look_after(self, _name: str, record: Object) -> Object:
         """Check the repository, and remove what is no longer needed."""
-        leftovers.release_snapshots(self.finder.pools, self.settings)
+        leftovers.release_snapshots(self.finder.storage, self.store, self.settings)
         self.restic.clear_locks()
-        self.restic.refuse_foreign(self.finder.cluster.fsid())
-        upkeep.look_after(self.restic, self.ioctx, record)
+        self.restic.refuse_foreign(self.finder.storage.connection.cluster_id())
+        upkeep.look_after(self.restic, self.store, record)
         return record
 
     def points(self, name: str, record: Object) -> list[Object]:
@@ -247,10 +243,10 @@ class Night:
             nonlocal next_report
             if time.monotonic() > next_report:
                 next_report = time.monotonic() + REPORTS
-                records.write_backup(self.ioctx, name, record | {"running": running | {"done": done, "size": size}})
+                records.write_backup(self.store, name, record | {"running": running | {"done": done, "size": size}})
 
         report(0, 0)
-        requested = name in records.read_requests(self.ioctx)
+        requested = name in records.read_requests(self.store)
         job = VmBackup(self.finder, self.restic, self.settings, report)
         points = job.run(name, requested=requested, points=self.points(name, record))
         # From its first backup on, so that a VM that no node can ever test is reported, too.
@@ -270,7 +266,7 @@ def main(_arguments: list[str]) -> int:
             return 0
         try:
             settings = read_settings()
-            with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool, settings.nodes) as finder:
+            with Storage(CONNECTION) as storage, VmFinder(storage, settings.pool, settings.nodes) as finder:
                 return Night(settings, finder).run()
         except ResourceError as error:
             say(error, problem=True)

@@ -1,9 +1,9 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is known of the backups, in the VMs' pool: a copy for console, metrics and checks. The repository is the truth.
+"""What is known of the backups, in the store: a copy for console, metrics and checks. The repository is the truth.
 
-The omap of `cairn.backups` has a JSON object for each VM:
+The table `cairn.backups` has a JSON object for each VM:
 
 - `at`: time of the last good backup; `due`: time by which there must be another one
 - `tried`: when the last attempt ended; `problem`: why it failed, or empty; `failures`: how many have failed in a row
@@ -27,14 +27,9 @@ from __future__ import annotations
 import json
 from collections.abc import Container, Iterable
 from datetime import UTC, datetime
-from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
-    librados,
-    read_omap,
-    write_omap,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 OBJECT = "cairn.backups"
 # VM -> time of the request for a backup outside the schedule.
@@ -54,53 +49,45 @@ def iso_time(time: datetime) -> str:
     return time.astimezone(UTC).isoformat(timespec="seconds")
 
 
-def change_omap(ioctx: Any, name: str, put: dict[str, str], remove: Iterable[str] = ()) -> None:
-    """Change keys of an object in one operation."""
-    try:
-        write_omap(ioctx, name, put, tuple(remove))
-    except librados().Error as error:
-        raise ResourceError(f"The object {name} can't be written: {error}") from error
-
-
-def read_backups(ioctx: Any) -> dict[str, Object]:
+def read_backups(store: Store) -> dict[str, Object]:
     """Return all records."""
-    return {name: json.loads(text) for name, text in read_omap(ioctx, OBJECT).items()}
+    return store.read(OBJECT)
 
 
-def write_backup(ioctx: Any, name: str, record: Object) -> None:
+def write_backup(store: Store, name: str, record: Object) -> None:
     """Write a record."""
-    change_omap(ioctx, OBJECT, {name: json.dumps(record)})
+    store.write(OBJECT, {name: record})
 
 
-def request_backups(ioctx: Any, names: Iterable[str]) -> str:
+def request_backups(store: Store, names: Iterable[str]) -> str:
     """Ask for backups of VMs now, whatever their schedule; return the time of the request.
 
     The nodes see it when `cairn-backup.service` starts, at the latest after ten minutes.
     """
     at = iso_time(current_time())
-    change_omap(ioctx, WANTED, dict.fromkeys(names, at))
+    store.put(WANTED, dict.fromkeys(names, at))
     return at
 
 
-def read_requests(ioctx: Any) -> dict[str, str]:
+def read_requests(store: Store) -> dict[str, str]:
     """Return the VMs of which somebody wants a backup now, with the time of the request."""
-    return {name: text.decode() for name, text in read_omap(ioctx, WANTED).items()}
+    return store.entries(WANTED)
 
 
-def being_restored(ioctx: Any) -> set[str]:
+def being_restored(store: Store) -> set[str]:
     """Return the VMs whose disks are still being copied from a backup."""
-    return {path.partition("/")[2].rpartition(".")[0] for path in read_omap(ioctx, FETCHED)}
+    return {path.partition("/")[2].rpartition(".")[0] for path in store.entries(FETCHED)}
 
 
-def restore_sources(ioctx: Any) -> set[str]:
+def restore_sources(store: Store) -> set[str]:
     """Return the VMs from whose backups disks are still being copied."""
-    return {json.loads(text).get("vm") for text in read_omap(ioctx, FETCHED).values()}
+    return {json.loads(text).get("vm") for text in store.entries(FETCHED).values()}
 
 
-def answer_request(ioctx: Any, name: str, seen: str) -> None:
+def answer_request(store: Store, name: str, seen: str) -> None:
     """Remove a request, unless there has been another one since."""
-    if read_requests(ioctx).get(name) == seen:
-        change_omap(ioctx, WANTED, {}, [name])
+    if read_requests(store).get(name) == seen:
+        store.put(WANTED, {}, [name])
 
 
 def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
@@ -112,23 +99,23 @@ def merge_points(old: list[Object], found: list[Object]) -> list[Object]:
     return [{**{key: one[key] for key in ("id", "at", "size")}, "new": known.get(one["id"])} for one in found]
 
 
-def drop_points(ioctx: Any, name: str, gone: Container[str]) -> None:
+def drop_points(store: Store, name: str, gone: Container[str]) -> None:
     """Take backups out of a record, by their IDs."""
-    if text := read_omap(ioctx, OBJECT, name).get(name):
+    if text := store.entries(OBJECT, name).get(name):
         record = json.loads(text)
-        write_backup(ioctx, name, record | {"points": [one for one in record["points"] if one["id"] not in gone]})
+        write_backup(store, name, record | {"points": [one for one in record["points"] if one["id"] not in gone]})
 
 
-def note_shortages(ioctx: Any, nodes: list[str], own: str, shortages: list[str]) -> None:
+def note_shortages(store: Store, nodes: list[str], own: str, shortages: list[str]) -> None:
     """Write down what a node lacks, and forget those that have left the cluster."""
-    there = {name: record for name, record in read_backups(ioctx).items() if name.startswith(NODE)}
+    there = {name: record for name, record in read_backups(store).items() if name.startswith(NODE)}
     put = {NODE + own: {"shortages": shortages}} if shortages else {}
     gone = there.keys() - {NODE + node for node in nodes if node != own} - put.keys()
     if gone or any(there.get(name) != record for name, record in put.items()):
-        change_omap(ioctx, OBJECT, {name: json.dumps(record) for name, record in put.items()}, gone)
+        store.write(OBJECT, put, gone)
 
 
-def note_points(ioctx: Any, name: str, found: list[Object]) -> None:
+def note_points(store: Store, name: str, found: list[Object]) -> None:
     """Write into a record, if there is one, which backups the repository has now."""
-    if record := read_backups(ioctx).get(name):
-        write_backup(ioctx, name, record | {"points": merge_points(record.get("points", []), found)})
+    if record := read_backups(store).get(name):
+        write_backup(store, name, record | {"points": merge_points(record.get("points", []), found)})

@@ -16,10 +16,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import (
     read_settings,
     require_repository,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 GIB = 1 << 30
 
@@ -39,24 +40,24 @@ def back_up_now(params: Object, check_mode: bool) -> Object:
     settings, names = read_settings(), params["name"]
     check_known(names, settings)
     asks = not params["requested"] and not check_mode
-    with Cluster(params) as cluster:
+    with connection(params) as cluster:
         if asks:
-            with cluster.ioctx(settings.pool) as ioctx:
-                records.request_backups(ioctx, names)
+            with cluster.store(settings.pool) as store:
+                records.request_backups(store, names)
         found = backup_progress(cluster, settings.pool, names)
     if not check_mode and any(one["state"] == "waiting" for one in found.values()):
         run("systemctl", "start", "--no-block", "cairn-backup.service")
     return {"changed": not params["requested"], "backups": found}
 
 
-def backup_progress(cluster: Cluster, pool: str, names: Iterable[str]) -> dict[str, Object]:
+def backup_progress(cluster: Connection, pool: str, names: Iterable[str]) -> dict[str, Object]:
     """Return how far the backups of VMs are: `state` (waiting, running, done or failed), `percent` and `problem`.
 
     `damaged`: the repository is, and a new backup may share the damaged data.
     """
-    with cluster.ioctx(pool) as ioctx:
+    with cluster.store(pool) as store:
         # In this order, because a record is written before its request is removed.
-        waiting, there = records.read_requests(ioctx), records.read_backups(ioctx)
+        waiting, there = records.read_requests(store), records.read_backups(store)
     damage = {"damaged": is_damaged(there.get(records.REPOSITORY, {}))}
     return {name: state_of(there.get(name, {}), waiting=name in waiting) | damage for name in names}
 

@@ -19,7 +19,6 @@ from threading import Timer
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import view
-from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import CHUNK
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     FULL,
     INDEX_SECONDS,
@@ -30,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     to_points,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
+from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Dies with this process, and its mount and restic with it. Guests and OSDs come first.

@@ -14,10 +14,10 @@ import traceback
 from datetime import datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
@@ -31,9 +31,9 @@ BY = "vm_snapshots"
 
 def keep_schedule(finder: VmFinder, vm: str, keep: dict[str, int]) -> None:
     """Take the snapshot that is due for a VM, and then remove those that are too many. Raise Busy if it is claimed."""
-    pools = finder.pools
+    storage = finder.storage
     with claim({vm: Operation.SNAPSHOT}, by=BY, seconds=0):
-        there = list_snapshots(pools, [vm]).get(vm, [])
+        there = list_snapshots(storage, [vm]).get(vm, [])
         now = datetime.now().astimezone()
         if rules := rules_due(keep, there, now):
             if (found := finder.find([vm]).get(vm)) is None:
@@ -47,7 +47,7 @@ def keep_schedule(finder: VmFinder, vm: str, keep: dict[str, int]) -> None:
         # One by one, because one that has clones stays.
         for name in surplus(keep, there):
             try:
-                remove_snapshots(pools, vm, [name])
+                remove_snapshots(storage, vm, [name])
             except ResourceError as error:
                 say(f"{vm}: {name} stays: {error}")
 
@@ -63,7 +63,7 @@ def describe_failure(vm: str, error: Exception) -> str:
 def find_due(finder: VmFinder, rules: dict[str, dict[str, int]], failures: list[str]) -> list[FoundVm]:
     """Return the VMs that have a snapshot too few or too many. Those that can't be read are added to `failures`."""
     try:
-        there = list_snapshots(finder.pools, rules)
+        there = list_snapshots(finder.storage, rules)
         now = datetime.now().astimezone()
         busy = [
             name
@@ -85,7 +85,7 @@ def main(_arguments: list[str]) -> int:
     settings = read_settings()
     rules = {name: vm["snapshots"] for name, vm in settings.vms.items() if vm.get("snapshots")}
     failures: list[str] = []
-    with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool) as finder:
+    with Storage(CONNECTION) as storage, VmFinder(storage, settings.pool) as finder:
         for name in release_forgotten(finder.connection(finder.own)):
             say(f"{name}: its disks had been kept still by a node that was lost")
         for vm in sorted(find_due(finder, rules, failures), key=lambda vm: vm.node != finder.own):

@@ -12,7 +12,6 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry, records, room
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import DAMAGED, LOCKED, RepositoryFault, Restic
@@ -20,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.hours import opened_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # Up to this many packs, all are read every night.
@@ -100,7 +100,7 @@ def is_checked(record: Object, window: str) -> bool:
     return bool(record.get("checked")) and opened_at(window, now) <= datetime.fromisoformat(record["checked"]) <= now
 
 
-def look_after(restic: Restic, ioctx: Any, record: Object) -> None:
+def look_after(restic: Restic, store: Store, record: Object) -> None:
     """Check the repository. Only if that passes, remove old backups and the data that only they needed.
 
     New backups share damaged data, so the old ones may be the only ones that can be read. The record gets the results.
@@ -111,7 +111,7 @@ def look_after(restic: Restic, ioctx: Any, record: Object) -> None:
             record["memory"] = 0
         if not restic.settings.append_only:
             restic = room.fitting(restic, record["cache"])
-            expiry.expire(restic, ioctx)
+            expiry.expire(restic, store)
             # restic repacks little more than the twentieth of the data that it leaves unused.
             restic.run("prune", *limit(restic), seconds=patience(restic, record["packs"] // 20))
     finally:

@@ -22,25 +22,24 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, suppress
 from itertools import count
 from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, client_here, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, say
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
 
 # Always the same, because restic compares paths.
 PLACE = "/run/cairn/backup"
 # Seconds that a read may take, longer than the loss of a node.
 PATIENCE = 120
-CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": PATIENCE}
 FOLDER, FILE = stat.S_IFDIR | 0o755, stat.S_IFREG | 0o444
 SECOND, DAY = 10**9, 86400
 # Bytes of one read. A whole chunk would hold up the guests' writes for 35 ms on a link of 1 Gbit/s.
@@ -111,18 +110,6 @@ class Handle:
         with self.lock:
             self.data = self.data or self.get()
         return self.data[offset : offset + size]
-
-
-def read_snapshot(pools: Pools, image: Any, disk: Object, pieces: Iterator[tuple[int, int]]) -> bytes:
-    """Return a part of a disk's open snapshot. Raise ResourceError if somebody has removed that.
-
-    Ceph would then return zeros or newer data, not an error. A job that stood still for a minute loses its lock, and
-    the node that takes over removes its snapshot.
-    """
-    data = b"".join(image.read(at, length) for at, length in pieces)
-    if not read_omap(pools[disk["pool"]], f"rbd_header.{disk['id']}", f"snapshot_{disk['snapshot']:016x}"):
-        raise ResourceError("its snapshot was removed meanwhile")
-    return data
 
 
 class View:
@@ -244,18 +231,15 @@ def main(_arguments: list[str]) -> int:
     task = json.load(sys.stdin)
     settings = Settings(**task["settings"])
     run, limit = Run(Restic(settings), task["restic"]), Limit(settings.rate)
-    with Cluster(CONNECTION) as cluster, closing(Pools(cluster)) as pools, ExitStack() as stack:
-
-        def show(disk: Object) -> Any:
-            name = disk["image"].partition("/")[2]
-            return pools.rbd.Image(pools[disk["pool"]], name, snapshot=task["snapshot"], read_only=True)
-
-        images = [stack.enter_context(show(disk)) for disk in task["disks"]]
+    with Storage(options_here(PATIENCE)) as storage, ExitStack() as stack:
+        readers = [
+            stack.enter_context(storage[disk["pool"]].changes.reader(disk, task["snapshot"])) for disk in task["disks"]
+        ]
 
         def read(disk: int, at: int, length: int) -> bytes:
             try:
-                return read_snapshot(pools, images[disk], task["disks"][disk], limit.pieces(at, length))
-            except (pools.rbd.Error, librados().Error, ResourceError) as error:
+                return readers[disk](limit.pieces(at, length))
+            except ResourceError as error:
                 name = task["disks"][disk]["image"]
                 run.end(f"chunk {at // chunks.CHUNK} of {name} can't be read ({error})")
                 raise OSError(errno.EIO, name) from error

@@ -14,7 +14,9 @@ from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.network import Probes
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import (
+    ceph_status,
     disk_subjects,
+    measure_alone,
     pool_subject,
     unfit_reasons,
 )
@@ -25,14 +27,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import
     slow_findings,
     subject_labels,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.figures import read_figures, write_figures
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import Lock
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
 
 OBJECT = "cairn.benchmark"
-LOCK = "/run/lock/cairn.benchmark"
 # Seconds before each round. The later ones only repeat what looks slow, because a VM may have been busy.
 PAUSES = (0, 3, 10)
 
@@ -61,9 +60,9 @@ def measure_subjects(
 class Benchmark:
     """One run."""
 
-    def __init__(self, cluster: Cluster, probes: Probes, params: Object) -> None:
+    def __init__(self, storage: Storage, probes: Probes, params: Object) -> None:
         """Find what to measure. Raise ResourceError if that should not be done now."""
-        self.cluster, self.params = cluster, params
+        self.storage, self.params, cluster = storage, params, storage.cluster
         self.notes = list(probes.gaps())
         # Whether the figures are fit to be remembered as normal.
         self.calm = True
@@ -87,7 +86,7 @@ class Benchmark:
     def unfit(self) -> str:
         """Return the reason to stop, if there is one."""
         try:
-            status = self.cluster.command({"prefix": "status"})
+            status = ceph_status(self.storage.cluster)
         except ResourceError as error:
             self.calm = False
             return str(error)
@@ -110,7 +109,7 @@ class Benchmark:
                 news[subject.key] = entry
         try:
             if news:
-                write_figures(self.cluster, self.pool, OBJECT, news)
+                self.storage.store(self.pool).write(OBJECT, news)
         except ResourceError as error:
             self.notes.append(str(error))
             return {}
@@ -118,7 +117,7 @@ class Benchmark:
 
     def outcome(self, check_mode: bool) -> Object:
         """Measure, and return the result of the module."""
-        saved = read_figures(self.cluster, self.pool, OBJECT)
+        saved = self.storage.store(self.pool).read(OBJECT)
         normal = {key: known for key, known in saved.items() if key not in self.accepted}
         stopped = "" if check_mode else measure_subjects(self.subjects, normal, self.params["factor"], self.unfit)
         news = {} if check_mode else self.remember(normal)
@@ -136,8 +135,8 @@ def run_benchmark(params: Object, check_mode: bool) -> Object:
             # First, so that they end whatever goes wrong.
             probes.open()
             # The module of an interrupted run may still be measuring.
-            Lock(params["timeout"], LOCK).take()
+            measure_alone(params["timeout"])
         if not params["factor"] > 1:
             raise ResourceError(f"factor is {params['factor']:g}, but must be more than 1.")
-        with Cluster(params) as cluster:
-            return Benchmark(cluster, probes, params).outcome(check_mode)
+        with Storage(params) as storage:
+            return Benchmark(storage, probes, params).outcome(check_mode)

@@ -18,10 +18,12 @@ from statistics import median
 
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import Subject
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import Lock
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
+LOCK = "/run/lock/cairn.benchmark"
 BLOCK = 4096
 # The writes of VMs wait behind ours. So the amount doubles only until it takes that many seconds.
 BURST = 0.2
@@ -40,6 +42,17 @@ def unfit_reasons(status: Object, *, storage: bool = True) -> str:
     """Return why Ceph should get no more load now. A slow recovery is a reason to measure the network. Pure."""
     checks = UNFIT if storage else {"MON_DOWN"}
     return "; ".join(one["summary"]["message"] for name, one in status["health"]["checks"].items() if name in checks)
+
+
+def ceph_status(cluster: Cluster) -> Object:
+    """Return what `ceph status` shows."""
+    status: Object = cluster.command({"prefix": "status"})
+    return status
+
+
+def measure_alone(seconds: int) -> None:
+    """Wait until no other benchmark runs on this node. The lock ends with this process."""
+    Lock(seconds, LOCK).take()
 
 
 def osd_bench(cluster: Cluster, osd: int, size: int) -> float:

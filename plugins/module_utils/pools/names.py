@@ -28,6 +28,8 @@ INSTANCE = "cairn.instance"
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time. The first disk of a VM
 # has both in its notes.
 RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."
+# On each disk: when it was last rolled back or promoted. The next backup then doesn't rely on Ceph's map of changes.
+ROLLED_BACK = "cairn.rolled_back"
 # The kind of a backup's snapshot, and its name.
 BACKUP, BACKUP_NAME = "backup", "backup-%Y%m%dT%H%M%S"
 

@@ -19,6 +19,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Changes
+from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filling
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -199,6 +201,16 @@ class Pool(ABC):
     def is_filling(self, name: str) -> bool:
         """Whether a volume can be used, but is still being copied from a backup or from another system."""
         return False
+
+    @property
+    def changes(self) -> Changes:
+        """What it does with the capability `changed_blocks`."""
+        raise self.unsupported("tell what has changed between two snapshots")
+
+    @property
+    def filling(self) -> Filling:
+        """What it does with the capability `instant_restore`."""
+        raise self.unsupported("start a VM before its disk is copied")
 
     def refuse_overfill(self, need: int, what: str) -> None:
         """Raise ResourceError if `need` more bytes don't fit. `what` needs them, such as "Restoring web1"."""

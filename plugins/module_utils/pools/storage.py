@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
@@ -121,6 +122,10 @@ class Storage:
         yield from () if self._ceph is None else self._ceph.homes()
         for name in sorted(self.declared):
             yield name, self[name].volumes()
+
+    def configuration(self) -> dict[str, str]:
+        """Return what the pools know and the inventory doesn't, as files for the backup of the cluster."""
+        return {} if self._ceph is None else configuration_files(self.cluster)
 
     def volumes(self, pool: str) -> dict[str, str]:
         """Return the ID of each volume by name; empty if there is no such pool."""

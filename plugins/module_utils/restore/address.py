@@ -8,31 +8,24 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-import json
 import secrets
-from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.records import FETCHED
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import client_here, librados
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
 
-CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": client_here(), "timeout": 30}
+CONNECTION = options_here(30)
 PORT = 7480
 # The attribute with the unguessable part of the addresses. That must not change while anything is being fetched, so it
 # is not derived from the password.
 WORD = "word"
 
 
-def secret_word(ioctx: Any) -> str:
+def secret_word(store: Store) -> str:
     """Return the unguessable part of the addresses, the same on all nodes; created at the first use."""
-    rados = librados()
-    try:
-        return str(ioctx.get_xattr(FETCHED, WORD).decode())
-    except (rados.ObjectNotFound, rados.NoData):
-        ioctx.set_xattr(FETCHED, WORD, secrets.token_urlsafe(24).encode())
-        return str(ioctx.get_xattr(FETCHED, WORD).decode())
+    return store.attribute(FETCHED, WORD, secrets.token_urlsafe(24))
 
 
 def source(word: str, backup: str, folder: str) -> str:
-    """Describe a disk of a backup for librbd."""
-    url = f"http://127.0.0.1:{PORT}/{word}/{backup}/{folder}"
-    return json.dumps({"type": "qcow", "stream": {"type": "http", "url": url}})
+    """Return the URL of a disk of a backup."""
+    return f"http://127.0.0.1:{PORT}/{word}/{backup}/{folder}"

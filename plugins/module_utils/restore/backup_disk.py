@@ -23,8 +23,8 @@ from itertools import islice
 from pathlib import Path
 from stat import S_ISREG
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 # Requests that restic may have under way. Reading ahead leaves some to those who wait.

@@ -22,18 +22,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 # Seconds that a guest may take to boot. An emulated one takes minutes.
@@ -66,13 +65,13 @@ class Proof:
 
     def __init__(self, settings: Settings, finder: VmFinder) -> None:
         """Use a connected finder of VMs."""
-        self.settings, self.finder, self.pools = settings, finder, finder.pools
+        self.settings, self.finder, self.storage = settings, finder, finder.storage
         self.restic = Restic(settings, reader=True)
-        self.ioctx: Any = self.pools[settings.pool]
+        self.store = finder.store
 
     def due(self) -> list[str]:
         """Return the VMs whose test is due, first those that were never tested."""
-        now, there = records.current_time(), records.read_backups(self.ioctx)
+        now, there = records.current_time(), records.read_backups(self.store)
         found = []
         for name, vm in self.settings.vms.items():
             period, record = TESTS.get(vm.get("test", "")), there.get(name, {})
@@ -105,8 +104,8 @@ class Proof:
             "test_problem": problem,
             "test_due": proof_due(self.settings.vms.get(name, {}).get("test", ""), started),
         }
-        with suppress(Taken), exclusive(self.ioctx, f"backup/{name}", BUSY):
-            records.write_backup(self.ioctx, name, records.read_backups(self.ioctx).get(name, {}) | result)
+        with suppress(Taken), self.store.lock(f"backup/{name}", BUSY):
+            records.write_backup(self.store, name, records.read_backups(self.store).get(name, {}) | result)
         say(f"{name}: {problem or 'boots'}")
         return problem
 
@@ -124,11 +123,13 @@ class Proof:
         folders = {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
         copies = {path: path.replace("/", f"/{PROOF}", 1) for path in vm.images if disk_of(name, path) in folders}
         pools = {path.partition("/")[0] for path in vm.images}
-        there = {f"{pool}/{image}" for pool in pools for image in self.pools.images(pool)}
+        there = {f"{pool}/{image}" for pool in pools for image in self.storage[pool].volumes()}
         console = Path(f"/var/log/libvirt/qemu/{PROOF}{name}-console.log")
         try:
             for path, copy in copies.items():
-                fetch.prepare_image(self.pools, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]})
+                fetch.prepare_image(
+                    self.storage, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]}
+                )
             return self.watch(isolated_domain(vm.text, PROOF + name, copies, there, str(console)), console)
         finally:
             console.unlink(missing_ok=True)
@@ -158,11 +159,11 @@ class Proof:
 
     def tidy(self) -> None:
         """Remove the disks of tests, also of those that were interrupted."""
-        for pool, images in self.pools.homes():
+        for pool, images in self.storage.homes():
             for image in images:
                 if image.startswith(PROOF):
                     with suppress(ResourceError):
-                        fetch.abandon(self.pools, f"{pool}/{image}")
+                        fetch.abandon(self.storage, f"{pool}/{image}")
 
 
 def main(arguments: list[str]) -> int:
@@ -170,10 +171,10 @@ def main(arguments: list[str]) -> int:
     settings = read_settings()
     if not arguments and not is_open(settings.window, records.current_time().astimezone()):
         return 0
-    with Cluster(CONNECTION) as cluster, VmFinder(cluster, settings.pool, settings.nodes) as finder:
+    with Storage(CONNECTION) as storage, VmFinder(storage, settings.pool, settings.nodes) as finder:
         proof = Proof(settings, finder)
         try:
-            with exclusive(proof.ioctx, "proof"):
+            with proof.store.lock("proof"):
                 proof.tidy()
                 problems = [proof.test(name) for name in arguments or proof.due()]
         except Taken:

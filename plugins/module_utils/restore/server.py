@@ -28,13 +28,13 @@ from typing import TypeAlias
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.image.serve import RangeHandler
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, PORT, secret_word
 from ansible_collections.cairn.hci.plugins.module_utils.restore.backup_disk import CONNECTIONS, BackupDisk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import NoBackup, Repository, open_disk
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 # What socketserver calls a connection.
 Request: TypeAlias = "socket.socket | tuple[bytes, socket.socket]"
@@ -197,8 +197,8 @@ def main(_arguments: list[str]) -> int:
     settings, most = read_settings(), resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     # Each disk keeps files open, and after a fire there are many disks.
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    with Cluster(CONNECTION) as cluster, cluster.ioctx(settings.pool) as ioctx:
-        word = secret_word(ioctx)
+    with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
+        word = secret_word(store)
     with (
         closing(Repository(Restic(settings, reader=True))) as repository,
         Server(socket.socket(fileno=SOCKET), Shelf(repository), word) as server,

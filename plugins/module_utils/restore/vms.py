@@ -17,18 +17,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import r
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, read_side, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
@@ -84,7 +82,7 @@ def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collect
     return found[::-1]
 
 
-class RestoredVms(ClaimsChanged, RbdResource):
+class RestoredVms(ClaimsChanged, StorageResource):
     """One object per VM. It exists as soon as its first disk does."""
 
     plural = "vms"
@@ -110,13 +108,13 @@ class RestoredVms(ClaimsChanged, RbdResource):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""
-        self.existing = [f"{pool}/{name}" for pool, images in self.pools.homes() for name in images]
+        self.existing = [f"{pool}/{name}" for pool, images in self.storage.homes() for name in images]
         found = {}
         for item in wanted or []:
             first, *_others = item["disks"] or [
                 {"name": "disk0", "pool": pool_with(f"{item['name']}.disk0", self.existing, self.home)}
             ]
-            if f"{item['name']}.{first['name']}" in self.pools.images(first["pool"]):
+            if f"{item['name']}.{first['name']}" in self.storage[first["pool"]].volumes():
                 found[item["name"]] = self.restored.get(item["name"], {"name": item["name"]})
         return found
 
@@ -136,16 +134,16 @@ class RestoredVms(ClaimsChanged, RbdResource):
         self.disks[wanted["name"]] = disks
         # Before the VM is shut down for it.
         for disk in disks if current is not None else ():
-            fetch.check_copied(self.pools, disk["image"])
+            fetch.check_copied(self.storage, disk["image"])
         for pool in {disk["image"].partition("/")[0] for disk in disks}:
             need = sum(disk["bytes"] for disk in disks if disk["image"].startswith(f"{pool}/"))
-            refuse_overfill(self.cluster, pool, need + self.coming(pool), f"Restoring {wanted['name']}")
+            self.storage[pool].refuse_overfill(need + self.coming(pool), f"Restoring {wanted['name']}")
         found = {"backup": point["id"], "at": point["at"], "hardware": manifest.get("hardware", PLAIN)}
         return {"name": wanted["name"], "vm": source, **found, "over": wanted["over"]}
 
     def coming(self, pool: str) -> int:
         """Return the bytes that other restores have yet to copy into a pool."""
-        there = fetch.fetching(self.pools, self.home)
+        there = fetch.fetching(self.storage, self.storage.store(self.home))
         return sum(
             record["bytes"] * (100 - record["done"]) // 100
             for path, record in there.items()
@@ -168,31 +166,17 @@ class RestoredVms(ClaimsChanged, RbdResource):
             for disk in self.disks[wanted["name"]]:
                 if disk["image"] not in kept:
                     about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
-                    fetch.prepare_image(self.pools, self.home, disk["image"], record | about)
-            self.keep_owner(wanted["name"])
+                    fetch.prepare_image(self.storage, self.home, disk["image"], record | about)
+            keep_owner(self.storage, self.home, wanted["name"], self.images(wanted))
         except ResourceError:
             if wanted["over"]:
                 self.give_back(wanted)
             raise
         for path in self.images(wanted):
-            if fetch.image_exists(self.pools, path + HELD):
-                fetch.discard(self.pools, path + HELD)
+            if self.storage.exists(path + HELD):
+                fetch.discard(self.storage, path + HELD)
         self.restored[wanted["name"]] = {key: value for key, value in wanted.items() if key != "over"}
         run("systemctl", "start", "--no-block", JOB)
-
-    def keep_owner(self, name: str) -> None:
-        """Note on the new disks of a mirrored VM which cluster it belongs to, as on its old ones.
-
-        Otherwise, the VM would count as a new one, which gives way to an old copy.
-        """
-        disks = read_side(self.pools[self.home], name).get(name, [])
-        last = max(disks, key=lambda disk: disk.term, default=None)
-        if last is not None and last.site:
-            paths = self.images({"name": name})
-            text = record_text(name, last.site, last.term, [split(path)[1] for path in paths])
-            for path in paths:
-                with open_image(self.pools, path) as image:
-                    image.metadata_set(RECORD, text)
 
     def images(self, wanted: Object) -> list[str]:
         """Return the images to make, the first disk first."""
@@ -205,8 +189,8 @@ class RestoredVms(ClaimsChanged, RbdResource):
         old disks have another name, no site.yml creates empty ones in their place.
         """
         images = self.images(wanted)
-        there = [path for path in images if fetch.image_exists(self.pools, path)]
-        held = {path for path in images if fetch.image_exists(self.pools, path + HELD)}
+        there = [path for path in images if self.storage.exists(path)]
+        held = {path for path in images if self.storage.exists(path + HELD)}
         if held and not wanted["over"]:
             raise ResourceError(
                 f"Image {min(held)} is being rolled back or replaced, or that was interrupted; run that playbook again."
@@ -217,7 +201,7 @@ class RestoredVms(ClaimsChanged, RbdResource):
             for path in there
             if images[0] not in there
             and (path in held or not wanted["over"])
-            and fetch.made_from(self.pools, path) == wanted["backup"]
+            and fetch.made_from(self.storage, path) == wanted["backup"]
         }
         old = [path for path in there if path not in made]
         if old and not wanted["over"]:
@@ -226,19 +210,19 @@ class RestoredVms(ClaimsChanged, RbdResource):
                 "to the trash, or restore over this VM by its name."
             )
         for path in old:
-            fetch.check_unused(self.pools, path)
+            fetch.check_unused(self.storage, path)
         for path in old:
             if path in held:
-                fetch.discard(self.pools, path)
+                fetch.discard(self.storage, path)
             else:
-                rename_image(self.pools, path, path + HELD)
+                rename_image(self.storage, path, path + HELD)
         return made
 
     def give_back(self, wanted: Object) -> None:
         """Return its old disks to a VM whose backup can't be used."""
         for path in self.images(wanted):
             with suppress(ResourceError):
-                if fetch.image_exists(self.pools, path):
-                    fetch.abandon(self.pools, path)
-                fetch.write_record(self.pools[self.home], path, None)
-        let_start(self.pools, self.images(wanted))
+                if self.storage.exists(path):
+                    fetch.abandon(self.storage, path)
+                fetch.write_record(self.storage.store(self.home), path, None)
+        let_start(self.storage, self.images(wanted))

@@ -30,16 +30,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import journal
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Records
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import HELD, Fault, skip_part, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # How restic reports a write that it will repeat for 15 minutes, and how many of them show that it is no accident.
@@ -87,7 +88,7 @@ def back_up(guests: Guests, settings: Settings) -> str:
     finder, name, restic = guests.finder, guests.main, Restic(settings)
     try:
         Restic(settings, reader=True).run("cat", "config", seconds=FIRST_SECONDS)
-        journal.note_run(finder.pools[guests.pool], guests.plan["run"], backups=True)
+        journal.note_run(finder.store, guests.plan["run"], backups=True)
         probe_writing(restic, name)
         points = VmBackup(finder, restic, settings, lambda _done, _size: None).run(name)
     except RepositoryFault as error:
@@ -97,11 +98,11 @@ def back_up(guests: Guests, settings: Settings) -> str:
 
 def restore_guest(guests: Guests, before: Records) -> str:
     """Start a guest from the backup, and complete its disk while it runs."""
-    name, pools = guests.name("restored"), guests.finder.pools
+    name, store = guests.name("restored"), guests.finder.store
     apply(RestoredVms, [{"name": name, "vm": guests.main, "point": None, "over": False, "disks": None}])
     agent, path = guests.copy_agent(name), f"{guests.pool}/{name}.disk0"
-    with exclusive(pools[guests.pool], f"restore/{path}", fetch.PATIENCE):
-        fetch.copy(pools, guests.pool, path)
+    with store.lock(f"restore/{path}", fetch.PATIENCE):
+        fetch.copy(guests.finder.storage, store, path)
     return agent.expect(before)
 
 
@@ -120,10 +121,10 @@ def check_backup(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]
     guests.remove([guests.name("restored")])
 
 
-def others_restore(pools: Pools, home: str) -> bool:
+def others_restore(storage: Storage, store: Store) -> bool:
     """Whether a VM, or the test of a backup, reads its disks from the repository."""
-    tested = any(image.startswith(PROOF) for _pool, images in pools.homes() for image in images)
-    return tested or bool(fetch.records(pools[home]))
+    tested = any(image.startswith(PROOF) for _pool, images in storage.homes() for image in images)
+    return tested or bool(fetch.records(store))
 
 
 def forget_backups(name: str) -> str:

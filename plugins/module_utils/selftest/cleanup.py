@@ -11,25 +11,18 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, journal
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups, others_restore
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import remove_image
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
-from ansible_collections.cairn.hci.plugins.module_utils.store import ceph_lock as lock
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
-# Ceph keeps the watch of a guest that has lost its node for 30 s.
-BUSY_SECONDS = 90
 AGAIN = "Fix that, and run playbooks/selftest.yml -e only=cleanup."
 STAYS = {
     "append_only": (
@@ -49,22 +42,6 @@ def own_images(images: Iterable[str], runs: Collection[str], vms: Collection[str
     return sorted(found, key=lambda name: (found[name].endswith("-base"), found[name].endswith("-main"), name))
 
 
-def remove_image(pools: Pools, pool: str, name: str) -> None:
-    """Delete an image with its snapshots, also one that is still being restored."""
-    path = f"{pool}/{name}"
-
-    def is_deleted() -> bool:
-        with pools.explained(path), suppress(pools.rbd.ImageBusy):
-            if fetch.import_state(pools, path)[0] is not None:
-                pools.rbd.RBD().migration_abort(pools[pool], name)
-            if name in pools.images(pool):
-                delete_image(pools.rbd, pools[pool], name)
-            return True
-        return False
-
-    wait(is_deleted, BUSY_SECONDS, f"Image {path} is in use or has clones, and could not be removed", pause=2)
-
-
 def remove_guests(guests: Guests) -> list[str]:
     """Remove the guests of all runs, after the constraints of their unfinished moves."""
     if guests.plan["ha"]:
@@ -79,18 +56,16 @@ def remove_guests(guests: Guests) -> list[str]:
 
 def remove_images(guests: Guests, runs: Collection[str]) -> list[str]:
     """Remove the images of runs, the records of their restores, and the traces of their locks."""
-    pools, pool = guests.finder.pools, guests.pool
-    there, ioctx = pools.images(pool), pools[pool]
+    storage, store, pool = guests.finder.storage, guests.finder.store, guests.pool
+    there = storage[pool].volumes()
     vms = guests.finder.find(filter(None, (mark.owner_of(name)[1] for name in there)))
-    for path in fetch.records(ioctx):
+    for path in fetch.records(store):
         if own_images([path.partition("/")[2]], runs, vms):
-            fetch.write_record(ioctx, path, None)
+            fetch.write_record(store, path, None)
     names = own_images(there, runs, vms)
     for name in names:
-        remove_image(pools, pool, name)
-    with suppress(librados().ObjectNotFound):
-        for key in [key for key, _value in ioctx.get_xattrs(lock.OBJECT) if any(run in key for run in runs)]:
-            ioctx.rm_xattr(lock.OBJECT, key)
+        remove_image(storage, pool, name)
+    store.forget_locks(runs)
     return names
 
 
@@ -98,15 +73,15 @@ def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
     """Yield what was removed, or what is left and why. With a `subject`, nothing is yielded if there was nothing."""
     if guests.plan["ha"]:
         yield from return_nodes(guests)
-    ioctx = guests.finder.pools[guests.pool]
-    runs, guests.plan["backups"] = journal.read_runs(ioctx), False
+    store = guests.finder.store
+    runs, guests.plan["backups"] = journal.read_runs(store), False
     try:
         gone, images = remove_guests(guests), remove_images(guests, runs)
         # Those with backups stay in the journal until `remove_backups`.
         for run in [run for run, left in runs.items() if not left["backups"]]:
-            journal.forget_run(ioctx, run)
+            journal.forget_run(store, run)
         guests.plan["backups"] = any(left["backups"] for left in runs.values())
-        guests.plan["release"] = guests.plan["backups"] and not others_restore(guests.finder.pools, guests.pool)
+        guests.plan["release"] = guests.plan["backups"] and not others_restore(guests.finder.storage, store)
     except ResourceError as error:
         yield from_error("cleanup", subject, error, AGAIN)
         return
@@ -116,10 +91,10 @@ def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
 
 def remove_backups(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Remove the backups of the runs of which nothing else is left, once the nodes have released the repository."""
-    ioctx = guests.finder.pools[guests.pool]
-    for run in journal.read_runs(ioctx):
+    store = guests.finder.store
+    for run in journal.read_runs(store):
         if code := forget_backups(f"{run}-main"):
             text, remedy = (one.format(f"{run}-main") for one in STAYS[code])
             yield record("cleanup", "backups", WARNING, code, text, remedy=remedy)
         if code != "store_locked":
-            journal.forget_run(ioctx, run)
+            journal.forget_run(store, run)

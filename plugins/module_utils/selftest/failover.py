@@ -18,16 +18,16 @@ from datetime import UTC, datetime, timedelta
 from functools import partial
 from xml.etree.ElementTree import Element, SubElement
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, progress, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import has_osds, set_noout
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
     failures_of,
     move_guest,
@@ -60,11 +60,6 @@ def set_availability(guests: Guests, node: str, availability: str) -> Object:
     """Do what drain.yml and undrain.yml do with the module cluster_node; return the node."""
     wanted = {"name": node, "availability": availability, "attributes": None, "state": "present"}
     return apply(ClusterNodes, [wanted], leave_domains=False, storage_vms=guests.plan["storage_vms"])[0]
-
-
-def set_noout(node: str, state: str) -> None:
-    """Tell Ceph whether to wait for the OSDs of a node."""
-    apply(CephFlags, [{"name": "noout", "node": node, "state": state}])
 
 
 def change_cib(
@@ -221,16 +216,11 @@ def undrain_node(guests: Guests, node: str) -> str:
     """Wait for a node, and do what undrain.yml does."""
     by_hand = f"playbooks/undrain.yml -e node={node}"
 
-    def has_osds() -> bool:
-        cluster = guests.finder.cluster
-        osds = [] if cluster.external else osd_map.read(cluster).values()
-        return all(osd["up"] for osd in osds if osd["host"] == node and osd["in"])
-
     if not wait(partial(is_online, node), BOOT_SECONDS, pause=2):
         change_cib(gone=[BAN, OURS], standby={node: "on"})
         cause = f"{node} is not back within {BOOT_SECONDS // 60} minutes, and stays drained."
         raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
-    osds_are_up, begin = wait(has_osds, OSD_SECONDS, pause=2), time.time()
+    osds_are_up, begin = wait(partial(has_osds, guests.finder.storage, node), OSD_SECONDS, pause=2), time.time()
     change_cib(gone=[BAN])
     set_availability(guests, node, "returning")
     try:

@@ -9,14 +9,11 @@ Private to the collection.
 from __future__ import annotations
 
 import os
-import uuid
 from collections.abc import Iterable, Sequence
-from contextlib import closing
 from functools import cached_property
 from typing import Any, NamedTuple
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION as CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
@@ -27,11 +24,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import ceph, isolated
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
@@ -41,9 +37,6 @@ PRIORITY = -999_999
 SHUTDOWN_SECONDS = 30
 # A guest has that many interfaces at most.
 NICS = 8
-CONNECTION: Object = {name: option.get("default") for name, option in (CEPH | LIBVIRT).items()}
-IMAGE: Object = {"state": "present", "format": "auto", "flatten": False, "trash": False}
-SEED: Object = {"state": "present", "file": None, "files": None, "user_data": None}
 
 
 class Place(NamedTuple):
@@ -69,12 +62,6 @@ class GuestVms(Vms):
     def place(self, new: set[str]) -> Wanted:
         """Suggest no node, because each guest prefers one."""
         return []
-
-
-def apply(resource: type[Resource], items: list[Object], **params: object) -> list[Object]:
-    """Do what a task with the resource's module does, and return its objects."""
-    with closing(resource(CONNECTION | params | {resource.plural: items})) as thing:
-        return list(converge(thing, items, check_mode=False)[resource.plural])
 
 
 def apply_domains(resource: type[Resource], items: list[Object], **params: object) -> None:
@@ -117,22 +104,17 @@ class Guests:
     @property
     def options(self) -> Object:
         """Return the options that all guests share."""
-        cluster = self.finder.cluster
         return {
-            "ceph_user": cluster.external["guests"].removeprefix("client.") if cluster.external else "libvirt",
-            "ceph_secret_uuid": str(uuid.uuid5(uuid.UUID(self.plan["fsid"]), "client.libvirt")),
+            **ceph.guest_options(self.finder.storage, self.plan["fsid"]),
             "domain_type": self.plan["domain_type"],
             "warn_of_defaults": False,
         }
 
-    def images(self, items: Iterable[Object]) -> None:
-        """Create images in the pool of the VMs."""
-        wanted = [IMAGE | {"pool": self.pool} | item for item in items]
-        apply(Images, wanted, tmp_dir="/var/tmp", import_timeout=600)
-
     def import_base(self, path: str) -> None:
         """Import the image of which all disks are clones."""
-        self.images([{"name": self.base, "source": path, "snapshots": ["base"], "protected": ["base"]}])
+        ceph.create_images(
+            self.pool, [{"name": self.base, "source": path, "snapshots": ["base"], "protected": ["base"]}]
+        )
 
     def domain(self, place: Place) -> Object:
         """Return the options of a guest's domain."""
@@ -161,11 +143,11 @@ class Guests:
     def prepare(self, places: Sequence[Place], *, disks: bool = True) -> None:
         """Create what guests need. Their seeds have no keys and no addresses."""
         if disks:
-            self.images({"name": f"{one.name}.disk0", "clone_of": f"{self.base}@base"} for one in places)
+            clones = [{"name": f"{one.name}.disk0", "clone_of": f"{self.base}@base"} for one in places]
+            ceph.create_images(self.pool, clones)
         empty = {"pool": self.pool, "network_config": {"version": 2, "ethernets": {}}}
-        apply(
-            Seeds,
-            [SEED | empty | {"name": f"{one.name}.seed", "meta_data": {"local-hostname": one.name}} for one in places],
+        ceph.create_seeds(
+            [empty | {"name": f"{one.name}.seed", "meta_data": {"local-hostname": one.name}} for one in places]
         )
         for one in places:
             isolated.add_ports({mac_of(one.name, net): net["network"] for net in one.networks if net["isolated"]})
@@ -208,7 +190,7 @@ class Guests:
 
     def registered(self) -> dict[str, bool]:
         """Return the VMs that Pacemaker manages, each with whether it has our mark."""
-        texts = registry.read(self.finder.pools[self.pool])[0]
+        texts = registry.read(self.finder.store)[0]
         uuids = {name: text.partition("<uuid>")[2].partition("<")[0] for name, text in texts.items()}
         return {name: mark.is_guest(name, identity) for name, identity in uuids.items()}
 

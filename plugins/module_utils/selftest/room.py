@@ -10,12 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import unfit_reasons
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import check_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import MEMORY, NICS, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
@@ -62,18 +61,14 @@ def refuse_without_room(guests: Guests, unusable: Mapping[str, str]) -> None:
         raise Fault("no_room", cause, "Make room on a node, or return one to service.")
     need = SHARED_BYTES + GUEST_BYTES * len(plan["nodes"]) * (1 + len(plan["networks"]) // NICS)
     try:
-        refuse_overfill(guests.finder.cluster, guests.pool, need, "The self-test")
+        guests.finder.storage[guests.pool].refuse_overfill(need, "The self-test")
     except ResourceError as error:
         raise Fault("no_room", str(error), "No guest is started until there is room.") from error
 
 
 def check_cluster(guests: Guests) -> Iterator[Object]:
     """Yield the state of Ceph and Pacemaker."""
-    status = guests.finder.cluster.command({"prefix": "status"})
-    if why := unfit_reasons(status):
-        yield failed("cluster", "Ceph", "ceph_unwell", f"Ceph reports: {why}.", "See playbooks/status.yml.")
-    else:
-        yield held("cluster", "Ceph", status["health"]["status"])
+    yield check_ceph(guests.finder.storage)
     if guests.plan["ha"]:
         states = cli.nodes(cli.monitor())
         away = [node for node in guests.plan["answering"] if not states.get(node, {}).get("online")]

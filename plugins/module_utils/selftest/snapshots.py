@@ -13,7 +13,8 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import STORAGE_REMEDY, Records
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import SHUTDOWN_SECONDS, Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import SHUTDOWN_SECONDS, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import FAILED, Fault, from_error, held, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     alert,
@@ -24,11 +24,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     room,
     snapshots,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import silence_explained
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import clean_up, remove_backups
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import CONNECTION, Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 Step = Callable[[Guests, Sequence[Object]], Iterator[Object]]
@@ -50,7 +51,7 @@ def begin(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
 
 def import_image(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Note the run in the journal, and import the image of its guests."""
-    journal.note_run(guests.finder.pools[guests.pool], guests.plan["run"])
+    journal.note_run(guests.finder.store, guests.plan["run"])
     guests.import_base(guests.plan["image"])
     guests.plan["imported"] = True
     yield held("guests", "image", "built from Debian's packages")
@@ -74,15 +75,13 @@ STEPS: dict[str, tuple[Step, str]] = {
 def in_cluster(step: Step, plan: Object, earlier: Sequence[Object]) -> Iterator[Object]:
     """Carry out a step while no other one runs in the cluster."""
     try:
-        with Cluster(CONNECTION) as cluster:
-            pool = cluster_settings(cluster.pool_names())[0]
-            finder = VmFinder(cluster, pool, plan["answering"])
-            with finder, exclusive(finder.pools[pool], "selftest", LOCK_SECONDS):
+        with silence_explained(), Storage(CONNECTION) as storage:
+            pool = cluster_settings(storage.cluster.pool_names())[0]
+            finder = VmFinder(storage, pool, plan["answering"])
+            with finder, finder.store.lock("selftest", LOCK_SECONDS):
                 yield from step(Guests(finder, plan), earlier)
     except Taken as error:
         raise Fault("busy", str(error), "Wait until that has ended, and run this again.") from error
-    except librados().Error as error:
-        raise Fault("ceph_silent", f"Ceph does not answer: {error}", "See playbooks/status.yml.") from error
 
 
 def on_manager(name: str, plan: Object) -> Iterator[Object]:

@@ -15,11 +15,11 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import has_map
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import has_map
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import CEPH_POOLS

@@ -12,6 +12,7 @@ from typing import Any
 
 CODE = "/usr/local/lib/cairn/library/current"
 RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
+STORE = "ansible_collections.cairn.hci.plugins.module_utils.store.ceph"
 SETTINGS = Path("/etc/cairn/backup.json")
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.
@@ -59,7 +60,7 @@ def discard(ioctx: Any, image: str, first: str, count: str) -> None:
 def request(ioctx: Any, name: str) -> None:
     """Ask for a backup now."""
     sys.path.insert(0, CODE)
-    import_module(RECORDS).request_backups(ioctx, [name])
+    import_module(RECORDS).request_backups(import_module(STORE).CephStore(ioctx), [name])
 
 
 def choose(_ioctx: Any, *names: str) -> None:

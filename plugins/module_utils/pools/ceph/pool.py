@@ -17,6 +17,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.filling import CephFilling
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, QemuImage, Status
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
@@ -100,6 +102,16 @@ class CephPool(Pool):
         """Read the header: to open such an image, its source must answer."""
         number = self.volumes().get(name)
         return bool(number and read_omap(self.ioctx, f"rbd_header.{number}", "migration"))
+
+    @property
+    def changes(self) -> CephChanges:
+        """The differences between its snapshots."""
+        return CephChanges(self.pools)
+
+    @property
+    def filling(self) -> CephFilling:
+        """Its imports."""
+        return CephFilling(self.pools, self.name)
 
     def refuse_overfill(self, need: int, what: str) -> None:
         """The data must also fit after the loss of a node."""

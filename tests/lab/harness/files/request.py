@@ -10,9 +10,9 @@ import sys
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 
 def main(verb: str, name: str) -> None:
@@ -20,8 +20,8 @@ def main(verb: str, name: str) -> None:
     if verb == "migrate":
         converge(Migrations({"timeout": 5}), [{"name": name, "to": None, "state": "present"}], check_mode=False)
         return
-    with Cluster(CONNECTION) as cluster, cluster.ioctx("vms") as ioctx:
-        records.request_backups(ioctx, [name])
+    with connection(CONNECTION) as cluster, cluster.store("vms") as store:
+        records.request_backups(store, [name])
     subprocess.run(("systemctl", "start", "--no-block", "cairn-backup.service"), check=True)
 
 

@@ -14,12 +14,18 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from functools import partial
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Reader
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ROLLED_BACK, split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 
 def has_map(image: Any, rbd: Any) -> bool:
@@ -34,34 +40,68 @@ def same_disk(old: Object | None, disk: Object) -> bool:
     return old is not None and all(old.get(key) == disk[key] for key in ("folder", "id"))
 
 
-def changed_chunks(pools: Pools, disk: Object, snapshot: str, old: Object | None, number: int) -> Object:
-    """Return a disk's entry in the manifest: `disk` with its size, the ID of its snapshot, and its chunks.
+class CephChanges:
+    """The snapshots of backups in any pool of Ceph."""
 
-    `old` is the entry in the last backup. All chunks get the new number, and so are read, unless the difference to
-    that backup is beyond doubt; `full` says which. If `disk` is `full` already, restic will read it whatever the
-    numbers are. They then stay, so that its unchanged folders aren't stored again.
-    """
-    with open_image(pools, disk["image"], snapshot=snapshot, read_only=True) as image:
-        size, there = image.size(), {entry["name"]: entry["id"] for entry in image.list_snaps()}
-        disk = disk | {"id": image.id(), "size": size, "snapshot": there[snapshot]}
-        disk["rolled_back"] = dict(image.metadata_list()).get(ROLLED_BACK)
-        older = [identity for identity in there.values() if identity < disk["snapshot"]]
-        fresh = {"full": True, "older": {str(identity): number for identity in older}}
-        if not has_map(image, pools.rbd):
-            return disk | fresh | {"chunks": [(0, chunks.count(size), number)]}
-        since = None
-        if old is not None and same_disk(old, disk):
-            since = next((name for name, identity in there.items() if identity == old["snapshot"]), None)
-        if since is not None:
-            image.set_snap(since)
-            since = since if has_map(image, pools.rbd) else None
-            image.set_snap(snapshot)
-        difference = Difference(image, number, cloned=has_parent(image, pools.rbd))
-        if old is None or since is None:
-            return disk | fresh | {"chunks": chunks.to_runs(difference.whole())}
-        numbers = difference.since(since, old, first_in_doubt(old, disk, number))
-        if disk["full"]:
-            numbers = chunks.inherit(difference.whole(), numbers)
+    def __init__(self, pools: Pools) -> None:
+        """Use connected pools."""
+        self.pools = pools
+
+    def changed_chunks(self, disk: Object, snapshot: str, old: Object | None, number: int) -> Object:
+        """Return a disk's entry in the manifest. It has the IDs of the image and of the snapshot."""
+        rbd, (pool, name) = self.pools.rbd, split(disk["image"])
+        with (
+            self.pools.explained(disk["image"]),
+            read_only_image(rbd, self.pools[pool], name, snapshot=snapshot) as image,
+        ):
+            return manifest_entry(rbd, image, disk | {"snapshot": snapshot}, old, number)
+
+    @contextmanager
+    def reader(self, disk: Object, snapshot: str) -> Iterator[Reader]:
+        """Open a snapshot."""
+        pool, name = split(disk["image"])
+        with self.pools.rbd.Image(self.pools[pool], name, snapshot=snapshot, read_only=True) as image:
+            yield partial(self.read, image, disk)
+
+    def read(self, image: Any, disk: Object, pieces: Iterable[tuple[int, int]]) -> bytes:
+        """Return a part of a disk's open snapshot. Raise ResourceError if somebody has removed that.
+
+        Ceph would then return zeros or newer data, not an error. A job that stood still for a minute loses its lock,
+        and the node that takes over removes its snapshot.
+        """
+        try:
+            data = b"".join(image.read(at, length) for at, length in pieces)
+            there = read_omap(self.pools[disk["pool"]], f"rbd_header.{disk['id']}", f"snapshot_{disk['snapshot']:016x}")
+        except (self.pools.rbd.Error, librados().Error) as error:
+            raise ResourceError(str(error)) from error
+        if not there:
+            raise ResourceError("its snapshot was removed meanwhile")
+        return data
+
+
+def manifest_entry(rbd: Any, image: Any, disk: Object, old: Object | None, number: int) -> Object:
+    """Return the entry of an open snapshot. `disk` has that snapshot's name, and the entry has its ID instead."""
+    snapshot = disk["snapshot"]
+    size, there = image.size(), {entry["name"]: entry["id"] for entry in image.list_snaps()}
+    disk = disk | {"id": image.id(), "size": size, "snapshot": there[snapshot]}
+    disk["rolled_back"] = dict(image.metadata_list()).get(ROLLED_BACK)
+    older = [identity for identity in there.values() if identity < disk["snapshot"]]
+    fresh = {"full": True, "older": {str(identity): number for identity in older}}
+    if not has_map(image, rbd):
+        return disk | fresh | {"chunks": [(0, chunks.count(size), number)]}
+    since = None
+    if old is not None and same_disk(old, disk):
+        since = next((name for name, identity in there.items() if identity == old["snapshot"]), None)
+    if since is not None:
+        image.set_snap(since)
+        since = since if has_map(image, rbd) else None
+        image.set_snap(snapshot)
+    difference = Difference(image, number, cloned=has_parent(image, rbd))
+    if old is None or since is None:
+        return disk | fresh | {"chunks": chunks.to_runs(difference.whole())}
+    numbers = difference.since(since, old, first_in_doubt(old, disk, number))
+    if disk["full"]:
+        numbers = chunks.inherit(difference.whole(), numbers)
     firsts = {str(identity): first_after(identity, old, number) for identity in older}
     return disk | {"older": firsts, "chunks": chunks.to_runs(numbers)}
 

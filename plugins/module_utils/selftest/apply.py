@@ -1,0 +1,23 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets the self-test do what the modules do.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import CONNECTION as STORAGE
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, converge
+
+CONNECTION: Object = {name: option.get("default") for name, option in (STORAGE | LIBVIRT).items()}
+
+
+def apply(resource: type[Resource], items: list[Object], **params: object) -> list[Object]:
+    """Do what a task with the resource's module does, and return its objects."""
+    with closing(resource(CONNECTION | params | {resource.plural: items})) as thing:
+        return list(converge(thing, items, check_mode=False)[resource.plural])

@@ -1,0 +1,95 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of the self-test whose subject is Ceph: its health, its OSDs, and the guests' images, which are clones.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import unfit_reasons
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+
+# Ceph keeps the watch of a guest that has lost its node for 30 s.
+BUSY_SECONDS = 90
+IMAGE: Object = {"state": "present", "format": "auto", "flatten": False, "trash": False}
+SEED: Object = {"state": "present", "file": None, "files": None, "user_data": None}
+
+
+@contextmanager
+def silence_explained() -> Iterator[None]:
+    """Turn the errors of a Ceph that doesn't answer into a Fault."""
+    try:
+        yield
+    except (librados().Error, StoreSilent) as error:
+        raise Fault("ceph_silent", f"Ceph does not answer: {error}", "See playbooks/status.yml.") from error
+
+
+def check_ceph(storage: Storage) -> Object:
+    """Return the state of Ceph."""
+    status = storage.cluster.command({"prefix": "status"})
+    if why := unfit_reasons(status):
+        return failed("cluster", "Ceph", "ceph_unwell", f"Ceph reports: {why}.", "See playbooks/status.yml.")
+    return held("cluster", "Ceph", status["health"]["status"])
+
+
+def set_noout(node: str, state: str) -> None:
+    """Tell Ceph whether to wait for the OSDs of a node."""
+    apply(CephFlags, [{"name": "noout", "node": node, "state": state}])
+
+
+def has_osds(storage: Storage, node: str) -> bool:
+    """Whether all OSDs of a node are up that should be."""
+    osds = [] if storage.cluster.external else osd_map.read(storage.cluster).values()
+    return all(osd["up"] for osd in osds if osd["host"] == node and osd["in"])
+
+
+def guest_options(storage: Storage, fsid: str) -> Object:
+    """Return the options of a domain with which it reaches Ceph."""
+    external = storage.cluster.external
+    return {
+        "ceph_user": external["guests"].removeprefix("client.") if external else "libvirt",
+        "ceph_secret_uuid": str(uuid.uuid5(uuid.UUID(fsid), "client.libvirt")),
+    }
+
+
+def create_images(pool: str, items: list[Object]) -> None:
+    """Do what the module rbd_image does."""
+    apply(Images, [IMAGE | {"pool": pool} | item for item in items], tmp_dir="/var/tmp", import_timeout=600)
+
+
+def create_seeds(items: list[Object]) -> None:
+    """Do what the module cloud_init_seed does."""
+    apply(Seeds, [SEED | item for item in items])
+
+
+def remove_image(storage: Storage, pool: str, name: str) -> None:
+    """Delete an image with its snapshots, also one that is still being restored."""
+    pools, path = storage.ceph, f"{pool}/{name}"
+
+    def is_deleted() -> bool:
+        with pools.explained(path), suppress(pools.rbd.ImageBusy):
+            if storage[pool].is_filling(name):
+                pools.rbd.RBD().migration_abort(pools[pool], name)
+            if name in pools.images(pool):
+                delete_image(pools.rbd, pools[pool], name)
+            return True
+        return False
+
+    wait(is_deleted, BUSY_SECONDS, f"Image {path} is in use or has clones, and could not be removed", pause=2)
