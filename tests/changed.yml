@@ -243,7 +243,7 @@ first:
     paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/*mirror*", plugins/plugin_utils/vm/mirror.py]
   - what: restores
     run: ["test-backup:restore"]
-    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{restore*,recovery.py}", "roles/backup/files/cairn-restore*"]
+    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{restore*,recovery.py,pools/filling.py,pools/ceph/filling.py}", "roles/backup/files/cairn-restore*"]
   - what: backups
     run: ["test-backup:backup"]
     paths:
@@ -251,6 +251,7 @@ first:
       - playbooks/vm/backup.yml
       - tests/lab/harness/repository.py
       - plugins/*/{backup,vm_backup.py,*/backups.py,agent/cairn_backup.py,vm/backup.py}
+      - plugins/module_utils/pools/{changes,chunks,ceph/changes,ceph/configuration}.py
   - what: imports from XCP-ng
     run: ["test-disks:xen"]
     paths: ["plugins/module_utils/*/{xapi*,xva*}", plugins/modules/xapi_vm.py, "playbooks/vm/foreign/*_pool.yml"]

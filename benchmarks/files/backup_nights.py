@@ -23,8 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import S
 from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
-from tests.unit.plugins.module_utils.backup.pool import Pool
-from tests.unit.plugins.module_utils.pools import Pools
+from tests.unit.plugins.module_utils.backup.pool import Pool, finder_of
+from tests.unit.plugins.module_utils.pools.fake import Pools
 
 PACKAGE = night.__name__.removesuffix("night")
 # Chunks of each VM that change in a day.
@@ -90,7 +90,8 @@ class Node:
         self.disks = {f"vm{at}": Disk(folder / f"vm{at}", count, self.costs) for at in range(vms)}
         own = {name: {"backup": "daily", "keep": {"daily": 1}} for name in self.disks}
         self.settings = Settings("vms", [], url, "secret", {}, False, "00:00-00:00", 0, own)
-        self.pools = Pools(RBD, vms={})
+        images = {"Image": lambda _pool, name, **_options: nullcontext(self.disks[Path(name).stem])}
+        self.pools = Pools(SimpleNamespace(**vars(RBD), **images), vms={})
         self.pools["vms"] = Pool()
 
     def take(self, _finder: object, vm: FoundVm, name: str, *, kind: str, by: str) -> dict[str, Any]:
@@ -106,26 +107,24 @@ class Node:
         self.disks[vm.name].snapshots.append(record)
         return record | {"at": datetime.now(UTC).isoformat(), "clean": True, "why": ""}
 
-    def remove(self, _pools: object, _pool: str, vm: str, names: list[str]) -> None:
+    def remove(self, _storage: object, vm: str, names: list[str]) -> None:
         """Remove snapshots."""
         self.disks[vm].snapshots = [one for one in self.disks[vm].snapshots if one["name"] not in names]
 
     def stand_ins(self) -> dict[str, object]:
         """Return what replaces Ceph, by the names in the package."""
-        command, modules = Restic.command, [name for name in sys.modules if name.startswith(PACKAGE)]
+        command = Restic.command
 
         def counted(restic: Restic, *words: str) -> list[str]:
             self.costs.update({"runs of restic": 1, "loads of the index": int(words[0] in INDEXED)})
             return command(restic, *words)
 
-        locking = [name.removeprefix(PACKAGE) for name in modules if hasattr(sys.modules[name], "exclusive")]
-        return {f"{name}.exclusive": lambda *_lock: nullcontext() for name in locking} | {
+        return {
             "restic.CACHE": str(self.folder / "cache"),
             "restic.Restic.command": counted,
             "save.VIEW": (sys.executable, "-IS", "-c", VIEW, str(self.folder)),
             "records.current_time": lambda: datetime.now(UTC) + timedelta(days=self.day),
             "night.is_admin": lambda: False,
-            "changes.open_image": lambda _pools, path, **_options: nullcontext(self.disks[Path(path).stem]),
             "job.take": self.take,
             "job.remove_snapshots": self.remove,
             "job.list_snapshots": lambda _pools, names: {name: self.disks[name].snapshots for name in names},
@@ -138,7 +137,7 @@ class Node:
         # The view starts restic for these.
         self.costs.update(dict.fromkeys(("runs of restic", "loads of the index"), len(self.disks)))
         vms = {name: FoundVm(name, "<domain/>", (f"vms/{name}.disk0",)) for name in self.disks}
-        finder: Any = SimpleNamespace(pools=self.pools, cluster=SimpleNamespace(fsid=lambda: "own"), get=vms.get)
+        finder = finder_of(self.pools, get=vms.get)
         with ExitStack() as stack:
             for name, value in self.stand_ins().items():
                 stack.enter_context(patch(PACKAGE + name, value))

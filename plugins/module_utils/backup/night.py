@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The queue of a night: every node takes the next VM that is due until none is left.
 
-A lock in the store says who works on a VM. It becomes free a minute after its node has died, and the next node takes over.
+A lock in the store says who works on a VM. It is free a minute after its node has died, and the next node takes over.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """

@@ -19,8 +19,6 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.agent import cairn_backup
 from ansible_collections.cairn.hci.plugins.module_utils.backup import (
-    changes,
-    expiry,
     forget,
     job,
     leftovers,
@@ -30,12 +28,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import (
     save,
     settings,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.poly1305 import Poly1305
 
 from ..pools.fake import Pools
-from .pool import Pool
+from .pool import Pool, finder_of
 
 ROOT = Path(__file__).resolve().parents[5]
 CHUNKS = 3
@@ -86,7 +86,8 @@ class Site:
         self.more: dict[str, Any] = {}
         self.runs: list[tuple[str, ...]] = []
         self.snapshots: list[dict[str, Any]] = []
-        self.cluster = SimpleNamespace(fsid=lambda: "own", ioctx=lambda _pool: self.ioctx)
+        self.cluster = self.pools.cluster = SimpleNamespace(fsid=lambda: "own", ioctx=lambda _pool: self.ioctx)
+        self.store, self.connection = CephStore(self.ioctx), CephConnection(self.pools.cluster)
         self.disk = folder / "view/disk0"
         self.disk.mkdir(parents=True)
         for chunk in range(CHUNKS):
@@ -108,12 +109,10 @@ class Site:
         self.patch(settings, "FILE", self.folder / "backup.json")
         self.patch(records, "current_time", lambda: self.now)
         self.patch(night, "is_admin", lambda: False)
-        self.patch(forget, "Cluster", lambda _connection: nullcontext(self.cluster))
+        self.patch(forget, "connection", lambda _options: nullcontext(self.connection))
         whole = {"size": CHUNKS, "full": True, "chunks": [(0, CHUNKS, 1)]}
-        self.patch(changes, "changed_chunks", lambda _pools, disk, *_rest: disk | whole)
+        self.patch(CephChanges, "changed_chunks", lambda _self, disk, *_rest: disk | whole)
         self.patch(job, "take", self.take)
-        for module in (night, expiry, forget, leftovers):
-            self.patch(module, "exclusive", lambda *_lock: nullcontext())
         for module in (job, leftovers):
             self.patch(module, "list_snapshots", lambda _pools, vms: {"web1": self.snapshots} if "web1" in vms else {})
             self.patch(module, "remove_snapshots", self.remove)
@@ -148,9 +147,9 @@ class Site:
         self.now = datetime(2026, 3, day, hour, 5).astimezone()
         self.patch(save, "VIEW", (sys.executable, "-c", VIEW, str(self.disk.parent), f"{self.now:%F %T}"))
         if request:
-            records.request_backups(self.ioctx, ["web1"])
+            records.request_backups(self.store, ["web1"])
         vms = {name: FoundVm(name, "<domain/>", (f"vms/{name}.disk0",)) for name in self.settings.vms}
-        finder: Any = SimpleNamespace(pools=self.pools, cluster=self.cluster, get=vms.get)
+        finder = finder_of(self.pools, get=vms.get)
         self.runs.clear()
         return night.Night(settings.read_settings(), finder).run()
 
@@ -160,7 +159,7 @@ class Site:
         return cairn_backup.main()
 
     def record(self, name: str = records.REPOSITORY) -> dict[str, Any]:
-        return records.read_backups(self.ioctx)[name]
+        return records.read_backups(self.store)[name]
 
     def times(self, name: str = "web1") -> list[str]:
         """Return day and hour of each backup."""

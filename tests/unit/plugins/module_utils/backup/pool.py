@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+
 from ....ceph import Ioctx, compare, rados
 
 
@@ -25,3 +30,10 @@ class Pool(Ioctx):
     def remove_object(self, key: str) -> None:
         self.stat(key)
         del self.data[key]
+
+
+def finder_of(pools: Any, **more: Any) -> Any:
+    """Return a finder of VMs whose cluster has these pools, and the ID `own` unless they have a cluster."""
+    pools.cluster = getattr(pools, "cluster", None) or SimpleNamespace(fsid=lambda: "own")
+    storage = Storage.over(pools)
+    return SimpleNamespace(storage=storage, store=storage.store("vms"), **more)

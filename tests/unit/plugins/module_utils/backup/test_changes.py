@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
-from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import changed_chunks
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ROLLED_BACK
 
 from ....ceph import Opened
 from ..pools.fake import Pools
@@ -145,7 +145,7 @@ def found(image: Image, old: dict[str, Any] | None, number: int = 9, *, full: bo
     )
 
     pools: Any = Pools(rbd, vms={})
-    return changed_chunks(pools, DISK | {"full": full}, "new", old, number)
+    return CephChanges(pools).changed_chunks(DISK | {"full": full}, "new", old, number)
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
-from ansible_collections.cairn.hci.plugins.module_utils.backup.changes import same_disk
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import same_disk
 
 CHUNK = chunks.CHUNK
 

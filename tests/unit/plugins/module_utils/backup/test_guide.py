@@ -6,8 +6,8 @@ import re
 import subprocess
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
 
 MANIFEST = {"vm": "web1", "at": "now", "snapshot": "backup-1", "disks": []}
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job
+from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
@@ -27,7 +28,7 @@ def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch
 
     monkeypatch.setattr(job, "remove_snapshots", remove)
     monkeypatch.setattr(job, "list_snapshots", snapshots)
-    finder: Any = SimpleNamespace(pools=None)
+    finder: Any = SimpleNamespace(storage=None)
     nothing: Any = None
     job.VmBackup(finder, nothing, nothing, nothing).tidy("web1", keep="backup-3")
     assert list(kinds) == ["backup-1", "mine", "backup-3"]
@@ -38,7 +39,7 @@ def test_a_disk_that_is_half_restored_has_no_backup() -> None:
     pools = Pools(vms={"web1.disk0": "a"})
     pools["vms"].objects["rbd_header.a"] = {"migration": b"..."}
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
-    finder: Any = SimpleNamespace(pools=pools, get=lambda _name: vm, cluster=SimpleNamespace(fsid=str))
+    finder = finder_of(pools, get=lambda _name: vm)
     nothing: Any = None
     restic: Any = SimpleNamespace(refuse_foreign=lambda *_given: None)
     with pytest.raises(ResourceError, match="still being copied"):

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import nullcontext
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, RepositoryFault
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
+
+from ..pools.fake import Pools
 
 
 @pytest.mark.parametrize(("reason", "tried"), [(FULL, [records.REPOSITORY]), ("it is unreachable", [])])
@@ -34,13 +35,11 @@ def test_a_full_repository_is_cleared_before_the_next_backup(
 
             return act
 
-    monkeypatch.setattr(night, "exclusive", lambda *_lock: nullcontext())
     monkeypatch.setattr(records, "read_backups", lambda _ioctx: dict(there))
     monkeypatch.setattr(records, "being_restored", lambda _ioctx: {"web0"})
     monkeypatch.setattr(records, "read_requests", lambda _ioctx: {})
     monkeypatch.setattr(records, "write_backup", lambda _ioctx, name, record: there.update({name: record}))
-    monkeypatch.setattr(records, "change_omap", lambda *_change: None)
-    finder: Any = SimpleNamespace(pools={"vms": None})
+    finder = finder_of(Pools(vms={}))
     assert Night(settings, finder).run() == 1
     assert done == ["web1", *tried]
 
@@ -53,7 +52,7 @@ def test_the_repository_is_checked_after_the_last_backup(
     monkeypatch.setattr(records, "read_backups", lambda _ioctx: {"web1": {"running": running}})
     monkeypatch.setattr(records, "being_restored", lambda _ioctx: set())
     monkeypatch.setattr(records, "read_requests", lambda _ioctx: {})
-    finder: Any = SimpleNamespace(pools={"vms": None})
+    finder = finder_of(Pools(vms={}))
     own = night.Night(settings, finder)
     own.seen = {"web1", records.CLUSTER}
     assert own.next() == found

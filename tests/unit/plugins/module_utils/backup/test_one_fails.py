@@ -8,11 +8,14 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import proof
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 from tests.unit.store import Cluster
+
+from ..pools.fake import Pools
 
 NAMES = ["db1", "web1", "web2"]
 
@@ -35,11 +38,11 @@ def cluster(monkeypatch):
         state.taken.append((vm.name, name))
         return notes | {"name": name, "why": "", "taken": True}
 
-    finder = SimpleNamespace(pools={"vms": None}, own="node1", connection=str, find=find)
+    finder = SimpleNamespace(storage=None, own="node1", connection=str, find=find)
     settings = SimpleNamespace(pool="vms", vms={name: {"snapshots": {"hourly": 9}} for name in NAMES})
     for name, double in {
         "read_settings": lambda: settings,
-        "Cluster": nullcontext,
+        "Storage": nullcontext,
         "VmFinder": lambda *_cluster: nullcontext(finder),
         "release_forgotten": lambda _connection: [],
         "list_snapshots": lambda _pools, names: step("list", names) or state.there,
@@ -80,10 +83,9 @@ def test_a_test_of_a_backup_that_ends_unexpectedly_is_recorded(monkeypatch):
     monkeypatch.setattr(
         proof, "Restic", lambda *_settings, **_reader: SimpleNamespace(points=lambda _name: {}["disks"])
     )
-    monkeypatch.setattr(proof, "exclusive", lambda *_lock: nullcontext())
     monkeypatch.setattr(proof.records, "read_backups", lambda _ioctx: {})
     monkeypatch.setattr(proof.records, "write_backup", lambda _ioctx, name, record: written.update({name: record}))
-    tests = proof.Proof(SimpleNamespace(pool="vms", vms={}), SimpleNamespace(pools={"vms": None}))
+    tests = proof.Proof(SimpleNamespace(pool="vms", vms={}), finder_of(Pools(vms={})))
     assert "KeyError('disks')" in tests.test("db1")
     # Otherwise it would be the first one again, every time.
     assert written["db1"]["tested"]

@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBack
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import upkeep_due
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, is_damaged
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 from tests.unit.store import Cluster
@@ -117,7 +118,7 @@ def test_what_somebody_removes_during_the_check_is_no_damage(site: Site) -> None
 
 def test_known_damage_outlives_a_postponement(site: Site) -> None:
     old = {"tried": "2026-02-01T22:05:00+00:00", "problem": "Fatal: repository contains errors"}
-    records.write_backup(site.ioctx, records.REPOSITORY, old)
+    records.write_backup(site.store, records.REPOSITORY, old)
 
     def locked(*_arguments: Any) -> None:
         raise restic.RepositoryFault("/srv", restic.LOCKED)
@@ -143,14 +144,14 @@ def test_a_backup_waits_as_long_as_another_node_prunes(site: Site, ours: bool, p
             raise restic.RepositoryFault("/srv", restic.LOCKED)
         return []
 
-    def exclusive(_ioctx: Any, name: str) -> Any:
+    def lock(_store: Any, name: str) -> Any:
         if ours and name == "backup//repository":
             raise Taken(name)
         return nullcontext()
 
     site.patch(VmBackup, "run", back_up)
     site.patch(restic.Restic, "run", lambda *_words, **_options: "")
-    site.patch(night, "exclusive", exclusive)
+    site.patch(CephStore, "lock", lock)
     site.patch(night, "LOCK_SECONDS", 0)
     site.run(1, 12, request=True)
     assert site.record("web1")["problem"] == problem

@@ -80,7 +80,7 @@ def test_the_last_good_backup_outlives_three_nights_and_the_repair(site: Site, c
         assert site.record()["problem"] == "the repository can't be used: it is damaged"
     assert pack.name in capfd.readouterr().err
     assert site.restored() == [good, None, None, None, None]
-    progress = request.backup_progress(site.cluster, "vms", ["web1"])
+    progress = request.backup_progress(site.connection, "vms", ["web1"])
     assert "may be unreadable" in request.line_of("web1", progress["web1"])
 
     repair(site, 6, capfd)
@@ -125,7 +125,7 @@ def test_the_check_that_failed_under_1_0_0_comes_first(site: Site) -> None:
         # restic takes the share of a pack from the first byte of its ID.
         "share": int(pack.name[:2], 16) % 30,
     }
-    records.write_backup(site.ioctx, records.REPOSITORY, failed)
+    records.write_backup(site.store, records.REPOSITORY, failed)
     assert is_damaged(site.record())
     assert (site.run(3), site.run(4)) == (1, 1)
     assert site.restored() == [good, None, None, None]
@@ -142,7 +142,7 @@ def test_damage_is_remembered_while_the_repository_is_away_and_grows(site: Site)
     assert is_damaged(record)
     away.rename(site.repository)
     site.patch(upkeep, "FEW_PACKS", 0)
-    records.write_backup(site.ioctx, records.REPOSITORY, record | {"share": (int(pack.name[:2], 16) + 1) % 30})
+    records.write_backup(site.store, records.REPOSITORY, record | {"share": (int(pack.name[:2], 16) + 1) % 30})
     assert site.run(4) == 1
     assert site.restored()[0] == good
 

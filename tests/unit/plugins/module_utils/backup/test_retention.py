@@ -53,7 +53,7 @@ def test_a_former_vm_loses_its_snapshot_and_keeps_its_backups_until_they_are_rem
     assert capfd.readouterr().out == "web1: 1 backups, the last one of 2026-03-01\n"
     assert site.command("forget", "web1") == 0
     assert site.times() == []
-    assert not records.read_backups(site.ioctx).get("web1", {}).get("points")
+    assert not records.read_backups(site.store).get("web1", {}).get("points")
     assert site.run(3) == 0
     assert site.packs() == set()
 
@@ -61,7 +61,7 @@ def test_a_former_vm_loses_its_snapshot_and_keeps_its_backups_until_they_are_rem
 def test_a_snapshot_that_1_0_0_has_left_goes_at_night(site: Site) -> None:
     site.run(1)
     site.declare()
-    records.write_backup(site.ioctx, "web1", site.record("web1") | {"due": None})
+    records.write_backup(site.store, "web1", site.record("web1") | {"due": None})
     site.run(2)
     assert site.snapshots == []
 
@@ -77,7 +77,7 @@ def test_backups_that_are_needed_or_not_ours_are_not_removed(site: Site) -> None
     site.declare()
     assert "no backup of web2" in site.command("forget", "web2")
     assert "has no backup --prune" in site.command("forget", "web1", "--prune")
-    records.change_omap(site.ioctx, records.FETCHED, {"vms/new.disk0": json.dumps({"vm": "web1"})})
+    site.store.put(records.FETCHED, {"vms/new.disk0": json.dumps({"vm": "web1"})})
     assert "still being copied" in site.command("forget", "web1")
     site.cluster.fsid = lambda: "drill"
     assert "another cluster" in site.command("forget", "web1")

@@ -21,7 +21,7 @@ GIB = 1 << 30
 
 
 def faults(site: Site) -> list[str]:
-    return [fault.text for fault in backup_faults(records.read_backups(site.ioctx), site.now)]
+    return [fault.text for fault in backup_faults(records.read_backups(site.store), site.now)]
 
 
 def test_all_vms_share_one_list_and_one_removal(site: Site) -> None:
@@ -89,7 +89,7 @@ def test_a_check_that_is_killed_says_so_and_notes_its_memory(site: Site) -> None
     site.patch(Restic, "command", lambda _own, verb, *_words: ["sh", "-c", "kill -9 $$" if verb == "check" else ":"])
     record: dict[str, int] = {}
     with pytest.raises(upkeep.RepositoryFault, match="lack of memory"):
-        upkeep.look_after(site.restic, site.ioctx, record)
+        upkeep.look_after(site.restic, site.store, record)
     assert record["memory"]
 
 
@@ -113,7 +113,7 @@ def test_a_cache_that_does_not_fit_is_given_up_and_reported(site: Site) -> None:
     node, disk = os.uname().nodename, SimpleNamespace(total=100 * GIB, free=20 * GIB)
     site.patch(shutil, "disk_usage", lambda _folder: disk)
     site.run(1)
-    records.write_backup(site.ioctx, records.REPOSITORY, site.record() | {"cache": 12 * GIB})
+    records.write_backup(site.store, records.REPOSITORY, site.record() | {"cache": 12 * GIB})
     assert site.run(2) == 0
     assert room.cache_size(site.restic.cache) == 0
     assert faults(site) == [
@@ -128,11 +128,11 @@ def test_a_cache_that_does_not_fit_is_given_up_and_reported(site: Site) -> None:
 
 def test_more_memory_than_is_reserved_is_reported(site: Site) -> None:
     check = {"at": records.iso_time(site.now), "due": records.iso_time(site.now + timedelta(days=9)), "memory": 3 * GIB}
-    records.change_omap(site.ioctx, records.OBJECT, {records.REPOSITORY: json.dumps(check), "/node/gone": "{}"})
+    site.store.put(records.OBJECT, {records.REPOSITORY: json.dumps(check), "/node/gone": "{}"})
     site.configure(memory=GIB)
     site.run(1, 12)
     [fault] = faults(site)
     assert "restic takes 3 GiB of memory, but 1 GiB are reserved for it; set backup_memory" in fault
     site.configure(memory=2 * GIB)
     site.run(1, 13)
-    assert sorted(records.read_backups(site.ioctx)) == [records.REPOSITORY, "web1"]
+    assert sorted(records.read_backups(site.store)) == [records.REPOSITORY, "web1"]

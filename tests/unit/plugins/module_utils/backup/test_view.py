@@ -7,11 +7,12 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import chunks
-from ansible_collections.cairn.hci.plugins.module_utils.backup.view import PIECE, Limit, View, read_snapshot
+from ansible_collections.cairn.hci.plugins.module_utils.backup.view import PIECE, Limit, View
+from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-from .... import ceph
+from ..pools.fake import Pools
 
 CHUNK = chunks.CHUNK
 DISKS = [
@@ -63,16 +64,16 @@ def test_an_unreadable_chunk_is_an_error() -> None:
 
 
 def test_zeros_from_a_snapshot_that_was_removed_are_no_data() -> None:
-    pool = ceph.Ioctx()
-    pools: Any = {"vms": pool}
+    pools: Any = Pools(vms={})
+    pool = pools["vms"]
     disk = {"pool": "vms", "id": "a1", "snapshot": 26}
     image = SimpleNamespace(read=lambda _at, length: bytes(length))
     # As Ceph writes it.
     pool.objects["rbd_header.a1"] = {"snapshot_000000000000001a": b"..."}
-    assert read_snapshot(pools, image, disk, Limit(0).pieces(0, 3)) == bytes(3)
+    assert CephChanges(pools).read(image, disk, Limit(0).pieces(0, 3)) == bytes(3)
     pool.objects["rbd_header.a1"] = {"snapshot_000000000000001b": b"..."}
     with pytest.raises(ResourceError, match="removed"):
-        read_snapshot(pools, image, disk, Limit(0).pieces(0, 3))
+        CephChanges(pools).read(image, disk, Limit(0).pieces(0, 3))
 
 
 def test_a_chunk_is_read_in_pieces() -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -19,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.repository impor
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import disks_to_make
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from ..backup.pool import finder_of
 from ..pools.fake import Pools
 
 CHUNK = 4 << 20
@@ -42,7 +42,7 @@ def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(Proof, "watch", lambda _self, text, _console: text)
     vm = FoundVm("db1", DOMAIN.format("/usr/bin/kvm"), ("fast/db1.root", "vms/db1.added"))
     pools = Pools(vms={"db1.added": "a", "db1.seed": "b"}, fast={})
-    finder: Any = SimpleNamespace(pools=pools, find=lambda _names: {"db1": vm})
+    finder = finder_of(pools, find=lambda _names: {"db1": vm})
     proof = Proof(Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={}), finder)
     root = ET.fromstring(proof.boot("db1", "aaaaaaaa"))
     assert root.findtext("devices/emulator") == "/usr/bin/kvm"

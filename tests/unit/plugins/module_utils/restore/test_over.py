@@ -8,7 +8,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import read_side, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, vms
 
@@ -28,6 +30,7 @@ class Pools(dict[str, Ioctx]):
         super().__init__(vms=Ioctx())
         self.there = {"web1.disk0": "old", "web1.disk1": "old"}
         self.trash: list[str] = []
+        self.cluster = None
         self.names = {"vms"}
         self.rbd = SimpleNamespace(RBD=lambda: self, Image=lambda _ioctx, _name: nullcontext(PLAIN))
 
@@ -53,13 +56,12 @@ class Restore(vms.RestoredVms):
 
     def __init__(self, pools: Any, monkeypatch: pytest.MonkeyPatch) -> None:
         super().__init__({"conf": "ceph.conf", "client": "client.admin", "timeout": 5})
-        self.pools, self.home, self.fault = pools, "vms", None
+        self.storage, self.home, self.fault = Storage.over(pools), "vms", None
         self.disks = {"web1": [{"image": f"vms/web1.{disk}", "folder": disk, "bytes": 1} for disk in DISKS]}
         for name, fake in {
             "prepare_image": self.prepare,
-            "made_from": lambda _pools, path: pools.there[path.partition("/")[2]],
+            "made_from": lambda _storage, path: pools.there[path.partition("/")[2]],
             "check_unused": lambda _pools, _path: None,
-            "import_state": lambda _pools, _path: (None, ""),
             "write_record": lambda _ioctx, _path, _record: None,
         }.items():
             monkeypatch.setattr(fetch, name, fake)
@@ -67,10 +69,10 @@ class Restore(vms.RestoredVms):
 
     fault: BaseException | None
 
-    def prepare(self, pools: Any, _home: str, path: str, record: dict[str, Any]) -> None:
+    def prepare(self, storage: Any, _home: str, path: str, record: dict[str, Any]) -> None:
         if path == "vms/web1.disk0" and self.fault:
             raise self.fault
-        pools.there[path.partition("/")[2]] = record["backup"]
+        storage.ceph.there[path.partition("/")[2]] = record["backup"]
 
 
 def test_a_vm_keeps_its_disks_if_the_backup_cannot_be_read(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -123,16 +125,16 @@ def test_a_mirrored_vm_still_belongs_to_this_cluster(monkeypatch: pytest.MonkeyP
         pool.objects["rbd_directory"][f"name_{name}"] = encoded(f"new-{name}")
         pool.objects[f"rbd_header.new-{name}"] = {"features": bytes(8)}
 
-    def opened(_pools: Pools, path: str) -> Any:
+    def opened(path: str) -> Any:
         header = pool.objects[f"rbd_header.new-{path.partition('/')[2]}"]
 
         def put(key: str, text: str) -> None:
             header[f"metadata_{key}"] = text.encode()
 
-        return nullcontext(SimpleNamespace(metadata_set=put))
+        return nullcontext(SimpleNamespace(set_note=put))
 
-    monkeypatch.setattr(vms, "open_image", opened)
-    restore.keep_owner("web1")
+    monkeypatch.setattr(restore.storage, "volume", opened)
+    keep_owner(restore.storage, "vms", "web1", restore.images(WANTED))
     # The old disks have gone to the trash.
     pool.objects["rbd_directory"] = {f"name_{name}": encoded(f"new-{name}") for name in names}
     assert {(disk.site, disk.term) for disk in read_side(pool)["web1"]} == {("east", 3)}

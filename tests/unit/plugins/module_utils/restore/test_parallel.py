@@ -14,9 +14,9 @@ from types import SimpleNamespace
 from typing import Any, BinaryIO
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.restore import backup_disk, server
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import open_disk
 
