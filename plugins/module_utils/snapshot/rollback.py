@@ -18,15 +18,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, ROLLED_BACK, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
-    ROLLED_BACK,
-    find_image,
-    refuse_unfinished,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import take, utc_time
 
 # The note: the snapshot `to` which the disks go, and the `power` that the VM had.

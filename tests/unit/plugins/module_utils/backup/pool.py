@@ -5,8 +5,6 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-
 from ....ceph import Ioctx, compare, rados
 
 
@@ -34,6 +32,6 @@ class Pool(Ioctx):
 
 def finder_of(pools: Any, **more: Any) -> Any:
     """Return a finder of VMs whose cluster has these pools, and the ID `own` unless they have a cluster."""
-    pools.cluster = getattr(pools, "cluster", None) or SimpleNamespace(fsid=lambda: "own")
-    storage = Storage.over(pools)
+    pools.cluster = pools.cluster or SimpleNamespace(fsid=lambda: "own")
+    storage = pools.storage
     return SimpleNamespace(storage=storage, store=storage.store("vms"), **more)
