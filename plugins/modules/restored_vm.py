@@ -92,8 +92,8 @@ vms:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 DISK = {
     "name": {"type": "str", "required": True},

@@ -11,8 +11,8 @@ from __future__ import annotations
 from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import CONNECTION as STORAGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, converge
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION as STORAGE
 
 CONNECTION: Object = {name: option.get("default") for name, option in (STORAGE | LIBVIRT).items()}
 

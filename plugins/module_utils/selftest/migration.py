@@ -16,7 +16,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, mo
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
     WARNING,
     Fault,

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job
-from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
 from ..pools.fake import Pools
+from .pool import finder_of
 
 
 def test_a_clone_of_an_old_backups_snapshot_does_not_end_the_backups(monkeypatch: pytest.MonkeyPatch) -> None:

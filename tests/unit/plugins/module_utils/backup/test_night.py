@@ -9,9 +9,9 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import night, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import FULL, RepositoryFault
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
 
 from ..pools.fake import Pools
+from .pool import finder_of
 
 
 @pytest.mark.parametrize(("reason", "tried"), [(FULL, [records.REPOSITORY]), ("it is unreachable", [])])

@@ -8,7 +8,6 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import snapshots
-from ansible_collections.cairn.hci.plugins.module_utils.pool import finder_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import proof
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -16,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from tests.unit.store import Cluster
 
 from ..pools.fake import Pools
+from .pool import finder_of
 
 NAMES = ["db1", "web1", "web2"]
 
