@@ -91,9 +91,9 @@ vms:
        state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 
 DISK = {
     "name": {"type": "str", "required": True},

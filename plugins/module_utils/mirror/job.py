@@ -14,7 +14,6 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.lock import Taken, exclusive
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
@@ -39,11 +38,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import switch
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import open_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph_lock import exclusive
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 ADMIN: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.admin", "timeout": 30}
 # What is known of each mirrored VM, by name: `site` runs it, `at` is the time of its newest copy (null if there is none
@@ -87,8 +88,8 @@ def run_job(settings: Object) -> None:
 
 def run_round(settings: Object) -> None:
     """Copy the VMs, and report on them. Raise Taken if another node does that."""
-    with Cluster(ADMIN) as cluster, VmFinder(cluster, settings["pool"]) as finder:
-        pool = finder.pools[settings["pool"]]
+    with Storage(ADMIN) as storage, VmFinder(storage, settings["pool"]) as finder:
+        pool = finder.storage.ceph[settings["pool"]]
         with exclusive(pool, "mirror"):
             here = read_side(pool)
             old = {name: json.loads(value) for name, value in read_omap(pool, STATE).items()}
@@ -108,7 +109,7 @@ def run_round(settings: Object) -> None:
                 states = send_all(Mirror(finder, settings, other), here, there)
             finally:
                 other.close()
-            states |= receive_all(finder.pools, settings, here)
+            states |= receive_all(finder.storage.ceph, settings, here)
             write_states(pool, {vm: state for vm, state in states.items() if vm in here}, old)
 
 

@@ -16,8 +16,8 @@ import uuid
 from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.store import Store
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"

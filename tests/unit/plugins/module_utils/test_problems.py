@@ -20,10 +20,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import fen
 from ansible_collections.cairn.hci.plugins.module_utils.problem import PAST, Problem, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import guest_uuid
-from ansible_collections.cairn.hci.plugins.plugin_utils import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.inventory import attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.status import node_headline
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import attempt
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import node_headline
 
 from tests.unit.programs import ROOT
 
@@ -143,7 +143,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, **queries: Any) -> list[tuple[str, i
     for name, value in ({"certificates": []} | queries).items():
         monkeypatch.setattr(look, name, fake(name, value))
     monkeypatch.setattr(look, "alive", lambda *_pid: True)
-    monkeypatch.setattr(look, "mon_store", lambda: "node1")
+    monkeypatch.setattr(look, "can_ask", lambda _conf: True)
     return asked
 
 

@@ -1,0 +1,156 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A pool of Ceph, whose volumes are RBD images.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.filling import CephFilling
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
+    Pool,
+    PoolSilent,
+    QemuImage,
+    Status,
+    Volume,
+    VolumeBusy,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import normalise
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import plan_new
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker, delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+
+class CephPool(Pool):
+    """One of `pools`, which are connected."""
+
+    def __init__(self, name: str, pools: Pools) -> None:
+        """Its I/O context is opened when it is first needed."""
+        super().__init__(name, CAPABILITIES[CEPH])
+        self.pools = pools
+
+    @property
+    def ioctx(self) -> Any:
+        """Its I/O context. Raise ResourceError if the pool does not exist."""
+        return self.pools[self.name]
+
+    def status(self) -> Status:
+        """Ask the monitors."""
+        try:
+            there = {one["name"]: one["stats"] for one in self.pools.cluster.command({"prefix": "df"})["pools"]}
+        except ResourceError as error:
+            raise PoolSilent(str(error)) from error
+        if self.name not in there:
+            raise PoolSilent(f"Ceph has no pool {self.name!r}: add it to ceph_pools and run the role ceph.")
+        return Status(there[self.name]["stored"] + there[self.name]["max_avail"], there[self.name]["max_avail"])
+
+    def volumes(self) -> dict[str, str]:
+        """Return its images."""
+        return self.pools.images(self.name)
+
+    def create(self, name: str, size: int) -> None:
+        """Create an image with the pool's default features."""
+        with self.pools.explained(f"{self.name}/{name}"):
+            self.pools.rbd.RBD().create(self.ioctx, name, size, old_format=False)
+
+    @contextmanager
+    def open(
+        self, name: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None
+    ) -> Iterator[CephVolume]:
+        """Open an image."""
+        with open_image(self.pools, f"{self.name}/{name}", snapshot=snapshot, read_only=read_only) as image:
+            yield CephVolume(self, name, self.pools, image, running=domain is not None)
+
+    def rename(self, name: str, to: str) -> None:
+        """Rename an image."""
+        with self.pools.explained(f"{self.name}/{name}"):
+            self.pools.rbd.RBD().rename(self.ioctx, name, to)
+
+    def remove(self, name: str) -> None:
+        """Delete an image."""
+        with self.pools.explained(f"{self.name}/{name}"):
+            delete_image(self.pools.rbd, self.ioctx, name)
+
+    @contextmanager
+    def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
+        """QEMU connects to Ceph by itself."""
+        head, colon, options = qemu_target(self.pools.cluster, self.name, name).partition(":id=")
+        yield QemuImage(head + (f"@{snapshot}" if snapshot else "") + colon + options)
+
+    def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
+        """Read the header, in one operation."""
+        values = read_omap(self.ioctx, f"rbd_header.{identity}", METADATA + prefix)
+        return {key.removeprefix(METADATA): value.decode() for key, value in values.items()}
+
+    def trash(self, name: str) -> None:
+        """Move an image to RBD's trash."""
+        with self.pools.explained(f"{self.name}/{name}"):
+            try:
+                move_to_trash(self.pools, self.name, name)
+            except self.pools.rbd.ImageHasSnapshots as error:
+                raise VolumeBusy(f"Image {self.name}/{name}: {error}") from error
+
+    @property
+    def bin(self) -> CephTrash:
+        """RBD's trash."""
+        return CephTrash(self, self.pools)
+
+    def clone(self, name: str, origin: str, size: int) -> None:
+        """Protect the snapshot, and clone it."""
+        path, _at, snapshot = origin.partition("@")
+        with open_image(self.pools, path) as parent:
+            if not parent.is_protected_snap(snapshot):
+                parent.protect_snap(snapshot)
+        image = normalise({"pool": self.name, "name": name, "clone_of": origin}) | {"size": size}
+        with self.pools.explained(f"{self.name}/{name}"):
+            Maker(self.pools).create(image, plan_new(f"Image {self.name}/{name}", image, None), None)
+
+    def copy_from(self, source: Volume, name: str) -> None:
+        """Make a deep copy of an image."""
+        if not isinstance(source, CephVolume):
+            super().copy_from(source, name)
+            return
+        with self.pools.explained(source.path):
+            source.image.deep_copy(self.ioctx, name)
+
+    def clear_unfinished(self, name: str, seconds: int) -> bool:
+        """Also removes an image that never got its header."""
+        item = {"pool": self.name, "name": name}
+        with self.pools.explained(f"{self.name}/{name}"):
+            return Maker(self.pools).finished_elsewhere(item, {"unfinished": "import"}, seconds)
+
+    def is_filling(self, name: str) -> bool:
+        """Read the header: to open such an image, its source must answer."""
+        number = self.volumes().get(name)
+        with self.pools.explained(f"{self.name}/{name}"):
+            return bool(number and read_omap(self.ioctx, f"rbd_header.{number}", "migration"))
+
+    @property
+    def changes(self) -> CephChanges:
+        """The differences between its snapshots."""
+        return CephChanges(self.pools)
+
+    @property
+    def filling(self) -> CephFilling:
+        """Its imports."""
+        return CephFilling(self.pools, self.name)
+
+    def refuse_overfill(self, need: int, what: str) -> None:
+        """The data must also fit after the loss of a node."""
+        refuse_overfill(self.pools.cluster, self.name, need, what)
