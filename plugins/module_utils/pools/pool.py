@@ -106,7 +106,7 @@ class Volume(ABC):
 
     @abstractmethod
     def set_note(self, key: str, text: str) -> None:
-        """Write a note, entirely or not at all. In a pool with snapshots, it may be as long as a VM's definition."""
+        """Write a text, entirely or not at all. It isn't empty; with snapshots, it may be as long as a definition."""
 
     @abstractmethod
     def remove_note(self, key: str) -> None:
@@ -217,7 +217,7 @@ class Pool(ABC):
         return {name: self.notes(name, identity, prefix) for name, identity in volumes.items()}
 
     def trash(self, name: str) -> None:
-        """Move a volume to the trash. Raise VolumeBusy or VolumeMissing."""
+        """Move a volume without `users` to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, trash_name(name))
 
     @property
