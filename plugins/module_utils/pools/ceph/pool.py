@@ -15,6 +15,8 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.filling import CephFilling
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
@@ -138,6 +140,16 @@ class CephPool(Pool):
         number = self.volumes().get(name)
         with self.pools.explained(f"{self.name}/{name}"):
             return bool(number and read_omap(self.ioctx, f"rbd_header.{number}", "migration"))
+
+    @property
+    def changes(self) -> CephChanges:
+        """The differences between its snapshots."""
+        return CephChanges(self.pools)
+
+    @property
+    def filling(self) -> CephFilling:
+        """Its imports."""
+        return CephFilling(self.pools, self.name)
 
     def refuse_overfill(self, need: int, what: str) -> None:
         """The data must also fit after the loss of a node."""
