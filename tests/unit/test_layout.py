@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
+from fnmatch import fnmatch
 from pathlib import Path
 
 import pytest
@@ -54,6 +56,33 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
+# Ceph itself: our code for it, its bindings, and the connection behind the pools.
+CEPH = re.compile(
+    r"module_utils\.(ceph|rbd|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
+    r"|basics import (\([^)]*|.*)\b(rados|rbd|ceph_client)\b|basics\.(rados|rbd|ceph_client)\b",
+    re.MULTILINE,
+)
+# The files that may use it. All others ask a pool, the store or the mark.
+MAY_USE_CEPH = (
+    # What is behind these three.
+    "module_utils/pools/ceph/*",
+    "module_utils/pools/storage.py",
+    "module_utils/store/opener.py",
+    # Their subject is Ceph. In other packages, the file's name says so.
+    *(f"module_utils/{name}/*" for name in ("ceph", "rbd", "osd", "adoption", "mirror", "services")),
+    "module_utils/*/ceph*.py",
+    *(f"module_utils/agent/{name}.py" for name in ("maintenance", "start_nfs", "steering")),
+    *(f"module_utils/{name}.py" for name in ("benchmark/run", "benchmark/storage", "usage/report")),
+    *(f"modules/{name}.py" for name in ("ceph_*", "rbd_*", "mirrored_vm", "outdated_info", "s3_user")),
+    *(f"plugin_utils/{name}/*" for name in ("adoption", "services", "storage")),
+    *(f"plugin_utils/{name}.py" for name in ("cluster/ceph", "cluster/members", "ha/domains", "vm/storage_vms")),
+    *(f"plugin_utils/{name}.py" for name in ("planning/adoption", "planning/inherited", "common/specs")),
+    "plugin_utils/actions/reported.py",
+    "filter/maintenance.py",
+    "cairn/server/cluster/news/ceph.py",
+    # Seeds and the variables of UEFI are always RBD images.
+    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates", "vm_steps")),
+)
 
 
 def folder(path: Path) -> str:
@@ -88,6 +117,13 @@ def test_imports_run_downwards() -> None:
     ]
     assert len(files) > 100
     assert wrong == []
+
+
+def test_only_code_about_ceph_uses_it() -> None:
+    files = [(path, top) for top in (PLUGINS, ROOT / "manager") for path in top.rglob("*.py")]
+    users = [str(path.relative_to(top)) for path, top in files if CEPH.search(path.read_text())]
+    assert [name for name in users if not any(fnmatch(name, pattern) for pattern in MAY_USE_CEPH)] == []
+    assert [pattern for pattern in MAY_USE_CEPH if not any(fnmatch(name, pattern) for name in users)] == []
 
 
 def needed(path: Path, found: set[str]) -> set[str]:

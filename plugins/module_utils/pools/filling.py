@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a pool with the capability `instant_restore` does for restores.
+"""What a pool with the capability `instant_restore` does for restores and imports.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -9,7 +9,17 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Protocol
+
+
+@dataclass(frozen=True)
+class Filled:
+    """A volume, and the URL from which it is still being filled; empty once it is complete."""
+
+    size: int
+    notes: dict[str, str]
+    url: str
 
 
 class Filling(Protocol):
@@ -17,6 +27,12 @@ class Filling(Protocol):
 
     def begin(self, name: str, url: str, notes: Mapping[str, str]) -> None:
         """Make a volume from a qcow2 file that each node serves by HTTP under the same URL."""
+
+    def describe(self, name: str) -> Filled | None:
+        """Describe a volume, also while its source doesn't answer; None if there is none."""
+
+    def address(self) -> str:
+        """Return this node's address in the network where all nodes reach the pool."""
 
     def discard_half(self, name: str) -> None:
         """Remove a volume whose `begin` was interrupted. Nobody can have used it."""

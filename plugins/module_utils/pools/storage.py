@@ -96,6 +96,11 @@ class Storage:
         self._pools.clear()
 
     @property
+    def is_open(self) -> bool:
+        """Whether it is connected. In check mode, a node may have no cluster yet."""
+        return self._ceph is not None
+
+    @property
     def ceph(self) -> Pools:
         """Ceph's pools, for the code that may import Ceph."""
         if self._ceph is None:

@@ -76,7 +76,7 @@ def in_cluster(step: Step, plan: Object, earlier: Sequence[Object]) -> Iterator[
     """Carry out a step while no other one runs in the cluster."""
     try:
         with silence_explained(), Storage(CONNECTION) as storage:
-            pool = cluster_settings(storage.cluster.pool_names())[0]
+            pool = cluster_settings(storage.connection.homes())[0]
             finder = VmFinder(storage, pool, plan["answering"])
             with finder, finder.store.lock("selftest", LOCK_SECONDS):
                 yield from step(Guests(finder, plan), earlier)

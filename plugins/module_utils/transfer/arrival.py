@@ -11,7 +11,6 @@ Private to the collection.
 from __future__ import annotations
 
 import json
-import re
 import secrets
 import shutil
 from contextlib import suppress
@@ -26,11 +25,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
-from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaCopy
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
@@ -38,8 +34,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 FOLDER = Path("/var/lib/cairn-import")
 # The metadata key with the source of an image, so that another one of the same name isn't taken for it.
 SOURCE = "cairn.imported_from"
-# In the source of an image that Ceph still copies.
-ADDRESS = re.compile(rb'"url" *: *"(http[^"]+)"')
 # It has to survive a restart of the node: without it, nobody can open the images.
 UNIT = """\
 [Unit]
@@ -72,7 +66,7 @@ def source_name(disk: Object) -> str:
     return f"{place}{inside}:{disk['length']}"
 
 
-class ArrivingImages(RbdResource):
+class ArrivingImages(StorageResource):
     """The disks of one machine."""
 
     plural = "disks"
@@ -97,19 +91,18 @@ class ArrivingImages(RbdResource):
         return {path_of(item): found for item in wanted or [] if (found := self.look(item))}
 
     def look(self, item: Object) -> Object | None:
-        """Describe an image by its header, because it can't be opened while the server is down."""
-        number = self.pools.images(item["pool"]).get(item["name"])
-        header = read_header(self.pools[item["pool"]], number) if number else None
-        if header is None:
+        """Describe an image, also while the server is down."""
+        found = self.storage[item["pool"]].filling.describe(item["name"])
+        if found is None:
             return None
         self.urls.pop(path_of(item), None)
-        if address := ADDRESS.search(header.get("migration", b"")):
-            self.urls[path_of(item)] = address[1].decode()
+        if found.url:
+            self.urls[path_of(item)] = found.url
         return {
             "pool": item["pool"],
             "name": item["name"],
-            "size": number_in(header["size"]),
-            "source": header.get(METADATA + SOURCE, b"").decode(),
+            "size": found.size,
+            "source": found.notes.get(SOURCE, ""),
             "copied": path_of(item) not in self.urls,
         }
 
@@ -130,7 +123,7 @@ class ArrivingImages(RbdResource):
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """Raise ResourceError if the `data` of the new images wouldn't fit. A real run measures it instead."""
-        if current is None and wanted.get("data") and hasattr(self, "pools"):
+        if current is None and wanted.get("data") and self.storage.is_open:
             new = [item for item in self.wanted if self.look(item) is None]
             self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
         return super().predict(current, wanted, changes)
@@ -160,13 +153,13 @@ class ArrivingImages(RbdResource):
             raise ResourceError(f"{self.params['machine']}: either all of its disks have the format xva, or none.")
         self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
         disks = [item | {"metadata": {SOURCE: source_name(item)}} for item in new]
-        XvaCopy(Storage.over(self.pools), self.params["machine"], disks).run(self.params["xapi"])
+        XvaCopy(self.storage, self.params["machine"], disks).run(self.params["xapi"])
 
     def show(self, url: str) -> None:
         """Start the server, at the address that images already know."""
         if self.is_needed():
             return
-        here, known = self.own_address(), urlsplit(url) if url else None
+        here, known = self.storage[self.wanted[0]["pool"]].filling.address(), urlsplit(url) if url else None
         if known and known.hostname != here:
             raise ResourceError(
                 f"{self.params['machine']}: its disks are being copied from {known.hostname}; run this on that node."
@@ -245,18 +238,11 @@ class ArrivingImages(RbdResource):
         run("systemctl", "daemon-reload")
         shutil.rmtree(self.folder, ignore_errors=True)
 
-    def own_address(self) -> str:
-        """Return this node's address in the network where all nodes reach Ceph."""
-        match = re.match(r"(?:v[12]:)?\[?([0-9a-f.:]+?)\]?:\d+/", self.cluster.rados.get_addrs().strip("[]"))
-        if match is None:
-            raise ResourceError(f"Ceph's client has the unknown address {self.cluster.rados.get_addrs()}.")
-        return match[1]
-
     def refuse_overfill(self, new: list[Object], data: dict[str, int]) -> None:
         """Raise ResourceError if the disks, with these bytes of data, wouldn't fit into their pools."""
         for pool in {item["pool"] for item in new}:
             need = sum(data[item["name"]] for item in new if item["pool"] == pool)
-            refuse_overfill(self.cluster, pool, need, f"Importing {self.params['machine']}")
+            self.storage[pool].refuse_overfill(need, f"Importing {self.params['machine']}")
 
     def check_room(self, new: list[Object], sizes: dict[str, Object]) -> None:
         """The same for what the server has measured; it is stopped if they don't fit."""
@@ -270,17 +256,10 @@ class ArrivingImages(RbdResource):
         """Create an image that gets its data from the server."""
         settings = json.loads((self.folder / serve.SETTINGS).read_text())
         url = f"http://{in_brackets(settings['address'])}:{port}/{settings['word']}/{wanted['name']}"
-        spec = json.dumps({"type": "qcow", "stream": {"type": "http", "url": url}})
-        rbd, pool = self.pools.rbd, self.pools[wanted["pool"]]
-        with self.pools.explained(path_of(wanted)):
-            rbd.RBD().migration_prepare_import(spec, pool, wanted["name"])
-            with rbd.Image(pool, wanted["name"]) as image:
-                image.metadata_set(SOURCE, source_name(wanted))
+        self.storage[wanted["pool"]].filling.begin(wanted["name"], url, {SOURCE: source_name(wanted)})
 
     def copy(self, wanted: Object) -> None:
         """Copy what Ceph hasn't fetched yet; then the image no longer needs its source."""
-        rbd, pool = self.pools.rbd.RBD(), self.pools[wanted["pool"]]
-        with self.pools.explained(path_of(wanted)):
-            if rbd.migration_status(pool, wanted["name"])["state"] != self.pools.rbd.RBD_IMAGE_MIGRATION_STATE_EXECUTED:
-                rbd.migration_execute(pool, wanted["name"])
-            rbd.migration_commit(pool, wanted["name"])
+        self.storage[wanted["pool"]].filling.finish(wanted["name"])
+        if not self.storage.exists(path_of(wanted)):
+            raise ResourceError(f"Image {path_of(wanted)}: its creation had been interrupted; run this again.")

@@ -13,11 +13,20 @@ import re
 from collections.abc import Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
+from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
+from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import (
+    METADATA,
+    decode_migration,
+    number_in,
+    read_header,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 # Ceph's numbers of the states of an import.
 PREPARING, PREPARED, EXECUTING, EXECUTED = range(1, 5)
+# In the source of an image that Ceph still copies.
+ADDRESS = re.compile(rb'"url" *: *"(http[^"]+)"')
 
 
 class CephFilling:
@@ -42,6 +51,23 @@ class CephFilling:
             with rbd.Image(self.pools[self.pool], name) as image:
                 for key, text in notes.items():
                     image.metadata_set(key, text)
+
+    def describe(self, name: str) -> Filled | None:
+        """Describe an image by its header, because it can't be opened while the server is down."""
+        number = self.pools.images(self.pool).get(name)
+        header = read_header(self.pools[self.pool], number) if number else None
+        if header is None:
+            return None
+        notes = {key.removeprefix(METADATA): header[key].decode() for key in header if key.startswith(METADATA)}
+        address = ADDRESS.search(header.get("migration", b""))
+        return Filled(number_in(header["size"]), notes, address[1].decode() if address else "")
+
+    def address(self) -> str:
+        """Return this node's address in the network where all nodes reach Ceph."""
+        match = re.match(r"(?:v[12]:)?\[?([0-9a-f.:]+?)\]?:\d+/", self.pools.cluster.rados.get_addrs().strip("[]"))
+        if match is None:
+            raise ResourceError(f"Ceph's client has the unknown address {self.pools.cluster.rados.get_addrs()}.")
+        return match[1]
 
     def discard_half(self, name: str) -> None:
         """Abort an import that is still being prepared."""

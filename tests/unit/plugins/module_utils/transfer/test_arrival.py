@@ -11,8 +11,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image import serve
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival
+
+from ..pools.fake import Pools
 
 DISK = {"name": "web9.disk0", "pool": "vms", "path": "/srv/old.vmdk", "offset": 0, "length": 9}
 
@@ -71,8 +74,8 @@ def test_a_disk_that_can_not_be_unpacked_leaves_nothing_behind(tmp_path: Path, m
 @pytest.mark.parametrize(("there", "asked"), [(None, {("vms", 7)}), ({"copied": False, "source": ""}, set())])
 def test_check_mode_asks_for_room_for_all_new_disks_of_a_pool(monkeypatch, there, asked):
     found = set()
-    monkeypatch.setattr(arrival, "refuse_overfill", lambda _cluster, pool, need, _what: found.add((pool, need)))
-    monkeypatch.setattr(Images, "open", lambda self: setattr(self, "pools", None))
+    monkeypatch.setattr(ceph_pool, "refuse_overfill", lambda _cluster, pool, need, _what: found.add((pool, need)))
+    monkeypatch.setattr(Images, "open", lambda self: setattr(self, "storage", Pools(vms={}).storage))
     images = Images({"conf": "", "client": "", "timeout": 1, "machine": "web9"})
     images.there = there
     converge(images, [DISK | {"name": f"d{data}", "data": data, "copied": False} for data in (3, 4, None)], True)

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import pool as ceph_pool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import xva as copying
@@ -76,22 +77,22 @@ class Pools(dict):
 
 @pytest.fixture
 def images(tmp_path, monkeypatch):
-    monkeypatch.setattr(arrival, "refuse_overfill", lambda *_what: None)
+    monkeypatch.setattr(ceph_pool, "refuse_overfill", lambda *_what: None)
     (tmp_path / "a.xva").write_bytes(xva(DISKS, pauses=(1,)))
     found = arrival.ArrivingImages({"conf": "", "client": "", "timeout": 1, "machine": "web9", "xapi": None})
     disks = read_machine(str(tmp_path / "a.xva"))["disks"]
     found.wanted = [disk | {"name": f"web9.disk{n}", "pool": "vms", "offset": 0} for n, disk in enumerate(disks)]
-    found.pools, found.cluster = Pools(), None
+    found.storage = Storage.over(Pools())
     return found
 
 
 def copy(images, first=0):
     images.apply_all([(None, item, []) for item in images.wanted[first:]])
-    return images.pools["vms"]
+    return images.storage.ceph["vms"]
 
 
 def test_what_a_killed_run_has_left_is_replaced(images, tmp_path):
-    images.pools["vms"]["web9.disk0.cairn-import"] = b"x" * 5 * MIB
+    images.storage.ceph["vms"]["web9.disk0.cairn-import"] = b"x" * 5 * MIB
     found = copy(images)
     assert found == {"web9.disk0": DISKS[0], "web9.disk1": DISKS[1]}
     assert found["web9.disk1"].metadata == {arrival.SOURCE: f"{tmp_path}/a.xva@0/disk-1:{3 * MIB}"}
@@ -105,7 +106,7 @@ def test_a_fault_in_the_last_disk_leaves_no_image(images, tmp_path):
     (tmp_path / "a.xva").write_bytes(xva(DISKS)[:-3000])
     with pytest.raises(ResourceError, match="is truncated"):
         copy(images)
-    assert not images.pools["vms"]
+    assert not images.storage.ceph["vms"]
 
 
 def test_the_copy_stops_before_ceph_is_full(images, monkeypatch):
@@ -116,4 +117,4 @@ def test_the_copy_stops_before_ceph_is_full(images, monkeypatch):
     monkeypatch.setattr(ceph_pool, "refuse_overfill", refuse)
     with pytest.raises(ResourceError, match=f"{MIB} bytes in vms"):
         copy(images)
-    assert not images.pools["vms"]
+    assert not images.storage.ceph["vms"]
