@@ -79,6 +79,7 @@ MAY_USE_CEPH = (
     *(f"plugin_utils/{name}.py" for name in ("planning/adoption", "planning/inherited", "common/specs")),
     "plugin_utils/actions/reported.py",
     "filter/maintenance.py",
+    "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
     # Seeds and the variables of UEFI are always RBD images.
     *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates", "vm_steps")),

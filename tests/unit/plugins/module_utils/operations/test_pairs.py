@@ -29,7 +29,7 @@ CHANGES = frozenset(METHODS.split())
 PARTS = {
     "backup/leftovers": "backup/job",
     "mirror/promote": "mirror/vm",
-    **dict.fromkeys(("pools/ceph/pool", "pools/ceph/volume"), "snapshot/take"),
+    **dict.fromkeys(("pools/ceph/pool", "pools/ceph/volume", "pools/directory/volume"), "snapshot/take"),
     "pools/ceph/trash": "trash/resource",
     "snapshot/rollback": "snapshot/resource",
     "snapshot/still": "snapshot/take",

@@ -110,8 +110,9 @@ def test_a_fault_in_the_last_disk_leaves_no_image(images, tmp_path):
 
 
 def test_the_copy_stops_before_ceph_is_full(images, monkeypatch):
-    def refuse(_cluster, pool, need, _what):
-        raise ResourceError(f"{need} bytes in {pool}")
+    def refuse(_cluster, pool, need, what):
+        if what.startswith("The next part"):
+            raise ResourceError(f"{need} bytes in {pool}")
 
     monkeypatch.setattr(copying, "STRETCH", MIB)
     monkeypatch.setattr(ceph_pool, "refuse_overfill", refuse)
