@@ -117,7 +117,8 @@ class Export:
         """Send a request, and return type and content of each chunk of the reply."""
         with self._talking():
             self.connection.sendall(struct.pack(">IHHQQI", REQUEST, 0, command, 0, at, length) + data)
-            found, flags = [], 0
+            found: list[tuple[int, bytearray]] = []
+            flags = 0
             while not flags & LAST_CHUNK:
                 magic, flags, kind = struct.unpack(">IHH8x", self._receive(16))
                 if magic == SIMPLE_REPLY:
