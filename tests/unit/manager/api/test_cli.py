@@ -18,6 +18,7 @@ from cairn.cli import main
 from cairn.cli.show import out
 from cairn.client import Cairn
 from cairn.models import RunState
+from rich.console import Console
 
 from ..demo.manager import TOKEN
 from ..demo.parts import DemoRuns
@@ -298,3 +299,31 @@ def test_rename_and_empty_disks(cairn: Run) -> None:
         one for one in json.loads(cairn("changes", "list", "--json")[1]) if one["title"] == "share1: removed"
     )
     assert "share1 does not get its data back" in cairn("changes", "revert", removal["id"], "--empty-disks", "--yes")[2]
+
+
+def test_ctrl_c_says_that_the_task_goes_on(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    waiting, cancelled = runs()["for1"].model_copy(update={"state": RunState.QUEUED}), []
+
+    def follow(_cairn: Cairn, run: object) -> list[object]:
+        if run is waiting:
+            raise KeyboardInterrupt
+        return [run]
+
+    monkeypatch.setattr(Cairn, "start", lambda *_other, **_how: waiting)
+    monkeypatch.setattr(Cairn, "follow", follow)
+    monkeypatch.setattr(Cairn, "cancel", lambda _cairn, run, **_how: cancelled.append(run) or runs()[run])
+    code, _output, said = cairn("run", "rollback", "--vm", "web1", "--snapshot", "monday", "--yes")
+    assert (code, "goes on" in said, "'cairn runs cancel for1'" in said, cancelled) == (130, True, True, [])
+    assert ("goes on" in cairn("vm", "migrate", "web1")[2], cancelled) == (False, ["for1"])
+
+
+@pytest.mark.parametrize("terminal", [True, False])
+def test_an_id_is_never_folded_and_neither_is_a_row_in_a_pipe(
+    cairn: Run, monkeypatch: pytest.MonkeyPatch, terminal: bool
+) -> None:
+    long = {"id": "20270104-195513-f4328a", "state": RunState.QUEUED, "waits": "the backup of web2 (alice, on node1)"}
+    monkeypatch.setattr(DemoRuns, "list", lambda *_other, **_only: [runs()["for1"].model_copy(update=long)])
+    monkeypatch.setattr("cairn.cli.show.out", Console(width=80, force_terminal=terminal, soft_wrap=True))
+    for words in (["tasks"], ["runs", "list"]):
+        (row,) = [line for line in cairn(*words)[1].splitlines() if long["id"] in line]
+        assert (long["waits"] in row) != terminal
