@@ -103,7 +103,7 @@ class Export:
     def _option(self, option: int, data: bytes) -> list[bytearray]:
         """Send an option, and return the answers before the last one."""
         self.connection.sendall(OPTION + struct.pack(">II", option, len(data)) + data)
-        found = []
+        found: list[bytearray] = []
         while True:
             kind, length = struct.unpack(">12xII", self._receive(20))
             answer = self._receive(length)
