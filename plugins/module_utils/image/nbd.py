@@ -103,7 +103,7 @@ class Export:
     def _option(self, option: int, data: bytes) -> list[bytearray]:
         """Send an option, and return the answers before the last one."""
         self.connection.sendall(OPTION + struct.pack(">II", option, len(data)) + data)
-        found = []
+        found: list[bytearray] = []
         while True:
             kind, length = struct.unpack(">12xII", self._receive(20))
             answer = self._receive(length)
@@ -117,7 +117,8 @@ class Export:
         """Send a request, and return type and content of each chunk of the reply."""
         with self._talking():
             self.connection.sendall(struct.pack(">IHHQQI", REQUEST, 0, command, 0, at, length) + data)
-            found, flags = [], 0
+            found: list[tuple[int, bytearray]] = []
+            flags = 0
             while not flags & LAST_CHUNK:
                 magic, flags, kind = struct.unpack(">IHH8x", self._receive(16))
                 if magic == SIMPLE_REPLY:
