@@ -32,11 +32,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import go_back
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, ROLLED_BACK
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 

@@ -19,9 +19,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD,
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-# On each disk: when it was last rolled back or promoted. The next backup then doesn't rely on Ceph's map of changes.
-ROLLED_BACK = "cairn.rolled_back"
-
 
 def list_snapshots(
     storage: Storage, vms: Iterable[str] | None = None, *, space: bool = False

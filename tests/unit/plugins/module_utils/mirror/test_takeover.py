@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import job, point, promote
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held, reason_to_stay_off
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ROLLED_BACK
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import ROLLED_BACK
 
 # Ceph's states of mirror snapshots.
 OWN, OWN_DEMOTED, COPIED, DEMOTED = range(4)

@@ -530,3 +530,15 @@ def test_the_power_of_a_domain_that_pacemaker_does_not_manage(
     assert switch("powered_off", "pinned1")["vms"][0]["power"] == "stopped"
     assert "drain its node" in switch("stopped", "store1")["msg"]
     assert "run site.yml to create it" in switch("stopped", "nobody")["msg"]
+
+
+@pytest.mark.parametrize("drained", [False, True])
+def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch, drained) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(f"{vms.__package__}.power.warn", warnings.append)
+    own = "<domain type='test'><name>own</name><memory unit='GiB'>1</memory><os><type>hvm</type></os></domain>"
+    connections["node2"].defineXML(own)
+    site.cluster.standby("node2", on=drained)
+    switch("running", "own")
+    assert ("own starts on node2, which is drained" in str(warnings)) == drained
+    assert site.running() == {"own": "node2"}
