@@ -212,6 +212,9 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
                 f"{variable} from this VM, or put the disk into another pool, such as {first_pool(inventory)}.",
             )
+        # Only the last dot of a volume's name tells its VM. Ceph may have older disks with more.
+        if "." in disk["name"]:
+            yield mistake(where, f"{where}.name: in {can.title}, it can't have a dot; leave this disk in Ceph.")
         # LVM would round it up, and the next run would refuse to shrink it.
         if disk.get("size") and can.disk_type == "block" and (size := parse_size(disk["size"])) % MIB:
             yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")

@@ -73,6 +73,7 @@ def images(plan: Any, stage: str, node: str) -> list[str]:
 
 DEFINED = put("facts", "node1", "vm_macs", {"web1": []})
 BACKED_UP = both(put("nodes", "backup_repository", "nfs:nas:/backups"), put("nodes", "backup_password", "x" * 20))
+DOTTED = put("hosts", "web1", "vm_disks", [{"name": "a.b", "size": "1GiB", "pool": "nas"}])
 TOGETHER = both(put("vms", "vm_together", ["pair"]), put("vms", "vm_affinity_strict", True))
 REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
@@ -106,6 +107,7 @@ REFUSED: list[tuple[Change, str]] = [
     (both(disk("fast"), put("vms", "vm_ha", True)), "a local pool, which allows no failover"),
     (both(disk("fast"), TOGETHER), "vm_together pair is strict, but a VM with a disk in the local pool fast"),
     (disk("san", "1536KiB"), "a pool on a SAN needs a whole number of MiB; write 2MiB"),
+    (both(DOTTED, put("facts", "node1", "images", {"vms/web1.a.b": GIB})), "it can't have a dot"),
     (disk("san", "101GiB"), "the pool san has only 100 GiB free"),
     (both(disk("nas"), put("facts", "node1", "pools", "nas", "free", GIB)), "the pool nas has only 1 GiB free"),
     (both(disk("nas", "1GiB"), volume("node1", "nas")), "can't be shrunk"),
