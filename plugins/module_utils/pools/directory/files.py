@@ -96,8 +96,18 @@ def rename(pool: Path, name: str, to: str) -> None:
 
 
 def is_written(pool: Path, name: str) -> bool:
-    """Whether a QEMU on any node may write to a volume."""
-    with (pool / name / DATA).open("rb") as handle:
+    """Whether a QEMU on any node may write to a volume.
+
+    An NFS server doesn't know the locks of a node to which it has delegated the file, and makes only a writer wait
+    until it has the file back. With O_DIRECT, this node asks for no delegation itself.
+    """
+    try:
+        number = os.open(pool / name / DATA, os.O_RDWR | os.O_DIRECT)
+    except OSError as error:
+        if error.errno != errno.EINVAL:
+            raise
+        number = os.open(pool / name / DATA, os.O_RDWR)
+    with open(number, "rb", buffering=0) as handle:
         asked = FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, WRITER_BYTE, 1, 0)
         return bool(FLOCK.unpack(fcntl.fcntl(handle, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
 

@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSi
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell
 
 # A server looks for leases that have ended only now and then.
-LEASE_MARGIN_SECONDS = 30
+LEASE_MARGIN_SECONDS = 60
 LOCK_POLL_SECONDS = 1
 
 

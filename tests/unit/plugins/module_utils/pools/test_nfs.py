@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
+import signal
 import subprocess
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pools.directory import files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import client, probe, settings, setup
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import pool as nfs
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeBusy
@@ -219,6 +222,16 @@ def test_a_start_goes_on_when_the_lock_has_ended(pool, monkeypatch):
     monkeypatch.setattr(nfs, "tell", lambda text: told.append((text, holder.__exit__(None, None, None))))
     pool.acquire(NAME)
     assert [text for text, _ in told] == [f"Waiting up to 1 s until the NFS server frees nas/{NAME}"]
+
+
+def test_a_disk_that_is_delegated_to_a_silent_node_does_not_count_as_free(pool):
+    """That node keeps its locks to itself. Linux's server has a lease for it, which after 45 s lets readers pass."""
+    with open(pool.place(NAME), "rb") as file:
+        fcntl.fcntl(file, fcntl.F_SETSIG, signal.SIGURG)
+        fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+        with pytest.raises(PoolSilent):
+            pool.call(files.is_written, NAME, seconds=1)
+    assert not pool.call(files.is_written, NAME)
 
 
 def test_the_open_files_of_this_node_are_found(tmp_path):
