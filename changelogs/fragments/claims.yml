@@ -6,6 +6,7 @@ minor_changes:
   - "``vm/snapshot.yml``, ``vm/remove_snapshot.yml``, ``vm/rollback.yml`` and ``vm/export.yml`` no longer take the cluster's lock."
   - vm_power - ``step_since`` makes a request a step of a longer operation.
 bugfixes:
+  - manager - A node that reboots leaves no traceback in the journal.
   - >-
     A snapshot during a migration no longer pauses the VM until the copy ends, and can no longer resume the copy, which let the VM run twice.
   - A rollback, restart, rename or restore no longer starts a VM that somebody has switched off meanwhile.

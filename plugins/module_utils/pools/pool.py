@@ -19,6 +19,8 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Changes
+from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filling
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, trash_name
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -106,7 +108,7 @@ class Volume(ABC):
 
     @abstractmethod
     def set_note(self, key: str, text: str) -> None:
-        """Write a note, entirely or not at all. In a pool with snapshots, it may be as long as a VM's definition."""
+        """Write a text, entirely or not at all. It isn't empty; with snapshots, it may be as long as a definition."""
 
     @abstractmethod
     def remove_note(self, key: str) -> None:
@@ -225,7 +227,7 @@ class Pool(ABC):
         return found
 
     def trash(self, name: str) -> None:
-        """Move a volume to the trash. Raise VolumeBusy or VolumeMissing."""
+        """Move a volume without `users` to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, trash_name(name))
 
     @property
@@ -258,6 +260,16 @@ class Pool(ABC):
     def is_filling(self, name: str) -> bool:
         """Whether a volume can be used, but is still being copied from a backup or from another system."""
         return False
+
+    @property
+    def changes(self) -> Changes:
+        """What it does with the capability `changed_blocks`."""
+        raise self.unsupported("tell what has changed between two snapshots")
+
+    @property
+    def filling(self) -> Filling:
+        """What it does with the capability `instant_restore`."""
+        raise self.unsupported("start a VM before its disk is copied")
 
     def refuse_overfill(self, need: int, what: str) -> None:
         """Raise ResourceError if `need` more bytes don't fit. `what` needs them, such as "Restoring web1"."""

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+from typing import Any
+
 from ....ceph import Ioctx, compare, rados
 
 
@@ -25,3 +28,10 @@ class Pool(Ioctx):
     def remove_object(self, key: str) -> None:
         self.stat(key)
         del self.data[key]
+
+
+def finder_of(pools: Any, **more: Any) -> Any:
+    """Return a finder of VMs whose cluster has these pools, and the ID `own` unless they have a cluster."""
+    pools.cluster = pools.cluster or SimpleNamespace(fsid=lambda: "own")
+    storage = pools.storage
+    return SimpleNamespace(storage=storage, store=storage.store("vms"), **more)

@@ -101,6 +101,12 @@ def test_the_status_and_the_tasks_say_what_waits(cairn, living):
     assert cairn("tasks --vm b")[1] == "There is none.\n"
 
 
+def test_a_task_of_another_day_has_its_date():
+    task = {"vms": {"a": "backup"}, "by": "alice", "node": "node2", "waits": ""}
+    _titles, old, new = show.task_lines([task | {"since": time.time() - age} for age in (2 * 86400, 0)])
+    assert [bool(re.search(r"node2 +\d{4}-\d\d-\d\d \d\d:\d\d ", line)) for line in (old, new)] == [True, False]
+
+
 def test_without_a_quorum_it_shows_what_it_can_and_changes_nothing(cairn, living, monkeypatch):
     living.cib.set("have-quorum", "0")
     monkeypatch.setattr(call, "QUORUM_SECONDS", 0)
@@ -254,6 +260,20 @@ def test_the_console_is_opened_where_the_vm_runs(cairn, living, monkeypatch):
 def test_what_changes_the_inventory_is_refused_with_the_way_to_do_it(cairn, line, how):
     status, _shown, errors = cairn(line)
     assert (status, "Nothing was changed" in errors, how in errors) == (3, True, True)
+
+
+@pytest.mark.parametrize(
+    "line",
+    ["image list", "network list", "changes show 1a2b", "trash list", "runs cancel 1", "vm show a", "run backup"],
+)
+def test_what_only_the_manager_can_do_is_no_change_of_the_inventory(cairn, line):
+    status, _shown, errors = cairn(line)
+    assert (status, "Only the manager's command" in errors, "inventory" in errors) == (3, True, False)
+
+
+@pytest.mark.parametrize("word", ["snapshot", "snapshots", "rollback"])
+def test_snapshots_are_found_below_vm(cairn, word):
+    assert f"'cairn run {word} --help'" in cairn(f"vm {word} a")[2]
 
 
 def test_it_needs_root(cairn, monkeypatch):
