@@ -291,6 +291,13 @@ def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
     return found
 
 
+def _unready(inventory: Inventory, pool: str) -> list[str]:
+    """The nodes that have yet to set up a pool which others have. A reinstalled one may still have its volumes."""
+    nodes = [node for node in inventory.nodes.values() if pool in node.pools]
+    unready = [node.name for node in nodes if pool not in node.pool_reports]
+    return unready if len(unready) < len(nodes) else []
+
+
 def out_of_reach(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     silent = {
@@ -303,7 +310,7 @@ def out_of_reach(inventory: Inventory) -> dict[str, str]:
     doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
     domains = homes(inventory)
     defined = {name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ()}
-    found = {}
+    unready, found = {pool: nodes for pool in local if (nodes := _unready(inventory, pool))}, {}
     for vm in inventory.ordinary_vms():
         disks = vm_disks(vm, inventory)
         lacking = [disk["pool"] for disk in disks if not disk_pools(vm, disk, inventory)]
@@ -311,6 +318,10 @@ def out_of_reach(inventory: Inventory) -> dict[str, str]:
         named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
         if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
             found[vm.name] = doubts[named[0] if named else min(doubts)]
+        elif vm.name in defined and (pool := next(filter(unready.get, lacking), None)):
+            found[vm.name] = (
+                f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
+            )
         elif vm.name in defined and len(lacking) == len(disks) and local.intersection(lacking) and not _from_backup(vm):
             found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
     return found

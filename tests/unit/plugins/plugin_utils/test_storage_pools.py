@@ -74,6 +74,10 @@ def images(plan: Any, stage: str, node: str) -> list[str]:
 DEFINED = put("facts", "node1", "vm_macs", {"web1": []})
 BACKED_UP = both(put("nodes", "backup_repository", "nfs:nas:/backups"), put("nodes", "backup_password", "x" * 20))
 DOTTED = put("hosts", "web1", "vm_disks", [{"name": "a.b", "size": "1GiB", "pool": "nas"}])
+MIXED = both(
+    put("hosts", "web1", "vm_disks", [{"size": "1GiB"}, {"size": "1GiB", "pool": "fast"}]),
+    put("facts", "node1", "images", {"vms/web1.disk0": GIB}),
+)
 TOGETHER = both(put("vms", "vm_together", ["pair"]), put("vms", "vm_affinity_strict", True))
 REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
@@ -256,6 +260,9 @@ def test_a_disk_that_leaves_a_local_pool_is_moved_by_its_node_and_frees_its_vm(p
         # Its node is gone for good, and only a backup has its data.
         (both(disk("fast"), DEFINED), ["web1"]),
         (both(disk("fast"), DEFINED, put("hosts", "web1", "vm_from", "backup"), BACKED_UP), []),
+        # A reinstalled node may have its second disk.
+        (both(MIXED, DEFINED), []),
+        (both(MIXED, DEFINED, put("facts", "node2", "pools", {})), ["web1"]),
         # Its disk may be on the share that it is to leave.
         (both(runs("node1"), silent("nas", "node1", "node2", "node3")), ["web1"]),
     ],
