@@ -477,6 +477,12 @@ class ModuleDocFragment:
     description: Nodes that may run the VM. By default, all nodes may.
     type: list
     elements: str
+  disks_on: &disks_on
+    description:
+      - The node that has the VM's disks, if any of them is in a pool that other nodes don't reach.
+      - The VM then only starts there, and doesn't fail over. A live migration takes the disks along.
+      - For a running VM, the node on which it runs counts instead.
+    type: str
   prefer: &prefer
     description: Nodes on which the VM should start if possible, the most preferred first.
     type: list
@@ -518,6 +524,7 @@ class ModuleDocFragment:
 """,
         """
       nodes: *nodes
+      disks_on: *disks_on
       prefer: *prefer
       priority: *priority
       apart: *apart

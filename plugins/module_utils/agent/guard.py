@@ -37,8 +37,9 @@ from xml.etree import ElementTree
 from ansible_collections.cairn.hci.plugins.module_utils.agent import elections, membership, ruleset
 from ansible_collections.cairn.hci.plugins.module_utils.agent.fence_cairn_storage import bypass
 from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import Marks, marks, prepare
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
 from ansible_collections.cairn.hci.plugins.module_utils.agent.silence import unexpected
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import end_guests, guests
+from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import end_guests
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     attempt,
     execute,
@@ -267,7 +268,7 @@ class Peers:
 
 
 def own_taps() -> Iterator[str]:
-    """The taps of guests without a disk in Ceph, such as a storage VM or a firewall. They can't run anywhere else."""
+    """The taps of guests without a disk in a pool, such as a storage VM or a firewall. They can't run anywhere else."""
     shared = guests()
     for process in PROC.glob("[0-9]*"):
         if read(process / "comm").startswith(("qemu", "kvm")) and int(process.name) not in shared:

@@ -13,6 +13,7 @@ import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import open_elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import serves
+from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import silence
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 
 # Seconds that Ceph has to answer.
@@ -65,7 +66,19 @@ def start_guests(pool: str) -> int:
     """Start the guests with autostart that don't run. Return how many could not be started."""
     with libvirt.open("qemu:///system") as connection:
         flags = libvirt.VIR_CONNECT_LIST_DOMAINS_AUTOSTART | libvirt.VIR_CONNECT_LIST_DOMAINS_INACTIVE
-        return sum(not start(domain, pool) for domain in connection.listAllDomains(flags))
+        waiting, failed, told = connection.listAllDomains(flags), 0, set()
+        while waiting:
+            # A pool that is away must not keep the guests of the others waiting.
+            domain = waiting.pop(0)
+            if not (why := silence(domain.XMLDesc())):
+                failed += not (domain.isActive() or start(domain, pool))
+                continue
+            if domain.name() not in told:
+                say(f"{domain.name()} waits: {why}")
+                told.add(domain.name())
+            waiting.append(domain)
+            time.sleep(1)
+        return failed
 
 
 def main() -> int:

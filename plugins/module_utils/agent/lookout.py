@@ -33,7 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.partition import (
     Verdict,
     decide,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import guests
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
 from ansible_collections.cairn.hci.plugins.module_utils.basics import FENCE, execute
 
 SETTINGS = Path("/usr/local/lib/cairn/lookout.json")

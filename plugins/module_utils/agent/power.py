@@ -26,7 +26,7 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import guests
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
 from ansible_collections.cairn.hci.plugins.module_utils.agent.vm import stop
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     answer,

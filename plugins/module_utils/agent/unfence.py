@@ -13,10 +13,10 @@ import os
 import signal
 import socket
 import time
-from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import DRIVER, probe
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import probe
 from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import marks
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     execute,
     say,
@@ -27,24 +27,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
 PATIENCE = 10
 
 
-def guests() -> list[int]:
-    """The processes of guests with disks in Ceph. None may write to them once the fence is lifted."""
-    found = []
-    for path in Path("/proc").glob("[0-9]*/cmdline"):
-        try:
-            command = path.read_bytes()
-        except OSError:
-            continue
-        if DRIVER in command:
-            found.append(int(path.parent.name))
-    return found
-
-
 def end_guests() -> None:
     """Kill the guests, and wait until they are gone."""
+    told: set[int] = set()
     while running := guests():
         for process in running:
-            say(f"Ending guest process {process}: this node was fenced while it ran.")
+            if process not in told:
+                say(f"Ending guest process {process}: this node was fenced while it ran.")
+                told.add(process)
             with contextlib.suppress(ProcessLookupError):
                 os.kill(process, signal.SIGKILL)
         time.sleep(0.2)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of the resource agent ocf:cairn:vm that talks to libvirt and Ceph.
+"""The part of the resource agent ocf:cairn:vm that talks to libvirt and the storage.
 
 It returns OCF exit codes. Pacemaker shows its standard error as the exit reason.
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import importlib
+import math
 import os
 import signal
 import threading
@@ -20,7 +21,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_disks
+from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_disks, processes
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     libvirt,
     pacemaker_status,
@@ -39,6 +40,8 @@ LOOK, ASK_AGAIN, RESERVE = 0.1, 15.0, 15.0
 # The reserve of a stop. A node that fails to stop a guest is fenced, and one that stops many guests is slow.
 STOP_RESERVE = 105.0
 PATIENCE = 5.0
+# Seconds in which a killed process ends, unless it waits for a disk.
+KILLED_SECONDS = 30.0
 # The modules' code, which is only imported where it is needed.
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 # Only in a cluster with a second one, and in one with isolated networks.
@@ -178,6 +181,8 @@ def start(name: str) -> int:
         take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)
     if guest(connection, name) is None:
+        if any(place in xml for place in processes.PLACES) and (reason := library("agent.volumes").refusal(name, xml)):
+            raise Failure(reason)
         common = with_cpu(xml, cpu)
         try:
             connection.createXML(common)
@@ -245,9 +250,19 @@ def cut_power(name: str, pid: int) -> None:
 
 
 def end(name: str, pid: int) -> int:
-    """End a process without a usable guest, such as the target of an incomplete migration."""
+    """End a process without a usable guest, such as the target of an incomplete migration.
+
+    One that waits for a silent pool can't end, and a stop that fails would restart all VMs of this node. But a killed
+    guest runs no more, and until its process is gone, the pool gives its volumes to nobody else.
+    """
+    until = math.inf
+    if processes.has_volumes(processes.content(processes.PROC / f"{pid}/cmdline")):
+        until = time.monotonic() + KILLED_SECONDS
     while lives(pid):
         cut_power(name, pid)
+        if time.monotonic() > until:
+            say(f"{name} was killed, but its process still waits for a pool.", problem=True)
+            break
         time.sleep(LOOK)
     return SUCCESS
 

@@ -10,6 +10,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import html
 import re
 from typing import Any
 
@@ -19,9 +20,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 NAMESPACE = "urn:cairn:migration"
 
 
-def marked(xml: str, *, running: bool) -> str:
-    """Return the XML of a guest for its copy, which notes whether the guest is `running`. Pure."""
-    mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"/>'
+def marked(xml: str, *, running: bool, disks: str = "") -> str:
+    """Return the XML of a guest for its copy, which notes whether the guest is `running`, and its `disks`. Pure."""
+    more = f' disks="{html.escape(disks)}"' if disks else ""
+    mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"{more}/>'
     # <metadata> may have attributes: libvirt moves the declarations of namespaces there.
     xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata(?: [^>]*)?/>", "", xml)
     if "</metadata>" in xml:

@@ -21,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import N
 RECORDS = Path("/run/cairn/migrations")
 STATUS, LOGS = Path("/run/libvirt/qemu"), Path("/var/log/libvirt/qemu")
 COPYING, SWITCHED = "copying", "switched"
+# In a record, before the ID of a volume.
+VOLUME = "volume="
 LOG_TAIL = 16384
 # Seconds after which the source of a complete copy has stopped trying to start or end it.
 WAITED = 60.0
@@ -36,11 +38,14 @@ class Record:
     # Whether the guest should run afterwards, or stay paused.
     running: bool = True
     ports: list[str] = field(default_factory=list)
+    # The IDs of the volumes that are copied along.
+    volumes: list[str] = field(default_factory=list)
 
     def save(self) -> None:
         """Write the record."""
         RECORDS.mkdir(parents=True, exist_ok=True)
         words = (self.to, self.stage, "running" if self.running else "paused", *self.ports)
+        words += tuple(VOLUME + identity for identity in self.volumes)
         new = RECORDS / f"{self.name}~"
         new.write_text(" ".join(words) + "\n", encoding="utf-8")
         new.replace(RECORDS / self.name)
@@ -56,8 +61,13 @@ class Record:
 
 def records() -> list[Record]:
     """Return the migrations that an earlier process has not finished."""
-    found = {path.name: path.read_text(encoding="utf-8").split() for path in RECORDS.glob("*[!~]")}
-    return [Record(name, to, stage, power == "running", ports) for name, (to, stage, power, *ports) in found.items()]
+    found = []
+    for path in RECORDS.glob("*[!~]"):
+        to, stage, power, *rest = path.read_text(encoding="utf-8").split()
+        ports = [word for word in rest if not word.startswith(VOLUME)]
+        volumes = [word.removeprefix(VOLUME) for word in rest if word.startswith(VOLUME)]
+        found.append(Record(path.name, to, stage, power == "running", ports, volumes))
+    return found
 
 
 def waiting_copies() -> set[str]:

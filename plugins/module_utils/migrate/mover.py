@@ -19,7 +19,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import NOT
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import COPYING, SWITCHED, Record, waiting_copies
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer, discard_own_copy
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, drain, progress, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    cib_migrations,
+    cli,
+    drain,
+    moves,
+    progress,
+    underway,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, DRAINING, STANDBY
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -128,6 +135,10 @@ class Mover:
                 return True
             self.asked.pop(name, None)
             vm = view.vms.get(name)
+            if moves.pins(view.cib).get(name, one.record.to) != one.record.to:
+                # Whatever else Pacemaker believes, the VM can only run there now.
+                self.holds.change(view, cib_migrations.requested(view.cib, {name: one.record.to}, ALWAYS))
+                return True
             if vm is None or (vm["nodes"] == [one.record.to] and not vm["pending"]):
                 self.forget(one)
                 return True

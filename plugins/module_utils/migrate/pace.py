@@ -59,7 +59,7 @@ class Pace:
         self.deadline = now + start + SETUP + SETUP_PER_GIB * gibibytes
         self.progress: Object = {}
         self.futile = 0
-        self._counters = (0, 0)
+        self._counters, self._disks = (0, 0), 0
         self._shortest = float("inf")
 
     def see(self, stats: Mapping[str, int], now: float) -> None:
@@ -67,6 +67,8 @@ class Pace:
         if not stats.get("data_total"):
             return
         counters, passes = (stats["data_processed"], stats["data_remaining"]), stats.get("memory_iteration", 1)
+        # They have a connection of their own.
+        self._disks = stats.get("disk_processed", 0)
         if counters != self._counters:
             self._counters, self.deadline = counters, now + STALL + self.pause / 1000
         if passes > max(self.progress.get("passes", 1), 1):
@@ -95,7 +97,7 @@ class Pace:
                 f"the guest changes its memory faster than it is copied, even slowed down and with a pause of "
                 f"{self.limit} ms; raise ha_migration_pause_ms, or try again when it is less busy"
             )
-        if self.plain and self._counters[0] > MOST_PLAIN * 2**30:
+        if self.plain and self._counters[0] - self._disks > MOST_PLAIN * 2**30:
             return (
                 f"the guest has changed so much memory that {MOST_PLAIN} GiB were sent, and more could crash its QEMU; "
                 "try again when it is less busy"

@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import release
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks, journal
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.holds import migrations_path
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.mover import Mover
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL, in_background
@@ -131,10 +131,12 @@ class Service:
         """Work until there is newer code, and nothing to lose. systemd then starts that."""
         seen, due = self.events(), 0.0
         releasing, released = in_background(release_guests), time.monotonic()
+        sweeping = in_background(disks.sweep)
         while self.busy or library.is_current():
             begin, events = time.monotonic(), self.events()
             if begin > released + CALM and not releasing.is_alive():
                 releasing, released = in_background(release_guests), begin
+                sweeping = sweeping if sweeping.is_alive() else in_background(disks.sweep)
             if events[0] != seen[0]:
                 self.alert = begin + ALERT
             if events != seen or begin > due:

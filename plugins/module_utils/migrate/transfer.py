@@ -34,7 +34,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
     read_note,
     release_overdue,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import link, pace
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks, link, pace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
@@ -126,7 +126,7 @@ class Transfer:
             if not (begun or self._call):
                 # Nothing was copied. What libvirt's files say is about another migration.
                 self.record.remove()
-            elif self.record.stage == SWITCHED or self._follow():
+            elif self.record.stage == SWITCHED or (self._follow() and self._give_disks()):
                 self._switch()
             else:
                 self._stay()
@@ -213,7 +213,13 @@ class Transfer:
         size, speed = domain.maxMemory() / KIB_PER_GIB, link.speed_to(self.settings["address"])
         qemu = min(domain.connect().getVersion(), self._target.getVersion())
         streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
-        flags, parameters = self._options(marked(xml, running=record.running), streams)
+        local = disks.local_disks(xml, domain)
+        record.volumes = [one.identity for one in local]
+        flags, parameters = self._options(marked(xml, running=record.running, disks=disks.to_text(local)), streams)
+        if local:
+            # Synchronous, or the copy might never catch up with a guest that writes a lot.
+            flags |= libvirt.VIR_MIGRATE_NON_SHARED_DISK | libvirt.VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES
+            parameters[libvirt.VIR_MIGRATE_PARAM_MIGRATE_DISKS] = [one.target for one in local]
         self.pace = self._pace(size, plain=not streams)
         domain.migrateSetMaxDowntime(self.pace.pause)
         confirm(record.name)
@@ -281,6 +287,31 @@ class Transfer:
             if self.pace.pause != before:
                 domain.migrateSetMaxDowntime(self.pace.pause)
 
+    def _give_disks(self) -> bool:
+        """Make the copies of local disks the VM's own. Return False if the target has given them up."""
+        while self.record.volumes:
+            try:
+                if disks.hand_over(self.record.volumes, self.record.to):
+                    break
+            except StoreSilent as error:
+                say(error, problem=True)
+                time.sleep(1)
+            else:
+                self.why = f"it was lost on {self.record.to} at the moment of the switch, and restarts"
+                self._await_end()
+                return False
+        return True
+
+    def _await_end(self) -> None:
+        """Wait until libvirt has ended the guest here."""
+
+        def gone() -> bool:
+            self.status.refresh()
+            return not self.status.pid
+
+        while not wait(gone, ANSWER, pause=10 * GLANCE):
+            in_background(lambda: connect(LOCAL).close())
+
     def _switch(self) -> None:
         """Start the guest on the target, and wait until it is gone here."""
 
@@ -297,15 +328,12 @@ class Transfer:
                 return False
             return True
 
-        def gone() -> bool:
-            self.status.refresh()
-            return not self.status.pid
-
         self.why, self.record.stage = "", SWITCHED
         self.record.save()
         wait(admitted, ADMIT)
-        while not wait(gone, ANSWER, pause=10 * GLANCE):
-            in_background(lambda: connect(LOCAL).close())
+        self._await_end()
+        if self.record.volumes:
+            in_background(disks.sweep)
 
     def _stay(self) -> None:
         """Make sure that the guest runs here, and that nothing of it is left on the target."""

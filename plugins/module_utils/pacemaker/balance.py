@@ -74,6 +74,8 @@ def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str,
     for name in scores.keys() & at.keys():
         own = scores[name]
         found[name] = found[name] | {node for node in nodes if own.get(node, 0) < own.get(at[name], 0)}
+    # Copying its disks would be more load than it saves.
+    found.update(dict.fromkeys(moves.pins(cib), nodes))
     # It is on its way, or an interrupted run has left it there.
     for _id, name, node in moves.pulls(cib, moves.MOVED) + moves.pulls(cib, moves.DRAINED):
         found[name] = nodes if node in nodes else found[name]

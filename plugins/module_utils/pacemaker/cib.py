@@ -36,7 +36,7 @@ CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-pow
 # Prefixes of the IDs of constraints that last only while a node is drained or a VM moves; see moves.py.
 MOVE_CONSTRAINTS = ("drained-", "moved-", "asked-")
 VM_CONSTRAINTS = tuple(
-    f"cairn-{kind}-" for kind in ("nodes", "prefer", "apart", "domain", "together", "order", "cpu", "place")
+    f"cairn-{kind}-" for kind in ("nodes", "disks", "prefer", "apart", "domain", "together", "order", "cpu", "place")
 )
 
 

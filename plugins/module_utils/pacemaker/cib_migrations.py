@@ -10,6 +10,7 @@
 * A *hold* is a move that Pacemaker has begun by itself. The agent declines it, and on-fail=block makes Pacemaker leave
   the VM alone for exactly as long as its node lives.
 * An *override* ends a hold without a gap in Pacemaker's knowledge: it makes the declined move expire at once.
+* A *pin* keeps a VM on the node that has its local disks. It moves when the request becomes binding.
 * A node is *draining* until its requests are done. Only then is it in standby, which would stop a VM that can't leave.
 
 Private to the collection.
@@ -95,10 +96,14 @@ def binding(cib: Element) -> set[str]:
 
 
 def requested(cib: Element, targets: Mapping[str, str], score: int | str | None = None, owner: str = "") -> Element:
-    """Return a CIB in which these VMs should migrate, unless they have been removed."""
-    score = score or (WISH if has_service(cib) else moves.PULL)
+    """Return a CIB in which these VMs should migrate, unless they have been removed.
+
+    A `score` is for VMs that count as being on their targets, so their pins move there, too.
+    """
     there = {vm: targets[vm] for vm in moves.existing(cib, targets)}
-    wanted = [moves.pull(moves.MOVED + vm, vm, to, score) for vm, to in there.items()]
+    wanted = [moves.pin(vm, there[vm]) for vm in moves.pins(cib) if vm in there] if score else []
+    score = score or (WISH if has_service(cib) else moves.PULL)
+    wanted += [moves.pull(moves.MOVED + vm, vm, to, score) for vm, to in there.items()]
     former = []
     if owner and has_service(cib):
         wanted += [moves.pull(f"{moves.ASKED}{owner}-{vm}", vm, to, 0) for vm, to in there.items()]

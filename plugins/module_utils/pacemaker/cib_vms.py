@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
     STICKINESS,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import STOP_MARGIN, TOGETHER, stopped_last
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.moves import pin
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 
@@ -75,6 +76,8 @@ def locations(spec: Object) -> Iterator[Element]:
             attributes = {"attribute": "#uname", "operation": "ne", "value": node}
             SubElement(rule, "expression", {"id": ident(f"nodes.{number}", name), **attributes})
         yield found
+    if spec.get("disks_on"):
+        yield pin(name, spec["disks_on"])
     for number, node in enumerate(spec["prefer"]):
         score = max(PREFERENCE - number * PREFERENCE // 10, 1)
         attributes = {"rsc": resource_id(name), "node": node, "score": str(score)}

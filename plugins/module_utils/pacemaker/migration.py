@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     progress,
     underway,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -129,7 +129,9 @@ class Migrations(Resource):
                 drawn.append(("constraints", moves.pull(moves.MOVED + name, name, to or now, score)))
         if not drawn:
             return self.vms
-        return moves.vms(cli.resources(cli.simulate(merge(cib_migrations.binding_for_simulation(self.cib), drawn, ()))))
+        made = merge(cib_migrations.binding_for_simulation(self.cib), drawn, ())
+        free = {vm_of(one.get("rsc", "")) or "" for _section, one in drawn}
+        return moves.vms(cli.resources(cli.simulate(moves.unpinned(made, free))))
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Fill in the target node: that of an interrupted migration or, if none is named, Pacemaker's choice.

@@ -8,13 +8,15 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
+    ALWAYS,
     MOVE_CONSTRAINTS,
     VM,
     ident,
+    merge,
     resource_id,
     vm_of,
 )
@@ -98,9 +100,33 @@ def why_unusable(node: Object) -> str:
 
 
 def allowed_nodes(cib: Element, vm: str) -> set[str] | None:
-    """Return the only nodes that may run a VM (vm_nodes, and those that have its networks); None for all."""
+    """Return the only nodes that may run a VM (vm_nodes, and those that have its networks and pools); None for all."""
     path = f"configuration/constraints/rsc_location[@id='{ident('nodes', vm)}']/rule/expression"
     return {one.get("value", "") for one in cib.iterfind(path)} or None
+
+
+def pin(vm: str, node: str) -> Element:
+    """Return the constraint that keeps a VM on the node that has its disks."""
+    found = Element("rsc_location", id=ident("disks", vm), rsc=resource_id(vm))
+    rule = SubElement(found, "rule", id=ident("disks.rule", vm), score=f"-{ALWAYS}")
+    SubElement(rule, "expression", id=ident("disks.node", vm), attribute="#uname", operation="ne", value=node)
+    return found
+
+
+def pins(cib: Element) -> dict[str, str]:
+    """Return the VMs whose disks only one node reaches, each with that node."""
+    return {
+        vm_of(one.get("rsc", "")) or "": expression.get("value", "")
+        for one in cib.iterfind("configuration/constraints/rsc_location")
+        if one.get("id", "").startswith(ident("disks", ""))
+        for expression in one.iter("expression")
+    }
+
+
+def unpinned(cib: Element, vms: Collection[str]) -> Element:
+    """Return a CIB with which crm_simulate shows where these VMs would go if they took their disks along."""
+    gone = [ident("disks", vm) for vm in pins(cib) if vm in vms]
+    return merge(cib, [], gone) if gone else cib
 
 
 def closed_nodes(cib: Element) -> dict[str, set[str]]:
@@ -167,7 +193,7 @@ def why_not(cib: Element, running: Mapping[str, Object], vm: str, nodes: Iterabl
     possible = [node for node in there if allowed is None or node in allowed]
     if not possible:
         only = ", ".join(sorted(allowed or ()))
-        return f"only {only} may run it (because of vm_nodes, or its networks)"
+        return f"only {only} may run it (because of vm_nodes, its networks or its pools)"
     closed = closed_nodes(cib).get(vm, set())
     if closed.issuperset(possible):
         return lacks_features(possible)

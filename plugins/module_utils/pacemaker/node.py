@@ -102,7 +102,8 @@ class ClusterNodes(Resource):
         """Return the VMs that Pacemaker would move if these nodes took back their own, unless they move already."""
         cib = cib_migrations.withdrawn(drain.undrained(self.cib, back, forget=False), self.leaving_vms(back))
         made = cib_migrations.with_returns(cib_migrations.binding_for_simulation(cib), back, moves.PULL)
-        found = drain.relocations(self.running, moves.vms(cli.resources(cli.simulate(made))))
+        own = {vm for _id, vm, node in moves.pulls(cib, moves.DRAINED) if node in back}
+        found = drain.relocations(self.running, moves.vms(cli.resources(cli.simulate(moves.unpinned(made, own)))))
         moving = cib_migrations.requests(cib)
         return {vm: to for vm, to in sorted(found.items()) if moving.get(vm) in (None, *self.running[vm]["nodes"])}
 
@@ -132,7 +133,8 @@ class ClusterNodes(Resource):
         if any(found.values()):
             return found
         made = drain.drained(cib_migrations.binding_for_simulation(self.cib), self.leaving, self.running)
-        after = moves.vms(cli.resources(cli.simulate(made)))
+        here = {vm for vm, now in self.running.items() if moves.running_on(now) in self.leaving}
+        after = moves.vms(cli.resources(cli.simulate(moves.unpinned(made, here))))
         self.targets = drain.relocations(self.running, after)
         state = {name: one | {"standby": True} if name in self.leaving else one for name, one in shown.items()}
         for name in self.leaving:

@@ -419,6 +419,8 @@ class Vms(Domains):
         kept = {
             field: now[field] for field in ("memory", "vcpus", "disks", "power", "uuid", "tpm") if item[field] is None
         }
+        # The disks of a running VM are where it runs, even if it has migrated since the plan was made.
+        kept["disks_on"] = item.get("disks_on") and (now.get("node") or item["disks_on"])
         return item | kept | {"closed": self.closed.get(item["name"], set())}
 
     # -- acting

@@ -1,0 +1,52 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The processes of guests, as the kernel shows them. Nothing here can hang on a pool."""
+
+from __future__ import annotations
+
+import os
+from contextlib import suppress
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import DRIVER
+
+PROC = Path("/proc")
+# How the path of each volume outside Ceph begins; see pools/places.py.
+PLACES = ("/dev/cairn-", "/var/lib/cairn/pools/")
+# The same for the files that a process has open.
+OPEN_PLACES = ("/dev/dm-", PLACES[1])
+
+
+def content(path: Path) -> bytes:
+    """Read a file of the kernel; empty if its process has just ended."""
+    try:
+        return path.read_bytes()
+    except OSError:
+        return b""
+
+
+def has_volumes(command: bytes) -> bool:
+    """Whether the command line of a QEMU has a volume outside Ceph."""
+    return any(f'"filename":"{place}'.encode() in command for place in PLACES)
+
+
+def may_still_write(process: Path) -> bool:
+    """Whether a QEMU that is ending has a volume open. A thread can wait for a silent pool after the others are gone."""
+    if content(process / "comm").startswith((b"qemu", b"kvm")):
+        with suppress(OSError):
+            for file in process.glob("task/*/fd/*"):
+                with suppress(OSError):
+                    if os.readlink(file).startswith(OPEN_PLACES):
+                        return True
+    return False
+
+
+def guests() -> list[int]:
+    """The processes of guests with disks in a pool. None may write to them once the fence is lifted."""
+    found = []
+    for process in PROC.glob("[0-9]*"):
+        command = content(process / "cmdline")
+        if DRIVER in command or has_volumes(command) or (not command and may_still_write(process)):
+            found.append(int(process.name))
+    return found

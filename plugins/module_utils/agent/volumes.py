@@ -1,0 +1,113 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give a guest its volumes outside Ceph, and take them back when it has ended.
+
+As a program, it is libvirt's hook, so it sees every start, end and migration (https://libvirt.org/hooks.html). libvirt
+has the domain locked meanwhile, so a hook must not call libvirt, and whatever takes long is waited for before.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+from xml.etree import ElementTree as ET
+
+from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import attached
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+# For which the node on which a VM has just ended may still have its volumes.
+RELEASE_SECONDS = 20
+
+
+def volumes_of(root: ET.Element) -> list[tuple[Pool, str]]:
+    """Return the pool and the name of each volume of a domain. Raise ResourceError if this node lacks a pool."""
+    storage, found = Storage(), []
+    for pool, name in map(split, attached(root).values()):
+        if pool not in storage.declared:
+            raise ResourceError(f"This node has no pool {pool}; add it to its storage_pools, and run site.yml.")
+        found.append((storage[pool], name))
+    return found
+
+
+def release(volumes: Iterable[tuple[Pool, str]]) -> None:
+    """Give up as many volumes as possible."""
+    for pool, name in volumes:
+        try:
+            pool.release(name)
+        except ResourceError as error:
+            say(error, problem=True)
+
+
+def acquire(volumes: list[tuple[Pool, str]], *, incoming: bool = False) -> None:
+    """Make all volumes ready for their VM, or none."""
+    for number, (pool, name) in enumerate(volumes):
+        try:
+            pool.acquire(name, incoming=incoming)
+        except ResourceError:
+            release(volumes[:number])
+            raise
+
+
+def silence(xml: str) -> str:
+    """Return why a domain must wait for one of its pools; empty if they all answer."""
+    try:
+        for pool in {pool for pool, _name in volumes_of(ET.fromstring(xml))}:
+            pool.status()
+    except PoolSilent as error:
+        return str(error)
+    except ResourceError:
+        pass  # That won't pass, and the start reports it.
+    return ""
+
+
+def refusal(vm: str, xml: str) -> str:
+    """Acquire the volumes of a VM that Pacemaker starts. Return why it can't start here; empty if it can."""
+    deadline = time.monotonic() + RELEASE_SECONDS
+    try:
+        volumes = volumes_of(ET.fromstring(xml))
+        if local := [f"{pool.name}/{name}" for pool, name in volumes if not pool.can.shared]:
+            disks.claim_own(vm, local)
+        while time.monotonic() < deadline:
+            with suppress(VolumeBusy):
+                acquire(volumes)
+                return ""
+            time.sleep(1)
+        acquire(volumes)
+    except ResourceError as error:
+        return str(error)
+    return ""
+
+
+def hook(vm: str, operation: str, xml: str) -> None:
+    """Do what is due before a domain's process starts (`prepare`), and after it has ended (`release`)."""
+    root = ET.fromstring(xml)
+    mark = root.find(f"metadata/{{{NAMESPACE}}}arriving")
+    arriving = [] if mark is None else disks.from_text(mark.get("disks", ""))
+    volumes = volumes_of(root)
+    if operation == "prepare":
+        if arriving:
+            disks.receive(vm, arriving)
+        acquire(volumes, incoming=mark is not None)
+    elif operation == "release":
+        release(volumes)
+        if arriving:
+            disks.reject(vm)
+
+
+def main() -> int:
+    """Entry point. libvirt refuses the start after a failure, with what was written to standard error."""
+    try:
+        hook(sys.argv[1], sys.argv[2], sys.stdin.read())
+    except ResourceError as error:
+        say(error, problem=True)
+        return 1
+    return 0
