@@ -233,8 +233,19 @@ class Pool(BaseModel):
     available: int
 
 
+class OtherPool(BaseModel):
+    """A pool outside Ceph."""
+
+    name: str
+    kind: str
+    node: str = ""  # for one that each node has for itself
+    size: int | None = None  # None if it answers no node
+    free: int | None = None
+    errors: dict[str, str] = {}  # why it does not answer, by node
+
+
 class Storage(BaseModel):
-    """Ceph."""
+    """Ceph, and the other pools."""
 
     answers: bool = True
     external: bool = False  # others run it; size and usage are those of their whole cluster
@@ -243,6 +254,7 @@ class Storage(BaseModel):
     size: int = 0
     used: int = 0
     pools: list[Pool] = []
+    other_pools: list[OtherPool] = []
     recovery: str = ""  # a sentence while data is copied
 
 

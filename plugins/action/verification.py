@@ -9,6 +9,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_problems, seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import now
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
@@ -38,6 +39,7 @@ class ActionModule(ActionBase):
         others = {*found.get("others", ()), *variables.get("_unfinished_vms", ())}
         problems = [one for one in problems if one.about not in others or one.code == "twice"]
         problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
+        problems += pool_problems(seen_pools({name: one.get("pools", {}) for name, one in answers.items()}))
         if failing := {as_called(one.text): one for one in problems if one.fails}:
             records = [one.record() | {"text": text} for text, one in failing.items()]
             return result | {"failed": True, "msg": "\n".join(failing), "problems": records}

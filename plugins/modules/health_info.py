@@ -58,12 +58,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 node:
-  description: The processors, memory, system disk, rules and domains, as M(cairn.hci.node_info) returns them.
+  description: The processors, memory, system disk, rules, pools and domains, as M(cairn.hci.node_info) returns them.
   returned: with O(node)
   type: dict
 rules:
   description: The state of the rules that protect VMs and tunnels, as M(cairn.hci.node_info) returns it.
   returned: with O(rules)
+  type: dict
+  version_added: 1.2.0
+pools:
+  description: The C(kind), C(size) and C(free) bytes of each pool outside Ceph, or the C(error) of one that does not answer.
+  returned: with O(domains)
   type: dict
   version_added: 1.2.0
 domains:

@@ -32,7 +32,7 @@ def has_volumes(command: bytes) -> bool:
 
 
 def may_still_write(process: Path) -> bool:
-    """Whether a QEMU that is ending has a volume open. A thread can wait for a silent pool after the others are gone."""
+    """Whether a QEMU that is ending has a volume open. One thread can go on waiting for a silent pool."""
     if content(process / "comm").startswith((b"qemu", b"kvm")):
         with suppress(OSError):
             for file in process.glob("task/*/fd/*"):

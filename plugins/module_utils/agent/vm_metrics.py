@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.stats import domain_stats
 
 # The metric, its meaning, and the fields of libvirt (man virsh, domstats) that add up to it.
 METRICS = (
@@ -64,10 +65,9 @@ def main() -> None:
     """Ask libvirt."""
     groups = libvirt.VIR_DOMAIN_STATS_CPU_TOTAL | libvirt.VIR_DOMAIN_STATS_BALLOON | libvirt.VIR_DOMAIN_STATS_VCPU
     groups |= libvirt.VIR_DOMAIN_STATS_INTERFACE | libvirt.VIR_DOMAIN_STATS_BLOCK
-    flags = libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_ACTIVE | libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_NOWAIT
     try:
         connection = libvirt.openReadOnly("qemu:///system")
-        found = connection.getAllDomainStats(groups, flags)
+        found = domain_stats(connection, groups, active=True)
     except libvirt.libvirtError as error:
         raise SystemExit(str(error)) from error
     say("\n".join(lines({domain.name(): stats for domain, stats in found})))

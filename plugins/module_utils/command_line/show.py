@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     table,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -36,6 +37,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
+from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn
@@ -221,20 +223,24 @@ def list_tasks(given: Namespace) -> Answer:
 
 def status(_given: Namespace) -> Answer:
     """Show the cluster, and what needs somebody."""
-    picture = Picture(Ceph=partial(ceph_health, CONNECT_SECONDS), Tasks=tasks)
+    picture = Picture(Ceph=partial(ceph_health, CONNECT_SECONDS), Tasks=tasks, Pools=rooms)
     ceph, doing = picture.answers.get("Ceph", {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
     vms, nodes, moving = picture.vms(), picture.nodes(), picture.ha.get("migrations", {})
     problems = [*picture.troubles(), *(f"Ceph: {one}" for one in ceph["checks"])]
+    pools = seen_pools({os.uname().nodename: picture.answers.get("Pools", {})})
+    problems += [one.text for one in pool_problems(pools)]
     running = sum(one["state"] in ("running", "paused", "migrating") for one in vms)
     parts = [
         problems or ["Everything runs."],
         [f"VMs      {running} of {len(vms)} run", f"Storage  {ceph['health']}"],
         node_lines(nodes),
+        table("Pool,Kind,Node,Size,Free", map(pool_cells, pools)) if pools else [],
         [progress.progress_line(vm, one) for vm, one in sorted(moving.items())],
         task_lines(doing) if doing else [],
     ]
     data = {"problems": problems, "quorum": picture.ha.get("quorum"), "storage": ceph["health"], "nodes": nodes}
     lines = [line for part in parts if part for line in ("", *part)]
+    data["pools"] = [asdict(one) for one in pools]
     return Answer(data | {"vms": vms, "migrations": moving, "tasks": doing}, lines[1:])
 
 

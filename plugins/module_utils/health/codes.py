@@ -61,6 +61,9 @@ CODES = {
     "fenced": Kind(ERROR, "setup/fencing"),
     "abandoned": Kind(ERROR, "maintenance/remove-node"),
     "min_size": Kind(NOTICE, "setup/storage"),
+    # Other pools
+    "pool": Kind(ERROR, "recovery/pools#a-pool-does-not-answer"),
+    "pool_full": Kind(ERROR, "recovery/pools#a-pool-is-full"),
     # VMs
     "off": Kind(ERROR, "recovery/availability#see-and-change-it", "VmDown"),
     "paused": Kind(ERROR, "setup/storage", "VmDown"),

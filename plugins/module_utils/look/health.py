@@ -15,6 +15,7 @@ from contextlib import closing
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
+from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
@@ -38,6 +39,7 @@ def glance() -> Object:
         "domains": found["domains"],
         "libvirt_error": found["libvirt_error"],
         "rules": protection.states(),
+        "pools": pools.rooms(),
         "ha": {"causes": causes.found_here(ROOT)},
     }
 
@@ -126,7 +128,7 @@ def look_at_health(params: Object, _check_mode: bool) -> Object:
     if params["rules"]:
         found["rules"] = protection.states()
     if params["domains"]:
-        found["domains"] = domains(params)
+        found |= {"pools": pools.rooms(), "domains": domains(params)}
     if asked and not asked["tolerant"]:
         found["others"] = worked_on(asked["since"])
     return found

@@ -293,7 +293,7 @@ class Transfer:
             try:
                 if disks.hand_over(self.record.volumes, self.record.to):
                     break
-            except StoreSilent as error:
+            except ResourceError as error:
                 say(error, problem=True)
                 time.sleep(1)
             else:

@@ -41,6 +41,7 @@ PATTERNS = (
     "/etc/grafana/provisioning/*/cairn.yml",
     "/etc/knot/*",
     "/etc/libvirt/*.conf",
+    "/etc/libvirt/hooks/qemu.d/cairn",
     "/etc/needrestart/conf.d/cairn*.conf",
     "/etc/nut/*",
     "/etc/openvswitch/system-id.conf",

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import prepare
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.stats import domain_stats
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 FIGURES = ("state.state", "state.reason", "cpu.time", "balloon.current", "balloon.available", "balloon.usable")
@@ -62,9 +63,7 @@ class Connection:
         """Yield the state and the counters of each domain."""
         wanted = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_CPU_TOTAL | libvirt.VIR_DOMAIN_STATS_BALLOON
         wanted |= libvirt.VIR_DOMAIN_STATS_INTERFACE | libvirt.VIR_DOMAIN_STATS_BLOCK
-        # Without waiting for domains that migrate or hang.
-        flags = libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_NOWAIT
-        for domain, found in self.connection.getAllDomainStats(wanted, flags):
+        for domain, found in domain_stats(self.connection, wanted):
             name = domain.name()
             kept = {key: value for key, value in found.items() if key in FIGURES or key.endswith(DEVICE_FIGURES)}
             with suppress(OSError):

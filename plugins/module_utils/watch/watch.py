@@ -12,11 +12,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.claims import clai
 from ansible_collections.cairn.hci.plugins.module_utils.watch.domains import domains
 from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine, rules
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pacemaker import fencings, pacemaker
+from ansible_collections.cairn.hci.plugins.module_utils.watch.pools import pools
 from ansible_collections.cairn.hci.plugins.module_utils.watch.routers import routers
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher
 
 if __name__ == "__main__":
     watcher = Watcher()
-    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, routers, claims):
+    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, pools, routers, claims):
         watcher.start(part)
     watcher.listen()

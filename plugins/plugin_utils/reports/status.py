@@ -19,6 +19,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import 
     maintenance_problems,
     migration_problems,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import (
+    SeenPool,
+    pool_cells,
+    pool_problems,
+    seen_pools,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import domain_problems
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import SERVICE, resource_id
@@ -87,6 +93,11 @@ def pool_row(pool: Object) -> tuple[object, ...]:
     return pool["name"], copies, human(pool["stored"]), human(pool["available"])
 
 
+def other_pools(nodes: Mapping[str, Object | None]) -> list[SeenPool]:
+    """The pools outside Ceph."""
+    return seen_pools({name: facts.get("pools") or {} for name, facts in nodes.items() if facts})
+
+
 def vm_rows(nodes: Mapping[str, Object | None], wanted: Mapping[str, str]) -> list[tuple[object, ...]]:
     """Every VM of the inventory (name -> how to log in) and every domain of the nodes, sorted by name."""
     rows: list[tuple[object, ...]] = []
@@ -131,8 +142,9 @@ def ha_headline(ha: Object | None) -> list[str]:
 
 
 def node_headline(nodes: Mapping[str, Object | None]) -> list[str]:
-    """What is wrong with the nodes themselves, and what their domains show."""
+    """What is wrong with the nodes themselves and their pools, and what their domains show."""
     found = [one.text for name, facts in nodes.items() if facts for one in own_problems(name, facts)]
+    found += [one.text for one in pool_problems(other_pools(nodes))]
     domains = (domain for facts in nodes.values() for domain in (facts or {}).get("domains", []))
     found += sorted({one.text for domain in domains for one in domain_problems(domain)})
     return [*found, ""] if found else []
@@ -185,7 +197,7 @@ def status(
     nodes: Mapping[str, Object | None], ceph: Object | None, wanted: Mapping[str, str], ha: Object | None = None
 ) -> list[str]:
     """The whole cluster as lines of text. `ceph` is None if no monitor answers, `ha` if no Pacemaker does."""
-    known, fencing = ceph or {}, fence_rows(ha)
+    known, fencing, others = ceph or {}, fence_rows(ha), other_pools(nodes)
     node_rows = (node_row(name, facts, known, ha) for name, facts in nodes.items())
     osd_rows = (osd_row(osd) for osd in known.get("osds", []))
     pool_rows = (pool_row(pool) for pool in known.get("pools", []))
@@ -198,6 +210,7 @@ def status(
         *sleep_table(ha),
         *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
         *table(("POOL", "COPIES", "STORED", "AVAILABLE"), pool_rows),
+        *(table(("POOL", "KIND", "NODE", "SIZE", "FREE"), map(pool_cells, others)) if others else []),
         *(table(("FENCE DEVICE", "AGENT", "STATE", "WATCHED FROM"), fencing) if fencing else []),
         *vm_table(nodes, wanted, ha),
     ]

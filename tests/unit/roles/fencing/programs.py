@@ -25,6 +25,7 @@ NAMES = (
     "ceph_mark",
     "ceph_disks",
     "mark",
+    "processes",
     "unfence",
     "membership",
     "elections",

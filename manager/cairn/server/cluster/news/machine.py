@@ -48,6 +48,7 @@ class Machine:
     causes: Sequence[dict[str, Any]] = ()  # the links and disks that it finds at fault
     pooled: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # from pools, by VM and interface
     rules: Mapping[str, str] = field(default_factory=dict)  # whether those of nftables are loaded, by their names
+    pools: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # those outside Ceph, as it sees them
 
     def __post_init__(self) -> None:
         """Begin to count."""
@@ -59,7 +60,7 @@ class Machine:
         before = self._noticeable()
         self.answers = news is not None
         if news is None:
-            self.current, self.causes, self.running, self.rules = False, (), {}, {}
+            self.current, self.causes, self.running, self.rules, self.pools = False, (), {}, {}, {}
         else:
             self.seen = datetime.now(UTC)
             if "machine" in news:
@@ -69,11 +70,12 @@ class Machine:
             self.addresses = news.get("addresses", self.addresses)
             self.pooled = news.get("pooled", self.pooled)
             self.rules = news.get("rules", self.rules)
+            self.pools = news.get("pools", self.pools)
         return before != self._noticeable()
 
     def _noticeable(self) -> tuple[object, ...]:
         """Return all whose change means that something has happened."""
-        faults = self.causes, self.rules
+        faults = self.causes, self.rules, {name for name, one in self.pools.items() if one["error"]}
         return self.answers, self.libvirt, self.current, self.addresses, self.pooled, faults, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:

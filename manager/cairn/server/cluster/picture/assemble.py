@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import asdict
 from datetime import datetime
 from typing import TypeVar
 
-from cairn.models import Node, State, Storage, Vm, VmState
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import seen_pools
+
+from cairn.models import Node, OtherPool, State, Storage, Vm, VmState
 from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.picture.nodes import nodes
 from cairn.server.cluster.picture.vms import Vms
@@ -20,6 +23,8 @@ def assemble(known: Known, now: datetime, before: State | None) -> State:
     """Return the state. Since when something is as it is, is known from the state before."""
     storage = known.ceph.storage() if known.ceph else Storage(answers=False)
     storage.external = any(node.get("ceph_external") for node in known.nodes.values())
+    seen = seen_pools({name: machine.pools for name, machine in known.machines.items()})
+    storage.other_pools = [OtherPool(**asdict(one)) for one in seen]
     return State(
         at=now,
         quorum=known.pacemaker is not None and known.pacemaker.quorum,

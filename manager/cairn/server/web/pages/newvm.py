@@ -123,10 +123,14 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
 
 
 def _free(view: View, disk: dict[str, Any]) -> int | None:
-    """Return the free space in the pool of a disk; None if Ceph has not said."""
+    """Return the free space in the pool of a disk; None if it is unknown. Of a local one, the most on any node."""
     node = next(iter(view.parts.inventory.declared().nodes.values()), {})
     name = disk.get("pool") or next(iter(node.get("ceph_pools") or ["vms"]))
-    return next((pool.available for pool in view.parts.cluster.state().storage.pools if pool.name == name), None)
+    storage = view.parts.cluster.state().storage
+    free = [pool.available for pool in storage.pools if pool.name == name]
+    return max(
+        free + [one.free for one in storage.other_pools if one.name == name and one.free is not None], default=None
+    )
 
 
 def _system(view: View, fields: dict[str, Field], image: str) -> str:

@@ -54,11 +54,12 @@ def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | Non
     """Offer what there is: networks, images, nodes and pools."""
     declared, state = view.declared, view.state
     systems, cds = kinds_of(declared, images or declared.images)
+    made = {one.name for one in state.storage.pools} | {one.name for one in state.storage.other_pools}
     there = {
         "network": list(declared.networks),
         "image": systems,
         "vm_node": [node.name for node in state.nodes],
-        "pool": [pool.name for pool in state.storage.pools if pool.name in pools_of(declared)],
+        "pool": [name for name in pools_of(declared) if name in made],
     }
     fit = {name: replace(fields[name], type="choice", choices=there[name]) for name in fields if there.get(name)}
     for name, kind, choices in (("vm_image", "choice", systems), ("vm_cdroms", "slots", cds)):

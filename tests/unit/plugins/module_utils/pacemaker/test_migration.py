@@ -57,8 +57,16 @@ def test_check_mode(pacemaker: Pacemaker, run_module: Run) -> None:
         ("web1", "node9", "web1 can't move to node9: this cluster has only node1, node2, node3."),
         ("web1", "node3", "web1 can't move to node3: that node is offline."),
         ("off1", "node2", "off1 can't be moved: it is not running."),
-        ("web2", "node1", "web2 can't move to node1: only node2 may run it (because of vm_nodes, or its networks)."),
-        ("web2", None, "web2 can't leave node2: only node2 may run it (because of vm_nodes, or its networks)."),
+        (
+            "web2",
+            "node1",
+            "web2 can't move to node1: only node2 may run it (because of vm_nodes, its networks or its pools).",
+        ),
+        (
+            "web2",
+            None,
+            "web2 can't leave node2: only node2 may run it (because of vm_nodes, its networks or its pools).",
+        ),
     ],
 )
 def test_refused(pacemaker: Pacemaker, run_module: Run, name: str, to: str | None, sentence: str) -> None:

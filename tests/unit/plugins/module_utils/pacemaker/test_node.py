@@ -87,7 +87,7 @@ def test_all_obstacles_are_reported_at_once(
     pacemaker.cib = cib(VMS, only={"db1": ["node2"]})
     pacemaker.would = {"web2": "node1"}
     assert run_module("cluster_node", name="node2", availability="drained")["msg"].splitlines() == [
-        "db1 can't leave node2: only node2 may run it (because of vm_nodes, or its networks).",
+        "db1 can't leave node2: only node2 may run it (because of vm_nodes, its networks or its pools).",
         f"appliance can't leave node2: it has vm_node or vm_ha: false; {REMEDY}",
         f"storage2 can't leave node2: it uses the node's device 0000:03:00.0; {REMEDY}",
     ]
