@@ -11,6 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve, overcommitted
@@ -54,6 +55,15 @@ def _losses(inventory: Inventory, members: list[str]) -> list[list[str]]:
     return [*([name] for name in members), *domains.values()]
 
 
+def _other_pools(reports: Mapping[str, Object]) -> Object:
+    """Return the room of the pools outside Ceph, and the size of their volumes."""
+    listed = [(pool, one.get("volumes") or {}) for own in reports.values() for pool, one in own.items()]
+    return {
+        "pools": {one.title: {"size": one.size, "free": one.free} for one in seen_pools(reports)},
+        "volumes": {f"{pool}/{name}": size for pool, volumes in listed for name, size in volumes.items()},
+    }
+
+
 def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str]]) -> Object:
     """Return the sizes of the VMs, their groups, and the room of the nodes, as preflight counts them."""
     schema, problems = controller.schema(DataLoader()), Problems()
@@ -83,6 +93,7 @@ def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str
         "needs": {"memory": sum(vm.memory for vm in needs), "vcpus": sum(vm.vcpus for vm in needs)},
         "nodes": rooms,
         "losses": _losses(inventory, list(rooms)),
+        **_other_pools({name: own.get("pools") or {} for name, own in facts.items() if own}),
     }
 
 

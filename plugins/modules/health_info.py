@@ -67,7 +67,7 @@ rules:
   type: dict
   version_added: 1.2.0
 pools:
-  description: The C(kind), C(size) and C(free) bytes of each pool outside Ceph, or the C(error) of one that does not answer.
+  description: The C(kind), C(size) and C(free) bytes of each pool outside Ceph, or its C(error).
   returned: with O(domains)
   type: dict
   version_added: 1.2.0

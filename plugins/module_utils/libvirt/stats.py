@@ -46,7 +46,7 @@ def disk_counters(domain: Any, xml: str) -> Object:
 def domain_stats(connection: Any, groups: int, *, active: bool = False) -> list[tuple[Any, Object]]:
     """Return the statistics of all domains, or of the `active` ones, without waiting for those that migrate or hang.
 
-    For the size of a file, libvirt and QEMU ask its file system. On a silent share, that would block this call for good.
+    For the size of a file, libvirt and QEMU ask its file system. On a silent share, this call would then hang.
     """
     flags = libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_NOWAIT
     if not os.path.isdir(FOLDERS):

@@ -59,6 +59,18 @@ def node_limits(declared: Object, nodes: Mapping[str, Object]) -> Iterator[Objec
         yield limit_of(what, what, used, sum(node[what] for node in nodes.values()) - spare)
 
 
+def with_other_pools(declared: Object, found: Object) -> Object:
+    """Add the pools outside Ceph to what was found. Their volumes count with their whole size. Pure."""
+    sizes, rooms = declared.get("volumes", {}), declared.get("pools", {})
+    images = {path: {"provisioned": size, "written": size, "snapshots": 0} for path, size in sizes.items()}
+    limits = [
+        limit_of("other_pool", f"pool {title}", one["size"] - one["free"], one["size"])
+        for title, one in rooms.items()
+        if one["size"]
+    ]
+    return found | {"images": found["images"] | images, "limits": [*found["limits"], *limits]}
+
+
 def take_sample(declared: Object, found: Object, usage: Object, limits: list[Object]) -> Object:
     """Return the figures for trends, without those that unreadable images or OSDs that are down falsify. Pure."""
     unsure = {image_owner(path) for path, space in found["images"].items() if not space}
@@ -85,6 +97,9 @@ def usage_notes(declared: Object, found: Object, known: Collection[str]) -> Iter
         if not room:
             source = "those of the last report" if name in known else "missing"
             yield f"{name} was not reached: its VMs don't count as running, and its memory and vcpus are {source}."
+    for title, one in declared.get("pools", {}).items():
+        if not one["size"]:
+            yield f"The pool {title} does not answer, so its volumes don't count."
     if found["osds_down"]:
         yield "OSDs are down, so the figures of the pools are those of the last report, if there is one."
     for path, space in found["images"].items():
@@ -94,6 +109,7 @@ def usage_notes(declared: Object, found: Object, known: Collection[str]) -> Iter
 
 def compile_report(declared: Object, found: Object, history: Mapping[str, Object], days: int) -> tuple[Object, Object]:
     """Return the report and today's sample, from the `images` and `limits` that were found `at` a time. Pure."""
+    found = with_other_pools(declared, found)
     last = history[max(history)] if history else {"nodes": {}, "pools": {}}
     nodes = {name: known for name, room in declared["nodes"].items() if (known := room or last["nodes"].get(name))}
     usage = usage_by_owner(declared, {path: space for path, space in found["images"].items() if space})

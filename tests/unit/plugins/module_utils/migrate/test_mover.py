@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, mover
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, moves, progress, underway
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, merge
 
 from .conftest import VMS
 
@@ -175,3 +175,15 @@ def test_a_copy_is_ended_when_no_migration_needs_it(world, monkeypatch, status, 
     (journal.STATUS / "a.xml").write_text(status)
     world.step()
     assert found == ended
+
+
+@pytest.mark.parametrize(
+    ("why", "stopped", "home"), [("", False, "node2"), ("", True, "node2"), ("no", False, "node1")]
+)
+def test_the_pin_of_a_vm_follows_its_disks(world, why, stopped, home):
+    world.cib = merge(world.cib, [("constraints", moves.pin("a", "node1"))], ())
+    world.ask(a="node2")
+    assert moves.pins(world.cib) == {"a": "node1"}
+    world.at["a"] = None if stopped else "node1"
+    world.end("a", why)
+    assert moves.pins(world.cib) == {"a": home}

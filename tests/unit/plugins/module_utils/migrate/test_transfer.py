@@ -150,3 +150,22 @@ def test_the_service_releases_a_guest_whose_snapshot_died_with_its_node(nodes, m
     monkeypatch.setattr(release, "LIMIT", 60 - age)
     service.release_guests()
     assert nodes.guest.state()[0] == state
+
+
+@pytest.mark.parametrize("given", [True, False])
+def test_a_copy_with_disks_only_starts_when_the_store_says_that_they_are_its_own(nodes, monkeypatch, given):
+    def hand_over(*asked):
+        calls.append((*asked, arrival.is_arriving(nodes.copy)))
+        if len(calls) == 1:
+            raise transfer.StoreSilent("silent")
+        return given
+
+    calls = []
+    monkeypatch.setattr(transfer.disks, "hand_over", hand_over)
+    monkeypatch.setattr(transfer.disks, "sweep", lambda: None)
+    nodes.status.with_suffix(".log").write_text("starting up\nshutting down, reason=migrated")
+    journal.Record("web1", "node2", volumes=["id1"]).save()
+    transfer.Transfer(journal.records()[0], SETTINGS).run(begun=True)
+    assert calls == [(["id1"], "node2", True)] * 2
+    assert [one.state()[0] for one in nodes.target.listAllDomains()] == [libvirt.VIR_DOMAIN_RUNNING] * given
+    assert [one.stage for one in journal.records()] == ["switched"] * given

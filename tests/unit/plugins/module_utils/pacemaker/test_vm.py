@@ -530,3 +530,11 @@ def test_the_power_of_a_domain_that_pacemaker_does_not_manage(
     assert switch("powered_off", "pinned1")["vms"][0]["power"] == "stopped"
     assert "drain its node" in switch("stopped", "store1")["msg"]
     assert "run site.yml to create it" in switch("stopped", "nobody")["msg"]
+
+
+def test_a_vm_is_pinned_to_its_disks_which_are_where_it_runs(site: Site, vm: Run) -> None:
+    vm(**WEB, power="running", disks_on="node3")
+    assert site.running() == {"web1": "node3"}
+    assert not vm(**WEB, power="running", disks_on="node1")["changed"], "the plan is older than a migration"
+    vm(**WEB, power="running")
+    assert (site.running(), "cairn-disks-web1" in site.resources()) == ({"web1": "node3"}, False)
