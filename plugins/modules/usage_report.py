@@ -48,7 +48,8 @@ usage:
   description:
     - Sizes are in bytes. C(growth) is per 30 days, or null if it isn't known yet; that of VMs and groups is the growth
       of C(written) and C(snapshots). C(since) is the day of the first figures that it is based on.
-    - The C(kind) of a limit is V(memory), V(vcpus), V(pool), V(quota) or V(osd). C(days_left) and C(full_on) are null
+    - The C(kind) of a limit is V(memory), V(vcpus), V(pool), V(quota), V(osd) or V(other_pool).
+      C(days_left) and C(full_on) are null
       unless it will be reached within ten years. A pool's C(used) includes other pools on its OSDs;
       C(stored) is its own.
   returned: success
