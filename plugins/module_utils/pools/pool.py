@@ -216,6 +216,14 @@ class Pool(ABC):
         """Return the same for several volumes, whose IDs are given by name."""
         return {name: self.notes(name, identity, prefix) for name, identity in volumes.items()}
 
+    def sizes(self) -> dict[str, int]:
+        """Return the size of each volume by name. Preflight asks every node, so a kind should be quicker."""
+        found = {}
+        for name in self.volumes():
+            with self.open(name, read_only=True) as volume:
+                found[name] = volume.size()
+        return found
+
     def trash(self, name: str) -> None:
         """Move a volume to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, trash_name(name))
