@@ -12,7 +12,6 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterable
-from contextlib import suppress
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
@@ -28,10 +27,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 RELEASE_SECONDS = 20
 
 
-def volumes_of(root: ET.Element) -> list[tuple[Pool, str]]:
+def volumes_of(xml: str) -> list[tuple[Pool, str]]:
     """Return the pool and the name of each volume of a domain. Raise ResourceError if this node lacks a pool."""
     storage, found = Storage(), []
-    for pool, name in map(split, attached(root).values()):
+    for pool, name in (split(path) for _target, path in attached(xml)):
         if pool not in storage.declared:
             raise ResourceError(f"This node has no pool {pool}; add it to its storage_pools, and run site.yml.")
         found.append((storage[pool], name))
@@ -60,7 +59,7 @@ def acquire(volumes: list[tuple[Pool, str]], *, incoming: bool = False) -> None:
 def silence(xml: str) -> str:
     """Return why a domain must wait for one of its pools; empty if they all answer."""
     try:
-        for pool in {pool for pool, _name in volumes_of(ET.fromstring(xml))}:
+        for pool in {pool for pool, _name in volumes_of(xml)}:
             pool.status()
     except PoolSilent as error:
         return str(error)
@@ -73,26 +72,26 @@ def refusal(vm: str, xml: str) -> str:
     """Acquire the volumes of a VM that Pacemaker starts. Return why it can't start here; empty if it can."""
     deadline = time.monotonic() + RELEASE_SECONDS
     try:
-        volumes = volumes_of(ET.fromstring(xml))
+        volumes = volumes_of(xml)
         if local := [f"{pool.name}/{name}" for pool, name in volumes if not pool.can.shared]:
             disks.claim_own(vm, local)
-        while time.monotonic() < deadline:
-            with suppress(VolumeBusy):
+        while True:
+            try:
                 acquire(volumes)
                 return ""
-            time.sleep(1)
-        acquire(volumes)
+            except VolumeBusy:
+                if time.monotonic() > deadline:
+                    raise
+                time.sleep(1)
     except ResourceError as error:
         return str(error)
-    return ""
 
 
 def hook(vm: str, operation: str, xml: str) -> None:
     """Do what is due before a domain's process starts (`prepare`), and after it has ended (`release`)."""
-    root = ET.fromstring(xml)
-    mark = root.find(f"metadata/{{{NAMESPACE}}}arriving")
+    mark = ET.fromstring(xml).find(f"metadata/{{{NAMESPACE}}}arriving")
     arriving = [] if mark is None else disks.from_text(mark.get("disks", ""))
-    volumes = volumes_of(root)
+    volumes = volumes_of(xml)
     if operation == "prepare":
         if arriving:
             disks.receive(vm, arriving)

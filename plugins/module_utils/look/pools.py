@@ -1,35 +1,64 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The pools outside Ceph as one node sees them, for the plan.
+"""The pools outside Ceph as one node sees them.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import asdict
 
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 
 
-def describe(storage: Storage, name: str) -> Object:
-    """Return the kind of a pool, its room and the size of each volume. If it is silent, `error` says why."""
-    found = {"kind": storage.declared[name]["kind"], "size": None, "free": None, "volumes": None, "error": None}
-    try:
-        return found | asdict(storage[name].status()) | {"volumes": storage[name].sizes()}
-    except ResourceError as error:
-        return found | {"error": str(error)}
+def room(pool: Pool) -> Object:
+    """Return the `size` and `free` bytes of a pool."""
+    return asdict(pool.status())
 
 
-def report() -> dict[str, Object]:
-    """Return each pool that the node has, by name. All are asked at once, as each may be silent for seconds."""
+def contents(pool: Pool) -> Object:
+    """Return its room, and the size of each volume but those that a migration has left or is filling."""
+    found, sizes = room(pool), pool.sizes()
+    if sizes and not pool.can.shared:
+        with suppress(StoreSilent):
+            stale = stale_volumes()
+            gone = {name for name, identity in pool.volumes().items() if identity in stale}
+            sizes = {name: size for name, size in sizes.items() if name not in gone}
+    return found | {"volumes": sizes}
+
+
+def ask_all(question: Callable[[Pool], Object], **unknown: None) -> dict[str, Object]:
+    """Ask each pool of the node, all at once, as each may be silent for seconds. Then `error` says why."""
     try:
         storage = Storage()
     except ResourceError:
         return {}  # The role pools replaces the damaged settings.
-    names = list(storage.declared)
-    with ThreadPoolExecutor(len(names) or 1) as threads:
-        return dict(zip(names, threads.map(lambda name: describe(storage, name), names), strict=True))
+
+    def describe(name: str) -> Object:
+        found = {"kind": storage.declared[name]["kind"], "size": None, "free": None, "error": None, **unknown}
+        try:
+            return found | question(storage[name])
+        except ResourceError as error:
+            return found | {"error": str(error)}
+
+    with ThreadPoolExecutor(len(storage.declared) or 1) as threads:
+        return dict(zip(storage.declared, threads.map(describe, storage.declared), strict=True))
+
+
+def rooms() -> dict[str, Object]:
+    """Return the kind and the room of each pool, for the status."""
+    return ask_all(room)
+
+
+def report() -> dict[str, Object]:
+    """Return the same with the `volumes`, for the plan."""
+    return ask_all(contents, volumes=None)

@@ -20,7 +20,6 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
 from typing import Any
-from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
@@ -67,7 +66,7 @@ def unshared(storage: Storage) -> list[Pool]:
 def local_disks(xml: str, domain: Any) -> list[LocalDisk]:
     """Return the local disks of a running domain. Raise ResourceError if moving them would lose something."""
     storage, found = Storage(), []
-    for target, path in attached(ET.fromstring(xml)).items():
+    for target, path in attached(xml):
         pool, name = storage[split(path)[0]], split(path)[1]
         if not pool.can.shared:
             with pool.open(name, read_only=True, domain=domain) as volume:

@@ -6,18 +6,25 @@
 from __future__ import annotations
 
 import threading
+import time
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
+from ansible_collections.cairn.hci.plugins.module_utils.look.pools import report, rooms
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
-EVERY_SECONDS = 20
+ROOM_SECONDS = 20
+VOLUME_SECONDS = 120
 
 
 def pools(watcher: Watcher, bell: threading.Event) -> None:
-    """Report their room, or that they don't answer."""
+    """Report their room or that they don't answer, and less often the size of each volume."""
     told: object = {}
+    due = 0.0
     while True:
         if (found := rooms()) != told:
             watcher.say(pools=found)
             told = found
-        pause(bell, EVERY_SECONDS)
+        if found and time.monotonic() > due:
+            listed = {pool: one["volumes"] or {} for pool, one in report().items()}
+            watcher.say(images={f"{pool}/{name}": [own[name], None] for pool, own in listed.items() for name in own})
+            due = time.monotonic() + VOLUME_SECONDS
+        pause(bell, ROOM_SECONDS)

@@ -20,7 +20,8 @@ def pools_of(declared: Declared) -> list[str]:
     """Return the pools that can have disks; the usual one first."""
     pools = next((node["ceph_pools"] for node in declared.nodes.values() if node.get("ceph_pools")), None) or {}
     there = {name: options or {} for name, options in pools.items() if (options or {}).get("state") != "absent"}
-    return [name for name, options in there.items() if (options.get("application") or "rbd") == "rbd"] or ["vms"]
+    ceph = [name for name, options in there.items() if (options.get("application") or "rbd") == "rbd"] or ["vms"]
+    return ceph + sorted({name for node in declared.nodes.values() for name in node.get("storage_pools") or ()})
 
 
 def part(image: str) -> str:

@@ -7,6 +7,7 @@ import logging
 import time
 from collections.abc import Callable
 
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
 
 from cairn.models import Loss
@@ -85,10 +86,10 @@ def estimate(room: Room, node: str) -> Loss:
     """Put the largest VM first, each on the node with the most free memory, as Pacemaker does in simple cases."""
     there = room.free if pacemaker.keeps_quorum(room.status.cib, node) else {}
     left = {name: NodeRoom(name, one.memory, one.vcpus) for name, one in there.items() if name != node}
-    restarts, off = {}, []
+    restarts, off, pinned = {}, [], moves.pins(room.status.cib)
     for vm in sorted(room.guests.get(node, []), key=lambda one: (-one.memory, -one.vcpus, one.name)):
         able = [one for one in left.values() if one.holds(vm) and (vm.among is None or one.name in vm.among)]
-        if able:
+        if able and vm.name not in pinned:
             target = max(able, key=lambda one: one.memory)
             target.take(vm)
             restarts[vm.name] = target.name

@@ -26,7 +26,7 @@ def problems(known: Known, state: State, losses: Sequence[Loss]) -> list[Problem
     """Return all problems, the urgent ones first. Causes come before the rest, because much of it follows from them."""
     causes = nodes.cause_problems(one for machine in known.machines.values() for one in machine.causes)
     found = chain(causes, _cluster(known, state), _nodes(known, state), _storage(known, state), _vms(known, state))
-    more = chain(_doubles(known), _fencing(known, state), _reserve(state, losses), _backups(known, state))
+    more = chain(_doubles(known), _fencing(known, state), _reserve(known, state, losses), _backups(known, state))
     shown = {(one.key, one.short or one.text): one for one in (*found, *more) if one.level != PAST}
     return [
         Problem(
@@ -145,15 +145,17 @@ def _fencing(known: Known, state: State) -> Iterator[Found]:
             yield from pacemaker.fencing_problems(node.name, node.fenced_by, bmc_fails=fails)
 
 
-def _reserve(state: State, losses: Sequence[Loss]) -> Iterator[Found]:
+def _reserve(known: Known, state: State, losses: Sequence[Loss]) -> Iterator[Found]:
     """Say whether the cluster could lose a node now. Pacemaker simulates that for each, which takes a run too long."""
     away = [node.name for node in state.nodes if node.state in AWAY]
-    left = [loss for loss in losses if loss.node not in away and loss.off]
-    if not left:
+    # No reserve would help those with local disks.
+    pinned = moves.pins(known.pacemaker.cib) if known.pacemaker else {}
+    left = {loss.node: len(set(loss.off) - pinned.keys()) for loss in losses if loss.node not in away}
+    if not any(left.values()):
         return
-    worst = max(left, key=lambda loss: len(loss.off))
-    off = count(len(worst.off), "VM")
-    text = f"Losing {worst.node} would leave {off} off."
+    worst = max(left, key=left.__getitem__)
+    off = count(left[worst], "VM")
+    text = f"Losing {worst} would leave {off} off."
     if away:
         text = f"Until {are(away)} back, losing another node would leave {off} off."
     yield problem("reserve", text)
