@@ -142,7 +142,8 @@ def survivors(cib: Element, lost: str) -> dict[str, str]:
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
     """Return the VMs that would not run without each node, or domain to survive. Pacemaker is asked if in doubt."""
     failover = Failover(nodes, groups, [group.node for group in groups])
-    running = {name for group in groups for name in group.names}
+    # Those with local disks never fail over.
+    running = {name for group in groups for name in group.names} - moves.pins(cib).keys()
     ours = ("cairn-", moves.MOVED, moves.ASKED, moves.DRAINED)
     known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
     losses = {node.name: frozenset([node.name]) for node in nodes} | domains_to_survive(nodes)

@@ -23,7 +23,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, ceph, cli, drain, sleep, underway
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
+    balance,
+    ceph,
+    cli,
+    drain,
+    moves,
+    sleep,
+    underway,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, nvpairs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import BALANCE
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
@@ -119,6 +127,8 @@ def unrest(cib: Element, shown: Element) -> Iterator[str]:
 
 def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:
     """Yield why a node can't sleep now; first what is quick to find out."""
+    if tied := sorted(vm for vm, node in moves.pins(cib).items() if node == name):
+        yield f"It has the local disks of {', '.join(tied)}."
     off = sleep.in_stage(cib, *sleep.OUT) | {name}
     try:
         yield from need.waiting_vms(shown)
