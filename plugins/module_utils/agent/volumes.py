@@ -88,13 +88,15 @@ def refusal(vm: str, xml: str) -> str:
 
 
 def hook(vm: str, operation: str, xml: str) -> None:
-    """Do what is due before a domain's process starts (`prepare`), and after it has ended (`release`)."""
+    """Do what is due when a migration arrives, before a domain's process starts, and after it has ended."""
     mark = ET.fromstring(xml).find(f"metadata/{{{NAMESPACE}}}arriving")
     arriving = [] if mark is None else disks.from_text(mark.get("disks", ""))
     volumes = volumes_of(xml)
-    if operation == "prepare":
-        if arriving:
-            disks.receive(vm, arriving)
+    if operation == "migrate" and arriving:
+        # libvirt looks for the disks that it should fill before `prepare`.
+        disks.receive(vm, arriving)
+        acquire([(pool, name) for pool, name in volumes if not pool.can.shared], incoming=True)
+    elif operation == "prepare":
         acquire(volumes, incoming=mark is not None)
     elif operation == "release":
         release(volumes)

@@ -166,6 +166,12 @@ def reject(vm: str) -> None:
         discard(store, lambda one: one["vm"] == vm)
 
 
+def withdraw(volumes: Collection[str]) -> None:
+    """On the source, give up the copies of volumes, so that their node deletes them."""
+    with ledger() as store:
+        give_up(store, lambda one: one["origin"] in volumes)
+
+
 def hand_over(volumes: Collection[str], to: str) -> bool:
     """On the source, let the copies of volumes take their place. Return False if one of them was given up."""
     node = os.uname().nodename

@@ -356,3 +356,6 @@ class Transfer:
             self.status.refresh()
         self.record.remove()
         in_background(lambda: discard_copy(self._reach_target(), self.record.name)).join(ANSWER)
+        if self.record.volumes:
+            with suppress(StoreSilent):
+                disks.withdraw(self.record.volumes)

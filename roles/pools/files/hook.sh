@@ -5,7 +5,7 @@
 #
 # libvirt's hook: a guest gets its volumes outside Ceph before it starts, and gives them up when it has ended.
 
-case $2 in prepare | release) ;; *) exit 0 ;; esac
+case $2 in migrate | prepare | release) ;; *) exit 0 ;; esac
 xml=$(cat)
 case $xml in
     *"'/dev/cairn-"* | *"'/var/lib/cairn/pools/"*) printf '%s' "$xml" | /usr/bin/python3 -I /usr/local/lib/cairn/volumes.py "$@" ;;

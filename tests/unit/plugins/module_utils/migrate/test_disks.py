@@ -96,7 +96,7 @@ def nodes(monkeypatch, tmp_path):
 
 
 def test_the_disks_are_the_targets_after_the_switch(nodes):
-    nodes.hook("prepare")
+    nodes.hook("migrate")
     assert nodes.hand_over()
     # The copy still has its mark if the source is lost now.
     nodes.hook("release")
@@ -108,21 +108,27 @@ def test_the_disks_are_the_targets_after_the_switch(nodes):
 
 
 def test_a_copy_that_ends_leaves_nothing_and_is_never_handed_over(nodes):
-    nodes.hook("prepare")
+    nodes.hook("migrate")
     nodes.hook("release")
     assert not nodes.hand_over()
     assert nodes.starters() == nodes.swept() == ["node1"]
 
 
+def test_a_migration_that_fails_before_its_copy_starts_leaves_nothing(nodes):
+    nodes.hook("migrate")
+    disks.withdraw([one.identity for one in nodes.local])
+    assert nodes.swept() == ["node1"]
+
+
 def test_a_start_on_the_source_wins_against_a_late_switch(nodes):
-    nodes.hook("prepare")
+    nodes.hook("migrate")
     nodes.table.meanwhile.append(lambda: volumes.refusal("db1", XML))
     assert not nodes.hand_over()
     assert nodes.starters() == nodes.swept() == ["node1"]
 
 
 def test_a_switch_whose_answer_is_lost_is_repeated(nodes):
-    nodes.hook("prepare")
+    nodes.hook("migrate")
     nodes.table.lost = True
     with pytest.raises(StoreSilent):
         nodes.hand_over()
@@ -131,8 +137,8 @@ def test_a_switch_whose_answer_is_lost_is_repeated(nodes):
 
 
 def test_what_a_lost_target_has_left_is_replaced_or_deleted_later(nodes, monkeypatch):
-    nodes.hook("prepare")
-    nodes.hook("prepare")
+    nodes.hook("migrate")
+    nodes.hook("migrate")
     assert (len(nodes.table.records), nodes.swept()) == (1, list(NODES))
     monkeypatch.setattr(disks, "ABANDONED_SECONDS", -1)
     (journal.STATUS / "db1.xml").touch()
@@ -144,7 +150,7 @@ def test_what_a_lost_target_has_left_is_replaced_or_deleted_later(nodes, monkeyp
 def test_another_volume_of_that_name_is_left_alone(nodes):
     nodes.on("node2").create(NAME, 2**20)
     with pytest.raises(ResourceError, match=r"node2 has another volume fast/db1\.disk0"):
-        nodes.hook("prepare")
+        nodes.hook("migrate")
     nodes.hook("release")
     assert nodes.swept() == list(NODES)
 
@@ -152,7 +158,7 @@ def test_another_volume_of_that_name_is_left_alone(nodes):
 def test_a_target_without_room_or_without_the_pool_refuses(nodes, monkeypatch):
     monkeypatch.setattr(DirectoryPool, "status", lambda _pool: Status(2**30, 2**19))
     with pytest.raises(ResourceError, match="Migrating db1 to node2 takes 1"):
-        nodes.hook("prepare")
+        nodes.hook("migrate")
     storage.SETTINGS.unlink()
     with pytest.raises(ResourceError, match="This node has no pool fast"):
         volumes.hook("db1", "prepare", XML)

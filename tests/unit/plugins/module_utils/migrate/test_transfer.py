@@ -162,7 +162,8 @@ def test_a_copy_with_disks_only_starts_when_the_store_says_that_they_are_its_own
 
     calls = []
     monkeypatch.setattr(transfer.disks, "hand_over", hand_over)
-    monkeypatch.setattr(transfer.disks, "sweep", lambda: None)
+    for name in ("sweep", "withdraw"):
+        monkeypatch.setattr(transfer.disks, name, lambda *_volumes: None)
     nodes.status.with_suffix(".log").write_text("starting up\nshutting down, reason=migrated")
     journal.Record("web1", "node2", volumes=["id1"]).save()
     transfer.Transfer(journal.records()[0], SETTINGS).run(begun=True)
