@@ -13,6 +13,7 @@ Private to the collection.
 from __future__ import annotations
 
 import os
+import re
 import time
 from collections.abc import Callable
 from contextlib import closing, suppress
@@ -56,6 +57,8 @@ OVERDUE = 90.0
 HAND_OVER = 30.0
 WAITING = "waiting"
 KIB_PER_GIB = 2**20
+# What libvirt puts before the words of a hook, with its whole environment.
+HOOK_FAILED = re.compile(r"^Hook script execution failed: .*? unexpected exit status \d+: ", re.DOTALL)
 
 
 def in_background(work: Callable[[], object]) -> Thread:
@@ -230,7 +233,7 @@ class Transfer:
             try:
                 domain.migrateToURI3(self.settings["uri"], parameters, flags)
             except libvirt.libvirtError as error:
-                self.cancel(str(error))
+                self.cancel(HOOK_FAILED.sub("", str(error)).strip())
 
         if not self.why:
             self._call = in_background(migrate)
