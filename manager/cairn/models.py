@@ -242,6 +242,7 @@ class OtherPool(BaseModel):
     size: int | None = None  # None if it answers no node
     free: int | None = None
     errors: dict[str, str] = {}  # why it does not answer, by node
+    degraded: dict[str, str] = {}  # what it lacks although it works, such as a path, by node
 
 
 class Storage(BaseModel):

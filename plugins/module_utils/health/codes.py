@@ -63,6 +63,7 @@ CODES = {
     "min_size": Kind(NOTICE, "setup/storage"),
     # Other pools
     "pool": Kind(ERROR, "recovery/pools#a-pool-does-not-answer"),
+    "pool_degraded": Kind(NOTICE, "recovery/pools#a-path-to-the-san-is-lost"),
     "pool_full": Kind(ERROR, "recovery/pools#a-pool-is-full"),
     # VMs
     "off": Kind(ERROR, "recovery/availability#see-and-change-it", "VmDown"),

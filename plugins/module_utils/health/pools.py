@@ -31,6 +31,7 @@ class SeenPool:
     size: int | None
     free: int | None
     errors: Mapping[str, str]  # why it does not answer, by node
+    degraded: Mapping[str, str]  # what it lacks although it works, such as a path, by node
 
     @property
     def title(self) -> str:
@@ -46,18 +47,21 @@ def seen_pools(reports: Mapping[str, Mapping[str, Object]]) -> list[SeenPool]:
             can = CAPABILITIES.get(one["kind"])
             views.setdefault((name, one["kind"], "" if can and can.shared else node), {})[node] = one
     found = []
-    for key, own in views.items():
-        room = next(((one["size"], one["free"]) for one in own.values() if not one["error"]), (None, None))
-        found.append(SeenPool(*key, *room, {node: one["error"] for node, one in own.items() if one["error"]}))
+    for (name, kind, home), own in views.items():
+        size, free = next(((one["size"], one["free"]) for one in own.values() if not one["error"]), (None, None))
+        errors, lacks = ({node: one[key] for node, one in own.items() if one.get(key)} for key in ("error", "degraded"))
+        found.append(SeenPool(name, kind, home, size, free, errors, lacks))
     return sorted(found, key=lambda pool: pool.name)
 
 
 def pool_problems(pools: Iterable[SeenPool]) -> Iterator[Problem]:
-    """The pools that don't answer, and those that fill up. Volumes that are not thin have all the room they need."""
+    """The pools that are silent or degraded, or fill up. Volumes that are not thin have all the room they need."""
     for pool in pools:
         if pool.errors:
             short = f"The pool {pool.name} does not answer on {', '.join(pool.errors)}, so its VMs there wait."
             yield problem("pool", f"{short} {next(iter(pool.errors.values()))}", pool.title, short=short)
+        for node, lack in pool.degraded.items():
+            yield problem("pool_degraded", f"The pool {pool.name} on {node}: {lack.rstrip('.')}.", node)
         if pool.size and pool.free is not None and CAPABILITIES[pool.kind].thin:
             if (used := 1 - pool.free / pool.size) >= FULL:
                 yield problem("pool_full", f"The pool {pool.title} is full, so its VMs wait; {MAKE_ROOM}", pool.title)

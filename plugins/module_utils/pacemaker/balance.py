@@ -74,8 +74,6 @@ def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str,
     for name in scores.keys() & at.keys():
         own = scores[name]
         found[name] = found[name] | {node for node in nodes if own.get(node, 0) < own.get(at[name], 0)}
-    # Copying its disks would be more load than it saves.
-    found.update(dict.fromkeys(moves.pins(cib), nodes))
     # It is on its way, or an interrupted run has left it there.
     for _id, name, node in moves.pulls(cib, moves.MOVED) + moves.pulls(cib, moves.DRAINED):
         found[name] = nodes if node in nodes else found[name]
@@ -86,11 +84,13 @@ def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]
     """Yield the VMs that run on the nodes `at`, with their sizes and rules."""
     sizes = {one.get("id", "").removeprefix(VM): moves.size(one) for one in cib.iter("primitive")}
     labels, avoid = apart_labels(cib), unwelcome(cib, at, set(loads))
+    # Copying their disks would be more load than it saves.
+    pinned = {name: {node} for name, node in moves.pins(cib).items()}
     for names in companions(cib, at):
         # VMs that could not be joined stay where they are.
         split = len({at[name] for name in names}) > 1
         for own in [(name,) for name in names] if split else [names]:
-            allowed = [nodes for name in own if (nodes := moves.allowed_nodes(cib, name))]
+            allowed = [nodes for name in own if (nodes := pinned.get(name) or moves.allowed_nodes(cib, name))]
             yield VmGroup(
                 own,
                 at[own[0]],

@@ -335,6 +335,16 @@ def test_rules_that_are_missing_are_a_problem_until_they_are_back(healthy: Recor
     assert not healthy.problems
 
 
+def test_a_pool_outside_ceph_is_a_problem_while_it_is_silent(healthy: Recording) -> None:
+    nas = {"kind": "nfs", "size": 10 * GIB, "free": 4 * GIB, "error": None}
+    healthy.watch.hear("node1", {"at": 9, "pools": {"nas": nas}})
+    healthy.watch.hear("node2", {"at": 9, "pools": {"nas": nas | {"size": None, "free": None, "error": "Away."}}})
+    assert [(one.name, one.free) for one in healthy.state.storage.other_pools] == [("nas", 4 * GIB)]
+    assert [one.text for one in healthy.problems] == ["The pool nas does not answer on node2, so its VMs there wait."]
+    healthy.watch.hear("node2", {"at": 10, "pools": {"nas": nas}})
+    assert not healthy.problems
+
+
 def test_networks_with_the_nodes_of_their_routers(healthy: Recording) -> None:
     own = {
         "network_isolated": {"blue": {"cidr": "10.1.0.0/24", "router": "main"}},

@@ -30,3 +30,8 @@ def test_a_shared_pool_is_shown_once_and_a_local_one_for_each_node():
 def test_a_pool_fills_up(kind, free, fails):
     found = pool_problems(seen_pools({"node1": {"one": room(kind, free)}}))
     assert [one.fails for one in found if one.code == "pool_full"] == fails
+
+
+def test_a_lost_path_is_reported_but_fails_no_run():
+    (found,) = pool_problems(seen_pools({"node1": {"san": room("san", 0) | {"degraded": "1 of 2 paths work"}}}))
+    assert (found.text, found.fails) == ("The pool san on node1: 1 of 2 paths work.", False)

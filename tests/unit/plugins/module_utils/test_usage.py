@@ -90,3 +90,13 @@ def test_failures_falsify_no_trend() -> None:
 def test_old_samples_are_thinned_to_one_a_month() -> None:
     days = {day_of(NOW - age * DAY) for age in range(150)}
     assert sorted(days - surplus_days(days))[:-90] == ["2026-08-19", "2026-09-01", "2026-10-01"]
+
+
+def test_pools_outside_ceph_count_with_their_volumes() -> None:
+    declared = {"vms": {"web": {}}, "groups": {}, "needs": {}, "nodes": {}, "losses": []}
+    declared["pools"] = {"nas": {"size": 10 * GIB, "free": 4 * GIB}, "san": {"size": None, "free": None}}
+    declared["volumes"] = {"nas/web.disk0": 6 * GIB}
+    usage = compile_report(declared, {"at": NOW, "images": {}, "limits": [], "osds_down": False}, {}, 30)[0]
+    assert usage["vms"]["web"]["provisioned"] == 6 * GIB
+    assert [(one["name"], one["used"], one["capacity"]) for one in usage["limits"]] == [("pool nas", 6 * GIB, 10 * GIB)]
+    assert usage["notes"] == ["The pool san does not answer, so its volumes don't count."]

@@ -75,7 +75,7 @@ class Machine:
 
     def _noticeable(self) -> tuple[object, ...]:
         """Return all whose change means that something has happened."""
-        faults = self.causes, self.rules, {name for name, one in self.pools.items() if one["error"]}
+        faults = self.causes, self.rules, [(one["error"], one.get("degraded")) for one in self.pools.values()]
         return self.answers, self.libvirt, self.current, self.addresses, self.pooled, faults, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
