@@ -7,7 +7,7 @@ import re
 from datetime import timedelta
 
 import pytest
-from cairn.models import StoredImage
+from cairn.models import OtherPool, StoredImage
 from cairn.server.guests import Housekeeper
 
 from ..conftest import OPS1
@@ -79,3 +79,12 @@ def test_a_removed_image_leaves_its_pool_unless_it_is_needed(desk, monkeypatch, 
     for _restart in range(2):
         Housekeeper(desk.parts).look()
     assert started(desk) == ([("move_to_trash", {"image": SPARE, "pool": "vms", "id": "1"})] if age == "new" else [])
+
+
+def test_the_pools_outside_ceph_are_listed(desk):
+    desk.cluster.now.storage.other_pools = [
+        OtherPool(name="fast", kind="local", node="node1", size=2**32, free=2**30),
+        OtherPool(name="nas", kind="nfs", errors={"node2": "Away."}),
+    ]
+    page = desk.text("/storage").partition("Pools outside Ceph")[2].partition("</section>")[0]
+    assert all(words in page for words in ("fast", "3 GiB", "does not answer on node2"))
