@@ -87,8 +87,8 @@ MAY_USE_CEPH = (
 
 
 def folder(path: Path) -> str:
-    """Return the folder of a file or package, relative to plugins/. The file that opens pools is above their kinds."""
-    if path.with_suffix("") == PLUGINS / "module_utils/pools/storage":
+    """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
