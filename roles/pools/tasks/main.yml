@@ -21,6 +21,7 @@
   ansible.builtin.include_tasks: san.yml
   vars:
     _pools_kind: san
+    ansible_pipelining: true # No password is written to a file on the controller.
   when: _pools_kind in _pools_kinds
 
 - name: Let libvirt acquire and release the disks of VMs

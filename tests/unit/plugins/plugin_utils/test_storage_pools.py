@@ -202,6 +202,13 @@ def test_no_spare_room_is_kept_for_a_vm_that_goes_down_with_its_node(pooled: Wor
     assert sorted(pooled.plan()["holders"].values()) == ["node1", "node2", "node3"]
 
 
+def test_the_modules_take_the_plan(pooled: World) -> None:
+    both(disk("fast"), disk("san", vm="db1"))(pooled)
+    plan = pooled.plan()
+    made = steps.Steps(plan, 30, True, lambda seeds: [])
+    assert all(made.of(stage, "node1") for stage in (steps.DISKS, steps.LOCAL_DISKS, steps.CLUSTER))
+
+
 def test_only_its_node_makes_a_local_disk(pooled: World) -> None:
     both(disk("fast"), put("hosts", "web1", "vm_prefer", ["node3"]), disk("san", vm="db1"))(pooled)
     plan = pooled.plan()
