@@ -193,7 +193,7 @@ images:
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import FEATURES
 
 OPTIONS = {

@@ -62,7 +62,7 @@ images:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
 
 ENTRY = listing(Images, {**CONNECTION, "pool": {"type": "str", "default": "vms"}})
 

@@ -60,7 +60,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Do
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry, run
 from ansible_collections.cairn.hci.plugins.module_utils.operations.steps import perform
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms

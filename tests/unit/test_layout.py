@@ -66,6 +66,7 @@ CEPH = re.compile(
 MAY_USE_CEPH = (
     # What is behind these three.
     "module_utils/pools/ceph/*",
+    "module_utils/pools/images.py",
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.
@@ -87,8 +88,8 @@ MAY_USE_CEPH = (
 
 
 def folder(path: Path) -> str:
-    """Return the folder of a file or package, relative to plugins/. The file that opens pools is above their kinds."""
-    if path.with_suffix("") == PLUGINS / "module_utils/pools/storage":
+    """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 

@@ -54,6 +54,11 @@ def block_device(disk: Object) -> Object:
     return {"driver": disk["format"], "file": part, "read-only": True} | alone | whole_size(disk["format"])
 
 
+def credentials(folder: Path) -> str:
+    """Return QEMU's object for the key of another host."""
+    return f"tls-creds-psk,id=key,endpoint=client,username=cairn,dir={folder}"
+
+
 def unpacked_file(folder: Path, name: str) -> Path:
     """Return where a disk is that had to be unpacked."""
     return folder / f"{name}.unpacked"
@@ -75,7 +80,7 @@ def show_disks(folder: Path, disks: dict[str, Object]) -> subprocess.Popen[str]:
     """Start QEMU's daemon, which shows each disk as a file in `folder`. Raise ResourceError if it can't."""
     command = ["qemu-storage-daemon"]
     if any(disk.get("host") for disk in disks.values()):
-        command += ["--object", f"tls-creds-psk,id=key,endpoint=client,username=cairn,dir={folder}"]
+        command += ["--object", credentials(folder)]
     for number, (name, disk) in enumerate(disks.items()):
         place = folder / name
         place.touch()

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import D
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given, warn
 
 # What grows by itself when a domain outgrows it.
@@ -171,6 +172,11 @@ class Domains(PartOfVms, LibvirtResource):
 
     # -- planning
 
+    @cached_property
+    def capabilities(self) -> Object:
+        """What the pools outside Ceph can do."""
+        return capabilities()
+
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Convert the options to the form of `from_xml.to_dict`."""
         if wanted["state"] == "absent":
@@ -181,7 +187,7 @@ class Domains(PartOfVms, LibvirtResource):
         host = self.host if current is None or vlan or machine or kind else None
         if current is None and not wanted.get("uuid"):
             wanted = wanted | {"uuid": new_uuid(wanted["name"], self.uuids)}
-        return Normaliser(wanted, current, host, self.params).options()
+        return Normaliser(wanted, current, host, self.params | {"pools": self.capabilities}).options()
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """See `libvirt.plan`. Editing a copy of the XML raises an error for changes that the domain doesn't support."""

@@ -16,6 +16,8 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import platform, tuning, vlans
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import address_bits
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
@@ -68,7 +70,7 @@ def auth_of(disk: ET.Element) -> ET.Element | None:
 
 
 def source_of(disk: ET.Element) -> Object:
-    """The source of a disk or CD-ROM; empty for types that we don't manage."""
+    """The source of a disk or CD-ROM; empty for types that we don't manage. `place` is a volume's path."""
     source = disk.find("source")
     if source is None:
         return {}
@@ -86,7 +88,10 @@ def source_of(disk: ET.Element) -> Object:
         return found
     if kind in {"file", "block"}:
         attribute = "file" if kind == "file" else "dev"
-        return {"file" if kind == "file" else "device": source.get(attribute, "")}
+        place = source.get(attribute, "")
+        if path := volume_at(place):
+            return dict(zip(("pool", "image", "place"), (*split(path), place), strict=True))
+        return {"file" if kind == "file" else "device": place}
     return {}
 
 

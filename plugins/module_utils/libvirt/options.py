@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import RETURNED
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
 from ansible_collections.cairn.hci.plugins.module_utils.node.pci import pci_address
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of, volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
 
@@ -373,6 +374,12 @@ class Normaliser:
         if len(kinds) != 1 or (kinds == ["image"]) != ("pool" in item):
             raise self.fail(f"{what} needs either pool and image, or file, or device.")
         found = {kind: item[kind] for kind in SOURCES if item.get(kind)}
+        if path := volume_at(found.get("file") or found.get("device") or ""):
+            raise self.fail(f"{what} is the volume {path}; name it with pool and image.")
+        if can := self.common.get("pools", {}).get(found.get("pool")):
+            if what in {"cloud_init", "nvram", "cdroms"}:
+                raise self.fail(f"{what}: {found['pool']} is {can.title}, which only has disks; use a pool in Ceph.")
+            return found | {"place": place_of(can, f"{found['pool']}/{found['image']}")}
         key = item if item.get("ceph_secret_uuid") else self.common
         if "image" in found and key.get("ceph_secret_uuid"):
             found |= {
@@ -421,6 +428,11 @@ class Normaliser:
         item = {field: value for field, value in item.items() if field not in SOURCES} | source
         if same_source(item, now):
             return item
+        if can := self.common.get("pools", {}).get(source.get("pool")):
+            if item.get("format", can.format) != can.format:
+                raise self.fail(f"{what}: {source['pool']} is {can.title}, so it is {can.format}; leave out format.")
+            # With the node's cache, a full or lost pool would fail writes that were already acknowledged.
+            return ({} if now else self.new_disk(item)) | {"format": can.format, "cache": "none"} | item
         if "image" in source and item.get("format", "raw") != "raw":
             raise self.fail(f"{what}: RBD images are always raw; leave out format {item['format']}.")
         fresh = {"format": "qcow2" if source.get("file", "").endswith(".qcow2") else "raw"}

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import socket
 from collections.abc import Callable
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -29,6 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import LIVE_FIELDS
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_nic, scsi_controller
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -190,7 +193,18 @@ class Domain(Guest):
         if not io_thread(root):
             # Its configuration may have one that waits for the next start.
             put_attribute(element, "driver", "iothread", "")
+        if pool := self.own_pool(change.after):
+            pool.acquire(change.after["image"])
         self.attach(element)
+
+    def own_pool(self, item: Object) -> Pool | None:
+        """The pool of a volume that this node has to acquire. libvirt's hook only does that when a domain starts."""
+        if (
+            not item.get("place")
+            or self.domain.connect().getHostname().partition(".")[0] != socket.gethostname().partition(".")[0]
+        ):
+            return None
+        return Storage()[item["pool"]]
 
     def attach(self, element: ET.Element) -> None:
         """Plug in a device, in its configured slot if that is free."""
@@ -208,6 +222,8 @@ class Domain(Guest):
         """Unplug a disk or NIC and wait until the guest has released it."""
         key = "target" if kind == "disks" else "mac"
         self.release(kind, name, key, change.before[key])
+        if pool := self.own_pool(change.before):
+            pool.release(change.before["image"])
 
     def release(self, kind: str, name: str, key: str, value: str) -> None:
         """Unplug the device whose `key` is `value`. Raise ResourceError if the guest doesn't release it."""
@@ -225,8 +241,12 @@ class Domain(Guest):
         """Tell QEMU and the guest the new size of a disk."""
         element = self.running(kind, name)
         if element is not None:
-            target = disk_to_dict(element)["target"]
-            self.domain.blockResize(target, parse_size(change.after), self.libvirt.VIR_DOMAIN_BLOCK_RESIZE_BYTES)
+            disk = disk_to_dict(element)
+            if pool := self.own_pool(disk):
+                pool.acquire(disk["image"])
+            self.domain.blockResize(
+                disk["target"], parse_size(change.after), self.libvirt.VIR_DOMAIN_BLOCK_RESIZE_BYTES
+            )
 
     def limits(self, name: str, fields: list[str]) -> None:
         """Set the changed I/O limits of a disk, from its configuration."""

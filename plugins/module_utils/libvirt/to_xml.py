@@ -236,21 +236,29 @@ def set_machine(root: ET.Element, value: str) -> None:
     child(child(root, "os"), "type").set("machine", value)
 
 
+def kind_of(item: Object) -> str | None:
+    """Which of PLACES a source is."""
+    if place := item.get("place"):
+        return "device" if place.startswith("/dev/") else "file"
+    return next((kind for kind in PLACES if item.get(kind)), None)
+
+
 def put_source(disk: ET.Element, item: Object) -> None:
     """Set where the data is. Other details (hosts, a snapshot, encryption) are kept while the kind of storage is."""
-    now = source_of(disk)
-    kind = next((kind for kind in PLACES if item.get(kind)), None)
+    now, kind = source_of(disk), kind_of(item)
     if kind is not None and not same_source(item, now):
         name, attribute = PLACES[kind]
-        if kind not in now:
+        if kind != kind_of(now):
             if any(disk.find(path) is not None for path in ("encryption", "source/encryption")):
                 raise ResourceError("its data is encrypted; edit the XML to move it to another kind of storage.")
             drop_children(disk, "source", "auth")
             disk.set("type", name)
             child(disk, "source", **({"protocol": "rbd"} if kind == "image" else {}))
         drop_children(disk, "backingStore")
-        child(disk, "source").set(attribute, f"{item['pool']}/{item['image']}" if kind == "image" else item[kind])
-    if item.get("ceph_secret_uuid") and any(item[key] != now.get(key) for key in ("ceph_user", "ceph_secret_uuid")):
+        value = f"{item['pool']}/{item['image']}" if kind == "image" else item.get("place") or item[kind]
+        child(disk, "source").set(attribute, value)
+    keys = () if item.get("place") else ("ceph_user", "ceph_secret_uuid")
+    if item.get("ceph_secret_uuid") and any(item[key] != now.get(key) for key in keys):
         auth = auth_of(disk)
         auth = ET.SubElement(disk, "auth") if auth is None else auth
         auth.set("username", item["ceph_user"])

@@ -42,6 +42,12 @@ class PoolSilent(ResourceError):
     code = "pool_silent"
 
 
+class Elsewhere(ResourceError):
+    """Only another node can do that, because it has the volume or runs its VM."""
+
+    code = "pool_elsewhere"
+
+
 class VolumeMissing(ResourceError):
     """There is no such volume."""
 

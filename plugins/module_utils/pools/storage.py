@@ -9,18 +9,20 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, Pool, PoolSilent, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
@@ -28,6 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import C
 
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
+# For so long, a pool that was silent is not listed again.
+SILENT_SECONDS = 60
 # What makes a pool of each kind from its name and settings.
 KINDS: dict[str, Callable[[str, Object], Pool]] = {
     "directory": DirectoryPool,
@@ -36,7 +40,19 @@ KINDS: dict[str, Callable[[str, Object], Pool]] = {
 
 
 def declared() -> dict[str, Object]:
-    """Return the settings of the pools outside Ceph, by name."""
+    """Return the settings of the pools outside Ceph that this node has, by name."""
+    return {name: settings for name, settings in _listed().items() if not settings.get("elsewhere")}
+
+
+def capabilities() -> dict[str, Capabilities]:
+    """Return what each pool outside Ceph can do, also one that only other nodes have."""
+    kinds = {name: settings["kind"] for name, settings in _listed().items()}
+    if unknown := [name for name, kind in kinds.items() if kind not in CAPABILITIES]:
+        raise ResourceError(f"The pool {unknown[0]} has the unknown kind {kinds[unknown[0]]}; run site.yml.")
+    return {name: CAPABILITIES[kind] for name, kind in kinds.items()}
+
+
+def _listed() -> dict[str, Object]:
     try:
         return dict(json.loads(SETTINGS.read_bytes()))
     except FileNotFoundError:
@@ -55,7 +71,10 @@ class Storage:
 
     def __init__(self, params: Object | None = None) -> None:
         """Take the options of a connection to the store."""
-        self.params, self.declared = params, declared()
+        self.params, self.declared, self.capabilities = params, declared(), capabilities()
+        # Why `homes` has left out a pool, and when to ask it again.
+        self.silent: dict[str, str] = {}
+        self._again: dict[str, float] = {}
         self.cluster: Any = None
         self._ceph: Pools | None = None
         self._pools: dict[str, Pool] = {}
@@ -127,16 +146,32 @@ class Storage:
         """Return a pool. If it does not exist, its first use raises ResourceError."""
         if name not in self._pools:
             settings = self.declared.get(name)
-            if settings is not None and settings["kind"] not in KINDS:
-                raise ResourceError(f"The pool {name} has the unknown kind {settings['kind']}; run site.yml.")
+            if settings is None and name in self.capabilities:
+                raise Elsewhere(f"This node doesn't have the pool {name}; run this on the node that has the disks.")
             self._pools[name] = KINDS[settings["kind"]](name, settings) if settings else CephPool(name, self.ceph)
         return self._pools[name]
 
+    def can(self, pool: str) -> Capabilities:
+        """Return what a pool can do."""
+        return self.capabilities.get(pool, CAPABILITIES[CEPH])
+
     def homes(self) -> Iterator[tuple[str, dict[str, str]]]:
-        """Yield the pools that may have volumes of VMs, with the ID of each volume by name."""
+        """Yield the pools that may have volumes of VMs, with the ID of each volume by name.
+
+        One outside Ceph that is `silent` is left out, so that it holds up no other VM.
+        """
         yield from () if self._ceph is None else self._ceph.homes()
         for name in sorted(self.declared):
-            yield name, self[name].volumes()
+            if time.monotonic() < self._again.get(name, 0):
+                continue
+            try:
+                self[name].status()
+                found = self[name].volumes()
+            except PoolSilent as error:
+                self.silent[name], self._again[name] = str(error), time.monotonic() + SILENT_SECONDS
+            else:
+                self.silent.pop(name, None)
+                yield name, found
 
     def configuration(self) -> dict[str, str]:
         """Return what the pools know and the inventory doesn't, as files for the backup of the cluster."""

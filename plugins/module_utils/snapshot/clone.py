@@ -8,11 +8,12 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, check_name, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
@@ -23,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
     refuse_unfinished,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_disks_of, take
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_disks_of, remove_snapshots, take
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
 # State outside the disks: UEFI variables and the TPM. A guest whose disk is encrypted needs it.
@@ -77,6 +78,8 @@ class VmClones(ClaimsChanged, FinderResource):
         if current:
             return []
         name, vm, snapshot = wanted["name"], wanted["vm"], wanted["snapshot"]
+        if vm in self.vms:
+            self.require_reach(self.vms[vm])
         if snapshot:
             if not (one := self.record(vm, snapshot)) or not one["complete"]:
                 raise ResourceError(f"{name} can't be cloned: {vm} has no complete snapshot {snapshot}; see vm_from.")
@@ -85,6 +88,7 @@ class VmClones(ClaimsChanged, FinderResource):
             if vm not in self.vms:
                 raise ResourceError(f"{name} can't be cloned: no node that answers has a VM {vm}; see vm_from.")
             check_disks_of(self.vms[vm])
+            self.connected().require_off(self.vms[vm], "cloned")
             disks = list(self.vms[vm].images)
         refuse_unfinished(self.connected().storage, disks)
         for image in self.images(wanted, disks, snapshot or "new"):
@@ -130,7 +134,7 @@ class VmClones(ClaimsChanged, FinderResource):
     def origin_of(self, path: str) -> str:
         """Return the snapshot of which a volume is a clone; empty if it is none."""
         with self.storage.volume(path, read_only=True) as volume:
-            return volume.origin() or ""
+            return volume.origin() or volume.note(ORIGIN) or ""
 
     def own_snapshot(self, wanted: Object) -> str:
         """Return the name of the snapshot to take, or of that from which an interrupted run has made disks.
@@ -150,18 +154,50 @@ class VmClones(ClaimsChanged, FinderResource):
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Take a snapshot unless one is given, and clone its disks."""
         finder, vm = self.connected(), wanted["vm"]
+        if not wanted["snapshot"] and not finder.can_snapshot(self.vms[vm]):
+            self.copy_stopped(wanted)
+            return
         snapshot = wanted["snapshot"] or self.own_snapshot(wanted)
         one = self.record(vm, snapshot) or take(
             finder, finder.get(vm), snapshot, reason=f"{wanted['name']} is its clone"
         )
-        for image in self.images(wanted, one["disks"], snapshot):
+        images = self.images(wanted, one["disks"], snapshot)
+        pools = {split(path)[0] for image in images for path in (image.path, image.origin)}
+        linked = all(self.storage.can(pool).linked_clones for pool in pools)
+        for image in images:
             pool, name = split(image.path)
-            if not find_image(self.storage, image.path):
+            if not linked and not find_image(self.storage, image.path):
+                self.copy(image)
+            elif not find_image(self.storage, image.path):
                 self.storage[pool].clone(name, image.origin, self.size_of(image))
             elif self.origin_of(image.path) != image.origin:
                 raise ResourceError(f"Image {image.path} already exists; remove it, or choose another name.")
             with self.storage.volume(image.path) as clone:
                 forget_past(clone)
+        if not linked and not wanted["snapshot"]:
+            remove_snapshots(self.storage, vm, [snapshot], finder)
+
+    def copy(self, image: NewDisk, check: Callable[[], None] = lambda: None) -> None:
+        """Make a disk that doesn't need its origin."""
+        (pool, name), (path, _at, snapshot) = split(image.path), image.origin.partition("@")
+        size = self.size_of(image)
+        with (
+            self.storage[split(path)[0]].qemu_image(split(path)[1], snapshot or None) as source,
+            filled(self.storage[pool], name, source, {ORIGIN: image.origin}, size),
+        ):
+            check()
+
+    def copy_stopped(self, wanted: Object) -> None:
+        """Copy the disks of a VM that is off. It may have run since an interrupted run has copied some."""
+        vm = self.vms[wanted["vm"]]
+        images = self.images(wanted, list(vm.images), "")
+        for image in (image for image in images if find_image(self.storage, image.path)):
+            if self.origin_of(image.path) != image.origin:
+                raise ResourceError(f"Image {image.path} already exists; remove it, or choose another name.")
+            self.storage[split(image.path)[0]].trash(split(image.path)[1])
+        with self.connected().kept_off(vm, "cloned") as check:
+            for image in images:
+                self.copy(image, check)
 
 
 def image_of(item: Object, disk: Object) -> str:

@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -25,7 +26,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE, Elsewhere, Unsupported
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
@@ -85,8 +88,8 @@ def disks_in(text: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
         source = disk.find("source")
         if source is None or disk.find("readonly") is not None or disk.get("device", "disk") not in {"disk", "lun"}:
             continue
-        if source.get("protocol") == "rbd":
-            images.append(source.get("name", ""))
+        if (path := volume_of(source)) is not None:
+            images.append(path)
         else:
             local.append(next((value for key in ("file", "dev", "name") if (value := source.get(key))), "?"))
     # The variables of UEFI.
@@ -184,6 +187,45 @@ class VmFinder:
             why = "".join(f" {sentence}" for sentence in self.silent.values())
             raise ResourceError(f"{name}: no node that answers has this VM.{why}")
         return found
+
+    def is_here(self, vm: FoundVm) -> bool:
+        """Whether this node has the local disks of a VM. If the VM runs elsewhere, those here are old copies."""
+        local = [path for path in vm.images if not self.storage.can(split(path)[0]).shared]
+        if local and vm.node not in (None, self.own):
+            return False
+        return all(self.storage.exists(path) or self.storage.exists(path + HELD) for path in local)
+
+    def require_here(self, vm: FoundVm) -> None:
+        """Raise Elsewhere unless this node has the local disks of a VM."""
+        if not self.is_here(vm):
+            where = vm.node if vm.node not in (None, self.own) else "the node that has it"
+            raise Elsewhere(f"{vm.name} has a local disk that is not on {self.own}; run this on {where}.")
+
+    def can_snapshot(self, vm: FoundVm) -> bool:
+        """Whether the pools of all its disks have snapshots."""
+        return all(self.storage.can(split(path)[0]).snapshots for path in vm.images)
+
+    def require_off(self, vm: FoundVm, what: str) -> None:
+        """Raise ResourceError if a VM runs whose disks can't be held still by a snapshot. `what` needs that."""
+        if vm.node is not None and not self.can_snapshot(vm):
+            pool = next(pool for pool, _name in map(split, vm.images) if not self.storage.can(pool).snapshots)
+            raise Unsupported(
+                f"{vm.name} can't be {what} while it runs, because {pool} is {self.storage.can(pool).title}, which "
+                "has no snapshots; stop the VM."
+            )
+
+    @contextmanager
+    def kept_off(self, vm: FoundVm, what: str) -> Iterator[Callable[[], None]]:
+        """Keep a VM without snapshots from writing, as far as its pools can. Yield what checks that it hasn't begun."""
+
+        def check() -> None:
+            self.require_off(self.get(vm.name), what)
+
+        check()
+        with ExitStack() as stack:
+            for path in vm.images:
+                stack.enter_context(self.storage.volume(path)).lock()
+            yield check
 
     def definitions(self, name: str) -> dict[str, Any]:
         """Return the domains of this name that nodes have, by node."""

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, re
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import renamed_place, volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
@@ -56,16 +57,24 @@ def renamed_cib(cib: ET.Element, old: str, new: str) -> ET.Element:
     return made
 
 
+def renamed_path(path: str, old: str, new: str, *, volumes_only: bool) -> str:
+    """Return the path of a volume or file that is named after a VM; any other stays."""
+    if volume := volume_at(path):
+        name = split(volume)[1]
+        return renamed_place(path, new + name.removeprefix(old)) if name.startswith(f"{old}.") else path
+    folder, slash, last = path.rpartition("/")
+    is_its_own = slash and last.startswith((f"{old}.", f"{old}-console.")) and not volumes_only
+    return folder + slash + new + last.removeprefix(old) if is_its_own else path
+
+
 def renamed_definition(text: str, old: str, new: str) -> str:
     """Return the definition of a VM under another name: disks, logs, and the MAC addresses derived from the name."""
     root = ET.fromstring(text)
-    for name in root.iterfind("name"):
-        name.text = new
+    for title in root.iterfind("name"):
+        title.text = new
     for element in root.iter():
-        for key in ("name", "file"):
-            folder, slash, last = element.get(key, "").rpartition("/")
-            if slash and last.startswith((f"{old}.", f"{old}-console.")):
-                element.set(key, folder + slash + new + last.removeprefix(old))
+        for key in element.attrib.keys() & {"name", "file", "dev"}:
+            element.set(key, renamed_path(element.attrib[key], old, new, volumes_only=key == "dev"))
     for nic, element in nics_of(root):
         if nic["mac"] in (derive_mac(old, nic["name"]), spare_mac(old, nic["name"])):
             for mac in element.iterfind("mac"):
@@ -127,6 +136,10 @@ class VmRenames(ClaimsFirst, FinderResource):
             raise ResourceError(f"{old}: no node that answers has this VM.")
         if old in self.params["storage_vms"]:
             raise ResourceError(f"{old} is a storage VM, which can't be renamed.")
+        for vm in (self.vms[name] for name in (old, new) if name in self.vms):
+            # After an interruption, the disks may have the new name before the definition does.
+            if not self.held(new) or self.storage.silent:
+                self.require_reach(vm)
         if there and not self.held(new):
             raise ResourceError(f"{old} can't be renamed, because {new} exists; choose another name.")
         for path in self.vms[old].images if old in self.vms else ():

@@ -12,6 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -28,8 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import 
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import Rollback
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import (
-    check_disks_of,
     check_name,
+    check_pools_of,
     remove_snapshots,
     take,
 )
@@ -61,6 +63,13 @@ class FinderResource(StorageResource):
         if self.finder is not None:
             self.finder.close()
         super().close()
+
+    def require_reach(self, vm: FoundVm) -> None:
+        """Raise ResourceError if a disk of a VM is on another node, or in a pool that was silent."""
+        for pool, _name in map(split, vm.images):
+            if pool in self.storage.silent:
+                raise PoolSilent(f"{vm.name}: {self.storage.silent[pool]}")
+        self.connected().require_here(vm)
 
     def connected(self) -> VmFinder:
         """Return what finds VMs."""
@@ -101,6 +110,8 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         there = list_snapshots(finder.storage, {item["vm"] for item in wanted or []})
         found = {self.identity(one): one for snapshots in there.values() for one in snapshots}
         new = [item["vm"] for item in wanted or [] if self.identity(item) not in found and item["state"] == "present"]
+        # Another node may have the records, or the pool that has them may be silent.
+        new += [item["vm"] for item in wanted or [] if item["vm"]] if self.storage.capabilities else []
         self.vms = finder.find(new) if new else {}
         return {key: found[key] for key in map(self.identity, wanted or []) if key in found}
 
@@ -111,6 +122,8 @@ class VmSnapshots(ClaimsFirst, FinderResource):
             raise ResourceError(f"Snapshot {name}: set vm.")
         if vm in self.params["storage_vms"]:
             raise ResourceError(f"{vm} is a storage VM; its disks are copies already, so it has no snapshots.")
+        if vm in self.vms:
+            self.require_reach(self.vms[vm])
         if state == "absent":
             return remove() if current else []
         if state == "rolled_back":
@@ -121,7 +134,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         if current is None:
             if vm not in self.vms:
                 raise ResourceError(f"{vm}: no node that answers has this VM; run site.yml to create it.")
-            check_disks_of(self.vms[vm])
+            check_pools_of(self.connected(), self.vms[vm])
         return create(wanted)
 
     def plan_rollback(self, current: Object | None, wanted: Object) -> list[Change]:
@@ -164,7 +177,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         """Take or remove one snapshot. What an interrupted run left is taken again."""
         finder, vm, name = self.connected(), wanted["vm"], wanted["name"]
         if current:
-            remove_snapshots(finder.storage, vm, [name])
+            remove_snapshots(finder.storage, vm, [name], finder)
         if wanted["state"] == "present":
             found = self.vms.get(vm) or finder.get(vm)
             one = take(finder, found, name, by=self.params["by"] or "", reason=wanted["reason"] or "")

@@ -13,15 +13,16 @@ import re
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
+from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness
 
@@ -39,6 +40,15 @@ def check_disks_of(vm: FoundVm) -> None:
         raise ResourceError(f"{vm.name} has no disk, so there is nothing to take a snapshot of.")
 
 
+def check_pools_of(finder: VmFinder, vm: FoundVm) -> None:
+    """Raise ResourceError unless this node can take a snapshot of a VM."""
+    check_disks_of(vm)
+    for pool, name in map(split, vm.images):
+        if not finder.storage.can(pool).snapshots:
+            raise finder.storage[pool].unsupported(f"take a snapshot of {name}")
+    finder.require_here(vm)
+
+
 def check_name(name: str) -> None:
     """Raise ResourceError for a name that RBD, or its notation, can't have."""
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.:+-]{0,99}", name):
@@ -52,7 +62,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
 
     `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes`: `by`, `reason`. Claim, then find `vm`.
     """
-    check_disks_of(vm)
+    check_pools_of(finder, vm)
     check_name(name)
     storage = finder.storage
     record: Object = {"vm": vm.name, "kind": kind, "by": "", "reason": "", **notes, "disks": list(vm.images)}
@@ -77,7 +87,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
                 break
             except ResourceError as error:
                 with suppress(ResourceError):
-                    remove_parts(storage, list(vm.images), name)
+                    remove_parts(storage, list(vm.images), name, vm.guest)
                 if last or not isinstance(error, NotStill):
                     raise
         record |= {"clean": stillness.clean, "why": stillness.why, "taken": True}
@@ -104,21 +114,32 @@ def snap_all(images: dict[str, Volume], name: str, threads: ThreadPoolExecutor) 
         future.result()
 
 
-def remove_snapshots(storage: Storage, vm: str, names: list[str]) -> list[str]:
+def remove_snapshots(storage: Storage, vm: str, names: list[str], finder: VmFinder | None = None) -> list[str]:
     """Remove snapshots of a VM by their records; return those that existed.
 
     Raise ResourceError for one that has clones, before anything is removed.
     """
     with claim({vm: Operation.SNAPSHOT}):
         found = [one for one in list_snapshots(storage, [vm]).get(vm, []) if one["name"] in names]
+        pools = {split(path)[0] for one in found for path in one["disks"]}
+        guest = guest_of(storage, vm, finder) if pools & storage.capabilities.keys() else None
         # A disk may have been deleted since.
         there = {one["name"]: [path for path in one["disks"] if find_image(storage, path)] for one in found}
         for name, paths in there.items():
             for path in paths:
                 check_clones(storage, path, name)
         for name, paths in there.items():
-            remove_parts(storage, paths, name)
+            remove_parts(storage, paths, name, guest)
     return [one["name"] for one in found]
+
+
+def guest_of(storage: Storage, name: str, finder: VmFinder | None) -> Any:
+    """Return the domain that runs a VM. Raise Elsewhere if another node has its disks."""
+    finder = finder or VmFinder(storage, *cluster_settings(storage.connection.homes()))
+    if (vm := finder.find([name]).get(name)) is None:
+        return None
+    finder.require_here(vm)
+    return vm.guest
 
 
 def check_clones(storage: Storage, path: str, name: str) -> None:
@@ -130,10 +151,10 @@ def check_clones(storage: Storage, path: str, name: str) -> None:
             )
 
 
-def remove_parts(storage: Storage, paths: list[str], name: str) -> None:
+def remove_parts(storage: Storage, paths: list[str], name: str, guest: Any = None) -> None:
     """Remove a snapshot from each disk that has it, and its record last, so that an interruption leaves no trace."""
     for path in reversed(paths):
-        with storage.volume(path) as image:
+        with storage.volume(path, domain=guest) as image:
             if name in image.snapshots():
                 image.remove_snapshot(name)
             if path == paths[0]:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""RBD images that come from the disks of another system, and can be used before they are copied.
+"""Volumes that come from the disks of another system. In Ceph, they can be used before they are copied.
 
 Ceph fetches what is read from a server on this node, and copies the rest: see "Image Live-Migration" in its manual.
 
@@ -25,7 +25,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
+from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import QemuImage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaCopy
@@ -92,7 +95,12 @@ class ArrivingImages(StorageResource):
 
     def look(self, item: Object) -> Object | None:
         """Describe an image, also while the server is down."""
-        found = self.storage[item["pool"]].filling.describe(item["name"])
+        pool, found = self.storage[item["pool"]], None
+        if pool.can.instant_restore:
+            found = pool.filling.describe(item["name"])
+        elif item["name"] in pool.volumes():
+            with pool.open(item["name"], read_only=True) as volume:
+                found = Filled(volume.size(), volume.notes(), "")
         if found is None:
             return None
         self.urls.pop(path_of(item), None)
@@ -135,6 +143,9 @@ class ArrivingImages(StorageResource):
         if any(wanted.get("format") == "xva" for _current, wanted, _changes in work):
             self.copy_xva([wanted for _current, wanted, _changes in work])
             return
+        if not all(self.storage.can(item["pool"]).instant_restore for item in self.wanted) and not self.urls:
+            self.copy_whole([wanted for _current, wanted, _changes in work])
+            return
         self.show(next(iter(self.urls.values()), ""))
         ready = json.loads((self.folder / serve.READY).read_text())
         new = [wanted for current, wanted, _changes in work if current is None]
@@ -154,6 +165,26 @@ class ArrivingImages(StorageResource):
         self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
         disks = [item | {"metadata": {SOURCE: source_name(item)}} for item in new]
         XvaCopy(self.storage, self.params["machine"], disks).run(self.params["xapi"])
+
+    def copy_whole(self, new: list[Object]) -> None:
+        """Create complete volumes with QEMU's tool, without a server."""
+        self.hide()
+        self.folder.mkdir(mode=0o700, parents=True)
+        try:
+            options: tuple[str, ...] = ()
+            if key := self.key_file():
+                (self.folder / "keys.psk").write_text(key)
+                options = ("--object", serve.credentials(self.folder))
+            self.unpack()
+            devices = {item["name"]: serve.daemon_device(self.folder, item["name"], item) for item in new}
+            images = {
+                name: QemuImage(f"json:{json.dumps(one)}", one["driver"], options) for name, one in devices.items()
+            }
+            self.refuse_overfill(new, {name: measure(image)[1] for name, image in images.items()})
+            for item in new:
+                fill(self.storage[item["pool"]], item["name"], images[item["name"]], notes={SOURCE: source_name(item)})
+        finally:
+            self.hide()
 
     def show(self, url: str) -> None:
         """Start the server, at the address that images already know."""

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy, VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -35,6 +36,11 @@ def source_place(disk: Object) -> str:
     return f"{disk['pool']}/{disk['image']}" if disk.get("image") else disk.get("file") or disk.get("device") or ""
 
 
+def keeps_snapshots(storage: Storage, old: str, new: str) -> bool:
+    """Whether a disk that nobody uses takes its snapshots along."""
+    return all(storage.can(split(path)[0]).linked_clones for path in (old, new))
+
+
 def read_mark(storage: Storage, path: str) -> str:
     """Return from where an image is being filled, or was until a moment ago; empty if it isn't, or doesn't exist."""
     if not storage.exists(path):
@@ -47,6 +53,7 @@ def discard_image(storage: Storage, path: str) -> None:
     """Delete an unfinished image with its snapshots, if it exists."""
     pool, name = split(path)
     if name in storage[pool].volumes():
+        storage[pool].release(name)
         storage[pool].remove(name)
 
 
@@ -55,9 +62,11 @@ class DiskMove:
 
     def __init__(self, finder: VmFinder, vm: FoundVm, old: str, disk: Object) -> None:
         """Keep what to move."""
-        self.finder, self.vm, self.old, self.disk = finder, vm, old, disk
+        self.finder, self.vm, self.old = finder, vm, old
         self.storage = finder.storage
         self.new = f"{disk['pool']}/{disk['image']}"
+        self.can = self.storage.can(disk["pool"])
+        self.disk = disk | {"place": place_of(self.can, self.new)}
 
     def begun(self) -> bool:
         """Whether an earlier run has begun to fill the new image. Raise ResourceError if it is something else."""
@@ -71,18 +80,21 @@ class DiskMove:
             )
         return True
 
-    def put_marks(self, name: str) -> None:
-        """Mark a new image as unfinished, and note from which image the inventory would have cloned it."""
-        with self.storage[split(self.new)[0]].open(name) as image:
-            image.set_note(MOVED_FROM, self.old)
-            if self.disk.get("clone_of"):
-                image.set_note(ORIGIN, self.disk["clone_of"])
+    def marks(self) -> dict[str, str]:
+        """The notes of a new image: that it is unfinished, and from which one the inventory would have cloned it."""
+        return {MOVED_FROM: self.old} | ({ORIGIN: self.disk["clone_of"]} if self.disk.get("clone_of") else {})
 
-    def check_room(self, used: int = 0) -> None:
-        """Raise ResourceError if the disk doesn't fit into its new pool. `used` are the bytes of one in no pool."""
-        if not self.old.startswith("/"):
+    def put_marks(self, name: str) -> None:
+        """Write those notes."""
+        with self.storage[split(self.new)[0]].open(name) as image:
+            for key, text in self.marks().items():
+                image.set_note(key, text)
+
+    def check_room(self, used: int | None = None) -> None:
+        """Raise ResourceError if the disk doesn't fit into its new pool. Without `used`, the old one is asked."""
+        if used is None:
             with self.storage.volume(self.old, read_only=True) as image:
-                used += sum(length for _at, length in image.extents())
+                used = sum(length for _at, length in image.extents())
         what = f"Moving the disk {self.disk['name']} of {self.vm.name}"
         self.storage[split(self.new)[0]].refuse_overfill(used, what)
 
@@ -91,7 +103,9 @@ class DiskMove:
         root = ET.fromstring(self.vm.text)
         element = next(element for disk, element in disks_of(root) if source_place(disk) == self.old)
         put_source(element, self.disk)
-        child(element, "driver", name="qemu", type="raw")
+        driver = child(element, "driver", name="qemu", type=self.can.format)
+        if self.disk["place"] and driver.get("cache") not in ("none", "directsync"):
+            driver.set("cache", "none")
         child(element, "alias", name=DISK_ALIAS + self.disk["name"])
         text = ET.tostring(root, "unicode")
         if self.vm.managed:
@@ -120,6 +134,7 @@ class DiskMove:
         """Move the old image to the trash; return whether it is gone."""
         pool, name = split(self.old)
         try:
+            self.storage[pool].release(name)
             self.storage[pool].trash(name)
         except VolumeMissing:
             return True

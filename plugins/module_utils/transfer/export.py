@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import IO
+from typing import IO, NamedTuple
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_writer import write_ovf
@@ -42,17 +42,28 @@ BLOCK = 512
 LONGEST = 7 * 86400
 
 
+class Still(NamedTuple):
+    """The snapshot to read, if there is one, and what raises ResourceError if the disks may have changed."""
+
+    snapshot: str | None
+    check: Callable[[], None]
+
+
 @contextmanager
-def held_still(finder: VmFinder, vm: FoundVm) -> Iterator[None]:
-    """Keep a snapshot of the VM for as long as it is read."""
+def held_still(finder: VmFinder, vm: FoundVm) -> Iterator[Still]:
+    """Keep a snapshot of the VM for as long as it is read, or keep off one that can't have any."""
+    if not finder.can_snapshot(vm):
+        with finder.kept_off(vm, "exported") as check:
+            yield Still(None, check)
+        return
     with claim({vm.name: Operation.SNAPSHOT}):
-        remove_snapshots(finder.storage, vm.name, [SNAPSHOT])
+        remove_snapshots(finder.storage, vm.name, [SNAPSHOT], finder)
         take(finder, finder.get(vm.name).including(vm.images), SNAPSHOT, kind=KIND)
     try:
-        yield
+        yield Still(SNAPSHOT, lambda: None)
     finally:
         with suppress(Busy):
-            remove_snapshots(finder.storage, vm.name, [SNAPSHOT])
+            remove_snapshots(finder.storage, vm.name, [SNAPSHOT], finder)
 
 
 def guest_disks(vm: FoundVm) -> dict[str, str]:
@@ -72,13 +83,15 @@ def export_vm(finder: VmFinder, vm: FoundVm, folder: Path, kind: str) -> list[st
     disks = guest_disks(vm)
     if vm.local or not disks:
         raise ResourceError(f"{vm.name}: not all of its disks are in the cluster, so it can't be exported.")
+    finder.require_here(vm)
+    finder.require_off(vm, "exported")
     refuse_unfinished(finder.storage, disks.values())
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with held_still(finder, vm):
+    with held_still(finder, vm) as still:
         if kind == "ova":
-            return [write_whole(folder / f"{vm.name}.ova", partial(write_ova, finder, vm, disks))]
+            return [write_whole(folder / f"{vm.name}.ova", partial(write_ova, finder, vm, disks, still))]
         return [
-            write_whole(folder / f"{vm.name}.{name}.{kind}", partial(convert, finder, image, kind))
+            write_whole(folder / f"{vm.name}.{name}.{kind}", partial(convert, finder, image, kind, still))
             for name, image in disks.items()
         ]
 
@@ -99,12 +112,13 @@ def write_whole(path: Path, write: Callable[[Path], None]) -> str:
     return str(path)
 
 
-def convert(finder: VmFinder, image: str, kind: str, path: Path) -> None:
+def convert(finder: VmFinder, image: str, kind: str, still: Still, path: Path) -> None:
     """Write one disk with qemu-img, which leaves out zeros."""
     pool, name = split(image)
-    with finder.storage[pool].qemu_image(name, SNAPSHOT) as source:
+    with finder.storage[pool].qemu_image(name, still.snapshot) as source:
         words = ("-f", source.format, *source.options, "-O", kind, "-W", "-m", "8", source.file, str(path))
         qemu_img("convert", *words, seconds=LONGEST)
+    still.check()
 
 
 class Archive:
@@ -135,7 +149,7 @@ class Archive:
         return length
 
 
-def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) -> None:
+def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], still: Still, path: Path) -> None:
     """Write an OVA. Its description comes first, and gets the sizes of the disks when they are known."""
     described = to_dict(ET.fromstring(vm.text))
     machine: Object = {
@@ -150,7 +164,7 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         archive = Archive(file)
         archive.add(f"{vm.name}.ovf", iter([bytes(room)]))
         for disk, image in zip(machine["disks"], disks.values(), strict=True):
-            with finder.storage.volume(image, snapshot=SNAPSHOT, read_only=True) as source:
+            with finder.storage.volume(image, snapshot=still.snapshot, read_only=True) as source:
                 disk["size"] = -(-source.size() // GRAIN) * GRAIN
                 parts = vmdk_parts(disk["file"], source.size(), source.read, spans(source).__contains__)
                 disk["length"] = archive.add(disk["file"], parts)
@@ -161,6 +175,7 @@ def write_ova(finder: VmFinder, vm: FoundVm, disks: dict[str, str], path: Path) 
         lines = "".join(f"SHA256({name})= {digest}\n" for name, digest in archive.digests.items())
         archive.add(f"{vm.name}.mf", iter([lines.encode()]))
         file.write(bytes(2 * BLOCK))
+    still.check()
 
 
 def spans(source: Volume) -> set[int]:

@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -105,11 +106,20 @@ class LiveMove(DiskMove):
         if self.begun():
             discard_image(self.storage, self.new)
         size, used, _physical = self.vm.domain.blockInfo(target)
-        self.check_room(used if self.old.startswith("/") else 0)
-        self.storage[pool].create(name, size)
-        self.put_marks(name)
+        if self.can.disk_type == "block":
+            # QEMU also writes the zeros there.
+            self.check_room(size)
+        else:
+            self.check_room(used if self.old.startswith("/") or split(self.old)[0] in self.storage.declared else None)
+        with unfinished(self.storage[pool], name, size) as new:
+            self.put_marks(new)
+        self.storage[pool].acquire(name)
+        with self.storage.volume(self.new, read_only=True) as volume:
+            # QEMU only copies between disks of one size, and the pool may have rounded it up.
+            if (rounded := volume.size()) > size:
+                self.vm.domain.blockResize(target, rounded, libvirt.VIR_DOMAIN_BLOCK_RESIZE_BYTES)
         element = ET.Element("disk", {"device": "disk"})
-        child(element, "driver", name="qemu", type="raw")
+        child(element, "driver", name="qemu", type=self.can.format)
         put_source(element, self.disk)
         flags = libvirt.VIR_DOMAIN_BLOCK_COPY_REUSE_EXT | libvirt.VIR_DOMAIN_BLOCK_COPY_TRANSIENT_JOB
         self.vm.domain.blockCopy(target, ET.tostring(element, "unicode"), None, flags)

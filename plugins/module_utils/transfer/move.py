@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Move the disks of VMs to where the inventory wants them: to another pool, or from a node's storage to the cluster.
+"""Move the disks of VMs to where the inventory wants them: to another pool of any kind, or from a node's files.
 
 A VM that runs keeps running. Its definition says which disk is the right one, at any moment: it changes while the VM
 stands still for a moment with both disks alike, and the old disk goes only after that.
@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
@@ -27,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.transfer.copy import Cop
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
     DiskMove,
     discard_image,
+    keeps_snapshots,
     read_mark,
     source_place,
 )
@@ -110,7 +112,27 @@ class DiskPlaces(ClaimsChanged, StorageResource):
                 f"{current['name']}: its disks can't move while it runs, because its snapshot "
                 f"{current['snapshots'][0]} would be lost: stop the VM, or remove the snapshot."
             )
+        for change in (change for change in changes if change.action == "move"):
+            if current["snapshots"] and not keeps_snapshots(self.storage, change.before, change.after):
+                raise ResourceError(
+                    f"{current['name']}: {change.before} can't move to {change.after}, because snapshots only move "
+                    f"within Ceph: remove its snapshot {current['snapshots'][0]} first."
+                )
+        if changes and current["name"] in self.found:
+            self.check_node(self.found[current["name"]], [disk["pool"] for disk in wanted["disks"]])
         return changes
+
+    def check_node(self, vm: FoundVm, pools: list[str]) -> None:
+        """Raise ResourceError unless this node can prepare and give up the volumes of a VM."""
+        self.finder.require_here(vm)
+        for pool in {*pools, *(split(path)[0] for path in vm.images)}:
+            can = self.storage.can(pool)
+            if (can.disk_type == "block" or not can.shared) and vm.node not in (None, self.finder.own):
+                raise Elsewhere(
+                    f"{vm.name}: {pool} is {can.title}, so only {vm.node} can move its disks; run this there."
+                )
+            if pool in self.storage.capabilities:
+                self.storage[pool].status()
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """Return the VM with its disks where they will be."""
@@ -131,7 +153,7 @@ class DiskPlaces(ClaimsChanged, StorageResource):
                 self.move(self.finder.get(vm.name), change.before, disk)
 
     def access(self) -> Object:
-        """How libvirt opens RBD images."""
+        """How libvirt opens RBD images; others ignore it."""
         return {"ceph_user": self.params["ceph_user"], "ceph_secret_uuid": self.params["ceph_secret_uuid"]}
 
     def move(self, vm: FoundVm, old: str, disk: Object) -> None:

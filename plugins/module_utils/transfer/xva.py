@@ -59,17 +59,19 @@ class XvaCopy:
     def run(self, xapi: Object | None) -> None:
         """Create the images. If that fails, nothing is left of those that aren't complete."""
         disks = list(self.disks.values())
-        with ExitStack() as stack:
-            images = {uuid: self.begin(disk, stack) for uuid, disk in self.disks.items()}
+        with ExitStack() as stack, ExitStack() as opened:
+            images = {uuid: self.begin(disk, stack, opened) for uuid, disk in self.disks.items()}
             with closing(read_blocks(disks, xapi)) as blocks:
                 write_all(self.writes(blocks, images))
             for image in images.values():
                 image.flush()
-            # While they are open, no other run takes them for leftovers.
+            # While they are open, no other run takes them for leftovers. A block device is only renamed when closed.
+            if any(image.pool.can.disk_type == "block" for image in images.values()):
+                opened.close()
             for disk in disks:
                 self.storage[disk["pool"]].rename(disk["name"] + UNFINISHED, disk["name"])
 
-    def begin(self, disk: Object, stack: ExitStack) -> Volume:
+    def begin(self, disk: Object, stack: ExitStack, opened: ExitStack) -> Volume:
         """Return a new, open image, in place of what an interrupted run has left."""
         pool = self.storage[disk["pool"]]
         if pool.clear_unfinished(disk["name"], BUSY_SECONDS):
@@ -77,7 +79,7 @@ class XvaCopy:
         name = disk["name"] + UNFINISHED
         pool.create(name, in_sectors(disk["length"]))
         stack.callback(self.discard, disk["pool"], name)
-        image = stack.enter_context(pool.open(name))
+        image = opened.enter_context(pool.open(name))
         for key, value in disk["metadata"].items():
             image.set_note(key, value)
         return image

@@ -14,6 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming impo
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED as IN_TRASH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, StorageResource, is_served
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
@@ -82,6 +83,9 @@ class Trash(ClaimsFirst, StorageResource):
         """Return the change of one image."""
         if is_served(wanted["pool"]):
             raise ResourceError(f"Image {path_of(wanted)} belongs to a storage client; use that client's own tools.")
+        found = self.found.get(self.identity(wanted), Found())
+        if not (self.storage.can(wanted["pool"]).shared or found.number or found.trash or wanted["state"] == ABSENT):
+            raise Elsewhere(f"Image {path_of(wanted)} is neither in this node's pool nor in its trash.")
         if self.identity(wanted) not in self.found:
             raise ResourceError(f"Image {path_of(wanted)}: there is no pool {wanted['pool']}; see 'ceph osd pool ls'.")
         now = datetime.now(UTC).isoformat(timespec="seconds")

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which VMs have which RBD images, according to their definitions and to what runs.
+"""Which VMs have which volumes, according to their definitions and to what runs.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -15,6 +15,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import TPM, VmFinder, cluster_settings
@@ -34,7 +35,7 @@ class Users:
             root = ET.fromstring(text)
         except ET.ParseError as error:
             raise ResourceError(f"The disks of {vm} are unknown: its definition is damaged. Run site.yml.") from error
-        paths = [source.get("name", "").partition("@")[0] for source in root.iterfind(".//source[@protocol='rbd']")]
+        paths = [path.partition("@")[0] for path in map(volume_of, root.iter("source")) if path]
         paths += [f"{pool}/{vm}.{TPM}"] if root.find("devices/tpm") is not None else []
         self.vms.add(vm)
         for path in paths:

@@ -21,7 +21,7 @@ from cairn.server.runs.steps import Recorder
 
 SILENT = "{} gave no answer. Do this again, which finishes the work."
 # A node that fails with one of these has changed nothing, and another one may be able to do it.
-UNABLE = {"not_installed", "quorum"}
+UNABLE = {"not_installed", "pool_elsewhere", "quorum"}
 
 
 class Uncertain(Exception):
