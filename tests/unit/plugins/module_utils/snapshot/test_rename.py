@@ -6,8 +6,9 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, disks_in
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, disks_in
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import (
     VmRenames,
     renamed_cib,
@@ -78,6 +79,8 @@ def test_snapshots_are_of_what_the_vm_writes_to() -> None:
 def test_a_disk_with_a_dot_in_its_name_is_not_left_behind() -> None:
     renames = VmRenames.__new__(VmRenames)
     renames.params, renames.images = {"storage_vms": []}, {"db1": ["vms/db1.disk0"], "db1.log": ["vms/db1.log.old"]}
+    renames.storage = Storage()
+    renames.finder = VmFinder(renames.storage, "vms")
     renames.vms = {"db1": FoundVm("db1", "", ("vms/db1.disk0", "vms/db1.log.old"))}
     with pytest.raises(ResourceError, match=r"its disk vms/db1\.log\.old has a further dot"):
         renames.plan({"name": "db1"}, {"name": "db1", "to": "db2"})

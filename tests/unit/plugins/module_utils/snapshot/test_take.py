@@ -38,6 +38,7 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
     image = SimpleNamespace(take_snapshot=create, snapshots=dict, set_note=lambda _key, _value: None)
     monkeypatch.setattr(taking, "SECONDS", 0.01)
     monkeypatch.setattr(taking, "Stillness", Still)
+    monkeypatch.setattr(taking, "check_pools_of", lambda *_vm: None)
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: did.append("remove"))
     finder: Any = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
     with pytest.raises(ResourceError, match="no snapshot within"):
@@ -68,6 +69,7 @@ def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypa
     image = SimpleNamespace(snapshots=lambda: snapshots, set_note=notes.__setitem__, await_owner=lambda: None)
     image.take_snapshot = lambda name: snapshots.update({name: len(attempts)})
     monkeypatch.setattr(taking, "Stillness", Still)
+    monkeypatch.setattr(taking, "check_pools_of", lambda *_vm: None)
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: (snapshots.clear(), notes.clear()))
     finder = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
