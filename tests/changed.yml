@@ -167,7 +167,9 @@ first:
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
-  - {what: pools outside Ceph, run: [test-pools], paths: [roles/pools, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]}
+  - what: pools outside Ceph
+    run: [test-pools]
+    paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
   - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{agent/volumes,migrate/disks}.py"]}
   - what: pools on LVM
     run: [test-pools]

@@ -95,6 +95,11 @@ def rename(pool: Path, name: str, to: str) -> None:
     sync(pool)
 
 
+def require(pool: Path, name: str) -> None:
+    """Fail unless a volume exists. A look at its data or its lock would make NFS drop a node that is only cut off."""
+    (pool / name / IDENTITY).stat()
+
+
 def is_written(pool: Path, name: str) -> bool:
     """Whether a QEMU on any node may write to a volume.
 

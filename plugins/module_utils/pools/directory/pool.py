@@ -122,7 +122,7 @@ class DirectoryPool(Pool):
         self, name: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None
     ) -> Iterator[DirectoryVolume]:
         """Check that the volume exists."""
-        self.call(files.is_written, name)
+        self.call(files.require, name)
         with closing(DirectoryVolume(self, name, snapshot=snapshot, read_only=read_only, domain=domain)) as volume:
             yield volume
 
@@ -144,7 +144,7 @@ class DirectoryPool(Pool):
     @contextmanager
     def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
         """A snapshot never changes, so it can be read while a VM has the file."""
-        self.call(files.is_written, name)
+        self.call(files.require, name)
         if snapshot is None:
             yield QemuImage(self.place(name), "qcow2")
         else:

@@ -143,10 +143,8 @@ class NfsPools(Resource):
         try:
             pool_of(name).status()
         except PoolSilent as error:
-            self.warnings.append(
-                f"{str(error).removesuffix('; run site.yml.').rstrip('.')}. Its server must export the folder whose "
-                f"file {MARKER} has the line '{self._owner(name)}'."
-            )
+            owner = self._owner(name)
+            self.warnings.append(f"{error} Its server must export the folder whose {MARKER} has the line '{owner}'.")
 
     def _check_change(self, wanted: Object, current: Object | None) -> None:
         name = wanted["name"]

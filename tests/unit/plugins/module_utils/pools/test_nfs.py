@@ -231,6 +231,8 @@ def test_a_disk_that_is_delegated_to_a_silent_node_does_not_count_as_free(pool):
         fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK)
         with pytest.raises(PoolSilent):
             pool.call(files.is_written, NAME, seconds=1)
+        with pool.open(NAME, read_only=True) as volume:
+            assert volume.notes() == {}
     assert not pool.call(files.is_written, NAME)
 
 
