@@ -33,7 +33,7 @@ def packages(read: Read, *, monitored: bool) -> list[str]:
         read("backup_repository"),
         read("network_isolated"),
     )
-    pools = read("storage_pools").values()
+    pools = (read("storage_pools") or {}).values()
     parts = (
         (True, base["base_required_packages"]),
         (True, read("base_packages")),

@@ -8,7 +8,6 @@ argument_specs:
     options:
       storage_pools:
         type: dict
-        default: {}
         description:
           - "The pools by name, such as C({nas: {kind: nfs, server: 192.0.2.5, path: /srv/vms}})."
           - A name has at most 24 small letters, digits, hyphens and underscores, begins with a letter, and is not that of a pool in Ceph.

@@ -8,6 +8,8 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from .conftest import GIB, Change, World, both, device, domain, put
@@ -147,6 +149,20 @@ def test_the_variable_of_another_role_is_left_alone(world: World, theirs: Any) -
     world.nodes |= {"storage_pools": theirs, "storage_pool": "default"}
     assert world.plan()["nodes"]["node1"]["pools"] == {}
     assert "storage_pools is ignored" in warnings(world)[0]
+
+
+@pytest.mark.parametrize(
+    ("value", "wanted"),
+    [(POOLS, ["thin-provisioning-tools", "nfs-common", "multipath-tools", "open-iscsi"]), (None, []), (["sdb"], [])],
+)
+def test_each_kind_brings_its_packages(value: Any, wanted: list[str]) -> None:
+    def packages(variables: dict[str, Any]) -> list[str]:
+        return node_options.packages(
+            lambda name: checked(name, variables, variables.get, {"strict": False}), monitored=False
+        )
+
+    usual = {*packages({}), "lvm2"}
+    assert [name for name in packages({"storage_pools": value}) if name not in usual] == wanted
 
 
 def test_a_local_pool_needs_no_bmc(pooled: World) -> None:
