@@ -77,9 +77,13 @@ class SanAccess(Resource):
         return items
 
     def files(self) -> dict[str, str]:
-        """Return the files that must change, with their texts."""
-        wwids = sorted(wwid for item in self.wanted for wwid in item["wwids"])
-        hiding = lvm_filter.hiding(wwids, text_of(lvm_filter.MAIN), text_of(lvm_filter.LOCAL))
+        """Return the files that must change, with their texts. What was hidden stays so: the node still sees it."""
+        wwids, local = sorted(wwid for item in self.wanted for wwid in item["wwids"]), text_of(lvm_filter.LOCAL)
+        # A login also brings the LUNs of other people. If somebody else has set it up, the node may need those.
+        targets = [item["iscsi"]["target"] for item in self.wanted if item["iscsi"]]
+        new = [lvm_filter.target_pattern(target) for target in targets if not iscsi.is_known(target)]
+        ours = sorted({*lvm_filter.written(local), *new, *map(lvm_filter.pattern, wwids)})
+        hiding = lvm_filter.hiding(ours, text_of(lvm_filter.MAIN), local)
         wanted = {lvm_filter.LOCAL: hiding, MULTIPATH: multipath.settings(wwids)}
         return {path: text for path, text in wanted.items() if text_of(path) != text}
 
@@ -124,7 +128,9 @@ class SanAccess(Resource):
             write_atomically(path, text.encode(), 0o644)
         for wwid in unknown:
             command.run("multipath", "-a", wwid)
-        command.run("systemctl", "enable", "--now", "multipathd.service", TIMER)
+        for unit, state in command.unit_states("multipathd.service", TIMER).items():
+            if not state["ready"]:
+                command.run("systemctl", "enable", "--now", unit)
         command.run("multipathd", "reconfigure")
         super().apply_all(work)
 
@@ -136,7 +142,7 @@ class SanAccess(Resource):
                 iscsi.write_record(portal, wanted["iscsi"])
                 if not iscsi.without_session([portal]):
                     warn(f"The pool {name}: the session with {portal} keeps its old login until the next reboot.")
-        if portals:
+        if portals and not command.unit_state("open-iscsi.service")["enabled"]:
             command.run("systemctl", "enable", "open-iscsi.service")
         failures = iscsi.log_in(portals)
         if portals and len(failures) == len(portals):

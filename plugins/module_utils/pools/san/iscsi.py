@@ -71,6 +71,13 @@ def with_settings(record: str, iscsi: Object) -> str:
     return "\n".join([*lines[:-1], *own, *lines[-1:], ""])  # The last line ends the record.
 
 
+def is_known(target: str) -> bool:
+    """Whether this node has a record of a target, or a session with it."""
+    sessions = Path("/sys/class/iscsi_session").glob("*/targetname")
+    in_session = any(path.read_text(encoding="utf-8").strip() == target for path in sessions)
+    return in_session or any((base / target).exists() for base in DATABASES)
+
+
 def is_recorded(portal: Portal, iscsi: Object) -> bool:
     """Whether a portal's record has the pool's settings."""
     text = path.read_text(encoding="utf-8") if (path := portal.record()) else ""

@@ -16,7 +16,8 @@ import re
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 MAIN, LOCAL = "/etc/lvm/lvm.conf", "/etc/lvm/lvmlocal.conf"
-BEGIN, END = "# Written by cairn.hci: the LUNs of SAN pools, then the filter of lvm.conf.\n", "# End of cairn.hci.\n"
+BEGIN, END = "# Written by cairn.hci, to hide the LUNs of SAN pools.\n", "# End of cairn.hci.\n"
+THEIRS = "# From lvm.conf:"
 BLOCK = re.compile(f"{re.escape(BEGIN)}.*?{re.escape(END)}", re.DOTALL)
 STRING = r'"(?:\\.|[^"\\])*"'
 
@@ -26,6 +27,11 @@ def pattern(wwid: str) -> str:
     return f'"r|{wwid}$|"'
 
 
+def target_pattern(target: str) -> str:
+    """Return what rejects all LUNs of an iSCSI target."""
+    return f'"r|-iscsi-{target}-lun-|"'
+
+
 def filter_in(text: str) -> list[str] | None:
     """Return the patterns of global_filter in a file, as they are written; None if it has no such setting."""
     bare = re.sub(f"({STRING})|#.*", lambda match: match[1] or "", text)
@@ -33,17 +39,26 @@ def filter_in(text: str) -> list[str] | None:
     return re.findall(STRING, found[1]) if found else None
 
 
-def hiding(wwids: list[str], main: str, local: str) -> str:
-    """Return the text of lvmlocal.conf that hides these LUNs, and keeps all that the two files say."""
-    rest, ours = BLOCK.sub("", local), [pattern(wwid) for wwid in wwids]
+def written(local: str) -> list[str]:
+    """Return our patterns in lvmlocal.conf."""
+    block = BLOCK.search(local)
+    return re.findall(STRING, block[0].partition(THEIRS)[0]) if block else []
+
+
+def hiding(ours: list[str], main: str, local: str) -> str:
+    """Return the text of lvmlocal.conf that begins the filter with `ours`, and keeps all that the two files say."""
+    rest = BLOCK.sub("", local)
     theirs = filter_in(rest)
     if theirs is None:
-        patterns = ours + (filter_in(main) or [])
+        kept = filter_in(main) or []
         # At the end, this says nothing, but would accept a LUN by another of its names.
-        if patterns[-1:] in (['"a|.*|"'], ['"a/.*/"']):
-            patterns.pop()
+        if kept[-1:] in (['"a|.*|"'], ['"a/.*/"']):
+            kept.pop()
+        lines = "".join(
+            f"\t\t{line}\n" for line in (*(f"{one}," for one in ours), THEIRS, *(f"{one}," for one in kept))
+        )
         newline = "\n" if rest and not rest.endswith("\n") else ""
-        return f"{rest}{newline}{BEGIN}devices {{\n\tglobal_filter = [{', '.join(patterns)}]\n}}\n{END}"
+        return f"{rest}{newline}{BEGIN}devices {{\n\tglobal_filter = [\n{lines}\t]\n}}\n{END}"
     if missing := [one for one in ours if one not in theirs]:
         raise ResourceError(f"{LOCAL} has its own global_filter; begin it with {', '.join(missing)}.")
     return rest

@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
 WWID = "36001405ca1200000000000000000000a"
+HIDDEN = lvm_filter.pattern(WWID)
 ISCSI = {"portals": ["192.0.2.5"], "target": "iqn.2001-04.com.example:vms", "user": "cairn", "password": "a#b=c"}
 
 
@@ -276,15 +277,30 @@ def test_paths_are_counted() -> None:
 
 def test_the_filter_keeps_what_the_administrator_has_set() -> None:
     main = 'devices {\n\t# global_filter = [ "r|old|" ]\n\tglobal_filter = [ "r|/dev/zd[0-9]#|",\n "a|.*|" ]\n}\n'
-    first = lvm_filter.hiding(["old"], main, "local {\n}")
-    second = lvm_filter.hiding([WWID], main, first)
+    first = lvm_filter.hiding(['"r|old$|"'], main, "local {\n}")
+    second = lvm_filter.hiding([HIDDEN], main, first)
     assert second.startswith("local {\n}\n#")
     assert lvm_filter.filter_in(second) == [f'"r|{WWID}$|"', '"r|/dev/zd[0-9]#|"']
-    assert lvm_filter.hiding([WWID], main, second) == second
+    assert lvm_filter.hiding([HIDDEN], main, second) == second
+
+
+@pytest.mark.parametrize("known", [False, True])
+def test_all_luns_of_our_own_login_are_hidden_and_stay_so(known: bool, tmp_path, monkeypatch) -> None:
+    for name in ("MAIN", "LOCAL"):
+        monkeypatch.setattr(lvm_filter, name, str(tmp_path / name))
+    (tmp_path / "MAIN").write_text('devices { global_filter = ["r|sdz|"] }')
+    resource = access.SanAccess({})
+    for wwid, recorded in ((WWID, known), ("3600other", True)):
+        monkeypatch.setattr(iscsi, "is_known", lambda _target, recorded=recorded: recorded)
+        resource.wanted = [{"name": "san", "wwids": [wwid], "iscsi": ISCSI}]
+        (tmp_path / "LOCAL").write_text(text := resource.files()[lvm_filter.LOCAL])
+    whole = [] if known else ['"r|-iscsi-iqn.2001-04.com.example:vms-lun-|"']
+    assert lvm_filter.filter_in(text) == [*whole, HIDDEN, '"r|3600other$|"', '"r|sdz|"']
+    assert lvm_filter.LOCAL not in resource.files()
 
 
 def test_a_filter_in_the_same_file_is_never_overridden() -> None:
     with pytest.raises(ResourceError, match=f"has its own global_filter; begin it with .*{WWID}"):
-        lvm_filter.hiding([WWID], "", 'devices { global_filter = "r|sdz|" }')
+        lvm_filter.hiding([HIDDEN], "", 'devices { global_filter = "r|sdz|" }')
     own = f'devices {{ global_filter = ["r|{WWID}$|", "r|sdz|"] }}'
-    assert lvm_filter.hiding([WWID], "", own) == own
+    assert lvm_filter.hiding([HIDDEN], "", own) == own
