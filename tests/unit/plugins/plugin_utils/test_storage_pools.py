@@ -73,6 +73,11 @@ def images(plan: Any, stage: str, node: str) -> list[str]:
 
 DEFINED = put("facts", "node1", "vm_macs", {"web1": []})
 BACKED_UP = both(put("nodes", "backup_repository", "nfs:nas:/backups"), put("nodes", "backup_password", "x" * 20))
+DOTTED = put("hosts", "web1", "vm_disks", [{"name": "a.b", "size": "1GiB", "pool": "nas"}])
+MIXED = both(
+    put("hosts", "web1", "vm_disks", [{"size": "1GiB"}, {"size": "1GiB", "pool": "fast"}]),
+    put("facts", "node1", "images", {"vms/web1.disk0": GIB}),
+)
 TOGETHER = both(put("vms", "vm_together", ["pair"]), put("vms", "vm_affinity_strict", True))
 REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
@@ -106,6 +111,7 @@ REFUSED: list[tuple[Change, str]] = [
     (both(disk("fast"), put("vms", "vm_ha", True)), "a local pool, which allows no failover"),
     (both(disk("fast"), TOGETHER), "vm_together pair is strict, but a VM with a disk in the local pool fast"),
     (disk("san", "1536KiB"), "a pool on a SAN needs a whole number of MiB; write 2MiB"),
+    (both(DOTTED, put("facts", "node1", "images", {"vms/web1.a.b": GIB})), "it can't have a dot"),
     (disk("san", "101GiB"), "the pool san has only 100 GiB free"),
     (both(disk("nas"), put("facts", "node1", "pools", "nas", "free", GIB)), "the pool nas has only 1 GiB free"),
     (both(disk("nas", "1GiB"), volume("node1", "nas")), "can't be shrunk"),
@@ -196,6 +202,13 @@ def test_no_spare_room_is_kept_for_a_vm_that_goes_down_with_its_node(pooled: Wor
     assert sorted(pooled.plan()["holders"].values()) == ["node1", "node2", "node3"]
 
 
+def test_the_modules_take_the_plan(pooled: World) -> None:
+    both(disk("fast"), disk("san", vm="db1"))(pooled)
+    plan = pooled.plan()
+    made = steps.Steps(plan, 30, True, lambda seeds: [])
+    assert all(made.of(stage, "node1") for stage in (steps.DISKS, steps.LOCAL_DISKS, steps.CLUSTER))
+
+
 def test_only_its_node_makes_a_local_disk(pooled: World) -> None:
     both(disk("fast"), put("hosts", "web1", "vm_prefer", ["node3"]), disk("san", vm="db1"))(pooled)
     plan = pooled.plan()
@@ -254,6 +267,9 @@ def test_a_disk_that_leaves_a_local_pool_is_moved_by_its_node_and_frees_its_vm(p
         # Its node is gone for good, and only a backup has its data.
         (both(disk("fast"), DEFINED), ["web1"]),
         (both(disk("fast"), DEFINED, put("hosts", "web1", "vm_from", "backup"), BACKED_UP), []),
+        # A reinstalled node may have its second disk.
+        (both(MIXED, DEFINED), []),
+        (both(MIXED, DEFINED, put("facts", "node2", "pools", {})), ["web1"]),
         # Its disk may be on the share that it is to leave.
         (both(runs("node1"), silent("nas", "node1", "node2", "node3")), ["web1"]),
     ],
