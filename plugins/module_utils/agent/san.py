@@ -11,8 +11,10 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import KIND, SanPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import declared
@@ -26,7 +28,8 @@ def tend(pool: SanPool, settings: Object) -> None:
     finally:
         for failure in iscsi.log_in(iscsi.portals(settings.get("iscsi")), "--no_wait"):
             say(failure, problem=True)
-    pool.tidy()
+    with suppress(PoolSilent):  # The status says so.
+        pool.tidy()
 
 
 def main() -> int:

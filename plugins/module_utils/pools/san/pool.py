@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import sysfs_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group as lvm
@@ -33,8 +34,8 @@ KIND = "san"
 # New extents have the data of removed volumes. They are zeroed in a logical volume with this before its name.
 BLANK = names.OWN + "new."
 ZEROING_STEP = 1 << 30
-# After a power cut, a VM may start before its last node has cleared its records, which cairn-san.timer does.
-HANDOVER_SECONDS = 60.0
+# After a power cut, a VM may start before cairn-san.timer has logged in here, or cleared the records of its last node.
+BOOT_SECONDS = 60.0
 
 
 def group_on(pool: str, wwids: list[str]) -> lvm.Group:
@@ -170,8 +171,9 @@ class SanPool(LvmPool):
 
     def acquire(self, name: str, *, incoming: bool = False) -> None:
         """Activate a volume for its VM. Unless that is `incoming`, refuse while an unfenced node has it."""
+        wait(lambda: all(map(multipath.works, self.wwids)), BOOT_SECONDS, pause=1)
         self.check_paths()
-        with self.owners.held(names.logical_name(name), beside=incoming, seconds=HANDOVER_SECONDS) as lock:
+        with self.owners.held(names.logical_name(name), beside=incoming, seconds=BOOT_SECONDS) as lock:
             self.refresh(name, lock)
             self.owners.keep(names.logical_name(name))
 

@@ -28,8 +28,8 @@ def check_whole(name: str, kept: list[luns.Lun]) -> None:
     found = [lun.member for lun in kept if lun.member]
     if len({member.group_id for member in found}) > 1 or any(member.devices != len(found) for member in found):
         raise ResourceError(
-            f"storage_pools.{name}.wwids has {len(found)} of the pool's {found[0].devices} LUNs, or a copy of one; list "
-            "all its LUNs, and no copy."
+            f"storage_pools.{name}.wwids has {len(found)} of the pool's {found[0].devices} LUNs, or a copy of one; "
+            "list all its LUNs, and no copy."
         )
 
 
