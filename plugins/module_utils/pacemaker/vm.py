@@ -82,7 +82,7 @@ NEVER = "{} can't run on {}, which can't provide the CPU model; remove vm_cpu_mo
 # Seconds that Pacemaker may take in addition to a guest's shutdown timeout.
 PATIENCE = 180.0
 # Seconds for which the load is measured before new VMs are placed.
-MEASURE = 0.5
+MEASURE = 0.2
 
 
 class RunningDomain(Domain):
@@ -419,6 +419,8 @@ class Vms(Domains):
         kept = {
             field: now[field] for field in ("memory", "vcpus", "disks", "power", "uuid", "tpm") if item[field] is None
         }
+        # The disks of a running VM are where it runs, even if it has migrated since the plan was made.
+        kept["disks_on"] = item.get("disks_on") and (now.get("node") or item["disks_on"])
         return item | kept | {"closed": self.closed.get(item["name"], set())}
 
     # -- acting

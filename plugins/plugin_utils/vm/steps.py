@@ -43,7 +43,15 @@ class Steps:
         """Return the steps of a stage on a node, without those that have no objects."""
         kinds = (self._disks, self._disks, self._cluster, self._node, self._remove, self._remove)
         calls = dict(zip(STAGES, kinds, strict=True))[stage]("" if stage in (DISKS, REMOVE) else node)
-        return [library.step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
+        return [self._step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
+
+    def _step(self, module: str, arguments: Object) -> Object:
+        """Return one step. A node can't tell from its name whose disk an image is, if the disk's name has a dot."""
+        step = library.step(module, arguments)
+        owners = {one["name"]: owner(one["name"], self.plan["vms"]) for one in arguments.get("images", ())}
+        if dotted := {image: vm for image, vm in owners.items() if vm and vm != image.rpartition(".")[0]}:
+            step["params"]["owners"] = dotted
+        return step
 
     def _held(self, part: str, holder: str) -> list[Object]:
         """Return the entries of a part whose disks a node holds; without a `holder`, those that all nodes reach."""

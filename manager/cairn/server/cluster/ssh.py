@@ -9,6 +9,7 @@ import shutil
 import tempfile
 import zipfile
 from asyncio.subprocess import DEVNULL, PIPE, Process
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
@@ -74,8 +75,14 @@ class Ssh:
         command = [*self.command(address, master=master), words]
         process = await asyncio.create_subprocess_exec(*command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, limit=limit)
         assert process.stdin
-        process.stdin.write(packed(program))
+        send(process.stdin, packed(program))
         return process
+
+
+def send(pipe: asyncio.StreamWriter, data: bytes) -> None:
+    """Write to a program, unless its connection has ended: uvloop raises then, and the reader notices it anyway."""
+    if not pipe.is_closing():
+        pipe.write(data)
 
 
 async def end(process: Process) -> None:
@@ -86,5 +93,7 @@ async def end(process: Process) -> None:
         async with asyncio.timeout(LAST):
             await process.wait()
     except TimeoutError:
-        process.kill()
+        # It may have ended just now: ssh gives up on a silent node after about as long.
+        with suppress(ProcessLookupError):
+            process.kill()
         await process.wait()
