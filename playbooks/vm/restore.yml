@@ -85,7 +85,7 @@
   tasks:
     - name: Show the backup that has replaced the disks
       ansible.builtin.debug:
-        msg: "{{ over }} is restored from the backup of {{ restore_from.at[:16] }} UTC. Its old disks are in Ceph's trash."
+        msg: "{{ over }} is restored from the backup of {{ restore_from.at[:16] }} UTC. Its old disks are in the trash."
       when: over | default('', true) | length > 0 and not ansible_check_mode
 
     - name: Show the lines for the inventory
@@ -95,6 +95,6 @@
         # It gives a copy its own machine ID.
         restore_origin: "{{ (_asked.name == vm) | ternary({}, {'vm_from': 'backup:' ~ vm}) }}"
         restore_said:
-          - "{{ _asked.name }} runs from the backup of {{ restore_from.at[:16] }} UTC, while its disks are being copied."
+          - "{{ _asked.name }} runs from the backup of {{ restore_from.at[:16] }} UTC; disks in Ceph are still being copied."
           - "To keep it, add this to the inventory:"
       when: over | default('', true) | length == 0

@@ -14,7 +14,8 @@ author: The cairn.hci authors (!UNKNOWN)
 description:
   - V(listen) starts a process of the user C(nobody) that holds the TCP ports 49152 to 49167 open. It ends with
     V(tidy), or after five minutes. It leaves out ports that are in use, and fails if it gets none.
-  - V(probe) asks a BMC, and sends pings and opens connections to other nodes.
+  - V(probe) asks a BMC, and sends pings and opens connections to other nodes. In each of O(pools), it writes,
+    reads and removes a volume.
   - V(tidy) removes the logs of the self-test's guests, and their image.
 extends_documentation_fragment: cairn.hci._attributes.info
 attributes:
@@ -53,6 +54,11 @@ options:
     description: The ports that V(listen) has returned, by node.
     type: dict
     default: {}
+  pools:
+    description: The pools outside Ceph to try.
+    type: list
+    elements: str
+    default: []
   keep_image:
     description: Whether V(tidy) leaves the guests' image for the next run.
     type: bool
@@ -79,9 +85,10 @@ ports:
   elements: int
 found:
   description: What the BMC has answered, and by node the largest packet that was answered and the closed ports.
+    Also the result of each pool.
   returned: by V(probe)
   type: dict
-  sample: {bmc: null, packets: {node2: 1500}, ports: {node2: [49152]}}
+  sample: {bmc: null, packets: {node2: 1500}, ports: {node2: [49152]}, pools: []}
 tidy:
   description: Always true.
   returned: by V(tidy)
@@ -101,6 +108,7 @@ OPTIONS = {
     "size": {"type": "int", "default": 1500},
     "migration": {"type": "dict", "default": {}},
     "held": {"type": "dict", "default": {}},
+    "pools": {"type": "list", "elements": "str", "default": []},
     "keep_image": {"type": "bool", "default": False},
     "release": {"type": "bool", "default": False},
 }

@@ -20,6 +20,7 @@ COMMANDS = {
     "night": "backup.night",
     "points": "restore.points",
     "proof": "restore.proof",
+    "release": "backup.release",
     "repository": "backup.repository",
     "restic": "backup.by_hand",
     "serve": "restore.server",

@@ -4,7 +4,8 @@
 """The backup of one VM.
 
 The repository is the truth: the manifest of the last backup names the snapshots that it was made from, and the
-difference to them is read. If one of them is gone, or anything else is in doubt, the disk is read as a whole.
+difference to them is read. If one of them is gone, or anything else is in doubt, the disk is read as a whole. With a
+disk in a pool that can't tell the difference, QEMU's bitmaps take the place of all snapshots; see served.py.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -13,7 +14,7 @@ from __future__ import annotations
 
 import json
 import zlib
-from contextlib import AbstractContextManager, suppress
+from contextlib import AbstractContextManager, ExitStack, suppress
 from datetime import UTC, datetime
 from xml.etree import ElementTree as ET
 
@@ -21,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
+from ansible_collections.cairn.hci.plugins.module_utils.backup.served import ServedDisks, is_served, served_disks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
@@ -64,14 +66,17 @@ class VmBackup:
         """Take a snapshot and read it. Only the first keeps migrations and changes away."""
         points = self.restic.points(name) if points is None else points
         last = self.last(name, points)
-        with claim_snapshots(name):
+        with ExitStack() as claimed:
+            claimed.enter_context(claim_snapshots(name))
             vm = self.finder.get(name)
             refuse_unfinished(self.finder.storage, vm.images)
+            if is_served(self.finder.storage, vm):
+                return [*points, self.back_up_served(vm, last, claimed, requested=requested)]
             self.tidy(name, keep=last["snapshot"] if last else None)
             snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
             record = take(self.finder, vm, snapshot, kind=BACKUP, by=BY)
         try:
-            parent = None if last is None or full_due(name, last) else last["id"]
+            parent = parent_of(name, last)
             manifest = self.examine(vm, record, last, full=parent is None) | {"requested": requested}
             point = self.save(vm, manifest, parent)
         except BaseException:
@@ -79,12 +84,28 @@ class VmBackup:
             with suppress(Busy), claim_snapshots(name):
                 remove_snapshots(self.finder.storage, name, [snapshot])
             raise
-        scheduled = name in self.settings.scheduled()
-        if scheduled:
-            manifests.write_copy(self.finder.store, manifest, point["id"])
+        self.keep_manifest(manifest, point)
         # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
-        self.tidy(name, keep=snapshot if scheduled else None)
+        self.tidy(name, keep=snapshot if name in self.settings.scheduled() else None)
         return [*points, point]
+
+    def back_up_served(self, vm: FoundVm, last: Object | None, claimed: ExitStack, *, requested: bool) -> Object:
+        """Read the disks through QEMU, and return the backup. A running VM needs the claim only for the moment."""
+        disks, parent = served_disks(self.finder, vm, datetime.now(UTC).strftime(BACKUP_NAME)), parent_of(vm.name, last)
+        # Those from before a disk was moved.
+        self.tidy(vm.name, keep=None)
+        with disks.frozen():
+            if vm.node is not None:
+                claimed.close()
+            manifest = self.examine(vm, disks.record, last, disks, full=parent is None) | {"requested": requested}
+            point = self.save(vm, manifest, parent, disks)
+        self.keep_manifest(manifest, point)
+        return point
+
+    def keep_manifest(self, manifest: Object, point: Object) -> None:
+        """Keep a copy for the next backup, if there will be one."""
+        if manifest["vm"] in self.settings.scheduled():
+            manifests.write_copy(self.finder.store, manifest, point["id"])
 
     def last(self, name: str, points: list[Object]) -> Object | None:
         """Return the manifest of the last of a VM's backups, with its `id`."""
@@ -107,7 +128,9 @@ class VmBackup:
                 with suppress(ResourceError), claim_snapshots(name):
                     remove_snapshots(self.finder.storage, name, [one["name"]])
 
-    def examine(self, vm: FoundVm, record: Object, last: Object | None, *, full: bool) -> Object:
+    def examine(
+        self, vm: FoundVm, record: Object, last: Object | None, served: ServedDisks | None = None, *, full: bool
+    ) -> Object:
         """Return the manifest: what each disk has, and what must be read. If it is `full`, everything will be."""
         number = max(int(record["id"]), 1 + max(self.number, last["number"] if last else 0))
         old = {disk["folder"]: disk for disk in last["disks"]} if last else {}
@@ -121,7 +144,7 @@ class VmBackup:
                 "image": image,
                 "full": full,
             }
-            changes = self.finder.storage[pool].changes
+            changes = served or self.finder.storage[pool].changes
             disks.append(changes.changed_chunks(disk, record["name"], old.get(disk["folder"]), number))
         return {
             **{key: record[key] for key in ("vm", "at", "clean", "why")},
@@ -134,7 +157,7 @@ class VmBackup:
             "disks": disks,
         }
 
-    def save(self, vm: FoundVm, manifest: Object, parent: str | None) -> Object:
+    def save(self, vm: FoundVm, manifest: Object, parent: str | None, served: ServedDisks | None = None) -> Object:
         """Write the backup into the repository, and return it."""
         own = self.settings.vms.get(vm.name, {}).get("inventory", {})
         files = {
@@ -143,7 +166,12 @@ class VmBackup:
             "inventory.yml": json.dumps({"vms": {"hosts": {vm.name: own}}}, indent=2),
             "RESTORE.txt": restore_text(manifest, self.restic.repository),
         }
-        return store(self.restic, manifest, files, parent, self.report)
+        return store(self.restic, manifest, files, parent, self.report, served)
+
+
+def parent_of(name: str, last: Object | None) -> str | None:
+    """Return the backup with which restic compares; None: it reads everything."""
+    return None if last is None or full_due(name, last) else str(last["id"])
 
 
 def full_due(name: str, last: Object) -> bool:

@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
     proof_due,
     upkeep_due,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.backup.served import is_readable
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
@@ -84,11 +85,21 @@ class Night:
         while not self.ended and (found := self.next_or_postponed()):
             name, wanted = found
             self.seen.add(name)
+            # Before the lock, which would keep the right node away.
+            if self.is_elsewhere(name):
+                continue
             with suppress(Taken), self.store.lock(f"backup/{name}"):
                 # Another node may just have done it.
                 if found == self.next(name):
                     failed |= not self.attempt(name, wanted)
         return int(failed)
+
+    def is_elsewhere(self, name: str) -> bool:
+        """Whether only another node can read the disks of a VM. If that can't be told, the attempt will say why."""
+        if name in self.settings.vms and all_declared():
+            with suppress(ResourceError):
+                return not is_readable(self.finder, self.finder.get(name))
+        return False
 
     def next_or_postponed(self) -> tuple[str, str] | None:
         """Return what to do next. Postponed VMs are tried again before the upkeep, which may take hours."""

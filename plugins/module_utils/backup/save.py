@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     explain,
     to_points,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.backup.served import ServedDisks
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -68,10 +69,18 @@ class Watchdog:
         self.timer.cancel()
 
 
-def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str | None, report: Report) -> Object:
+def store(
+    restic: Restic,
+    manifest: Object,
+    files: dict[str, str],
+    parent: str | None,
+    report: Report,
+    served: ServedDisks | None = None,
+) -> Object:
     """Back up the disks of a manifest, and other files, and return the backup. Raise ResourceError unless it is whole.
 
-    `parent` is the backup that the numbers of the chunks refer to. Without one, all chunks are read.
+    `parent` is the backup that the numbers of the chunks refer to. Without one, all chunks are read. They are read
+    from the manifest's snapshot, unless they are `served`.
     """
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
@@ -82,12 +91,24 @@ def store(restic: Restic, manifest: Object, files: dict[str, str], parent: str |
     task: Object = {"disks": manifest["disks"], "snapshot": manifest["snapshot"], "files": files, "restic": words}
     # restic itself only knows what it has found so far.
     task |= {"settings": asdict(restic.settings), "bytes": total * CHUNK}
-    summary = watch(restic, task, report)
-    if summary["total_files_processed"] != total:
-        # to_point() ignores it even if it can't be deleted.
+    task["sources"] = served.sources if served else {}
+
+    def checked(done: int, size: int) -> None:
+        if served:
+            served.check()
+        report(done, size)
+
+    summary = watch(restic, task, checked)
+    try:
+        # to_point() ignores such a one even if it can't be deleted.
+        if summary["total_files_processed"] != total:
+            raise ResourceError(f"only {summary['total_files_processed']} of its {total} files were stored")
+        if served:
+            served.check(now=True)
+    except ResourceError:
         with suppress(ResourceError):
             restic.run("forget", summary["snapshot_id"])
-        raise ResourceError(f"only {summary['total_files_processed']} of its {total} files were stored")
+        raise
     # By its ID, restic opens no other snapshot. It needs no lock, which a prune that has just begun would refuse.
     found = to_points(json.loads(restic.run("snapshots", "--json", "--no-lock", summary["snapshot_id"])) or [])
     if not found:
@@ -119,7 +140,13 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
                 continue
             if message["message_type"] == "status":
                 watchdog.feed([message.get(key) for key in ("bytes_done", "files_done", "total_files")])
-                report(message.get("bytes_done", 0), max(message.get("total_bytes", 0), task["bytes"]))
+                try:
+                    report(message.get("bytes_done", 0), max(message.get("total_bytes", 0), task["bytes"]))
+                except ResourceError:
+                    process.kill()
+                    process.wait()
+                    restic.clear_locks()
+                    raise
     if "summary" in messages and not watchdog.fired and "unreadable" not in messages:
         return messages["summary"]
     # restic is killed, not interrupted, because it must not write a snapshot without what it couldn't read.

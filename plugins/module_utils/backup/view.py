@@ -1,12 +1,13 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shows snapshots of disks as folders of files, and runs restic on them.
+"""Shows disks of one moment as folders of files, and runs restic on them.
 
     python3 -m ansible_collections.cairn.hci.plugins.module_utils.backup.view < BACKUP
 
-BACKUP is JSON: the settings, the disks as in the manifest, the other files, and restic's arguments. The exit status is
-restic's. Runs in a mount namespace of its own, so nothing remains if it is killed.
+BACKUP is JSON: the settings, the disks as in the manifest, the sources of those that QEMU serves, the other files,
+and restic's arguments. The exit status is restic's. Runs in a mount namespace of its own, so nothing remains if it is
+killed.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -21,17 +22,21 @@ import stat
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, suppress
+from functools import partial
 from itertools import count
 from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.served import connected
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, say
+from ansible_collections.cairn.hci.plugins.module_utils.image.nbd import Export
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Reader
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
@@ -225,16 +230,28 @@ def spare_guests() -> None:
         Path("/proc/self/autogroup").write_text("19", encoding="ascii")
 
 
+def open_disks(task: Object, stack: ExitStack) -> list[Reader]:
+    """Open the disks: at their sources if they have some, or else their snapshots."""
+    if sources := task["sources"]:
+        exports = [stack.enter_context(connected(sources[disk["image"]])) for disk in task["disks"]]
+        return [partial(read_pieces, export) for export in exports]
+    storage = stack.enter_context(Storage(options_here(PATIENCE)))
+    return [stack.enter_context(storage[disk["pool"]].changes.reader(disk, task["snapshot"])) for disk in task["disks"]]
+
+
+def read_pieces(export: Export, pieces: Iterable[tuple[int, int]]) -> bytes:
+    """Return a part of a disk that QEMU serves."""
+    return b"".join(export.read(at, length) for at, length in pieces)
+
+
 def main(_arguments: list[str]) -> int:
     """Mount, run restic, unmount."""
     spare_guests()
     task = json.load(sys.stdin)
     settings = Settings(**task["settings"])
     run, limit = Run(Restic(settings), task["restic"]), Limit(settings.rate)
-    with Storage(options_here(PATIENCE)) as storage, ExitStack() as stack:
-        readers = [
-            stack.enter_context(storage[disk["pool"]].changes.reader(disk, task["snapshot"])) for disk in task["disks"]
-        ]
+    with ExitStack() as stack:
+        readers = open_disks(task, stack)
 
         def read(disk: int, at: int, length: int) -> bytes:
             try:

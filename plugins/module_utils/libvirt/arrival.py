@@ -15,6 +15,7 @@ import re
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import is_backed_up
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 NAMESPACE = "urn:cairn:migration"
@@ -42,7 +43,9 @@ def is_arriving(domain: Any) -> bool:
 
 def is_migrating(domain: Any) -> bool:
     """Whether a running domain is the source or the target of a migration."""
-    return NAMESPACE in domain.XMLDesc() or bool(domain.jobInfo()[0] != binding().VIR_DOMAIN_JOB_NONE)
+    if NAMESPACE in domain.XMLDesc():
+        return True
+    return bool(domain.jobInfo()[0] != binding().VIR_DOMAIN_JOB_NONE) and not is_backed_up(domain)
 
 
 def resume_guest(domain: Any) -> None:

@@ -8,8 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import importlib
-import json
 import time
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -19,8 +17,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import i
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import ask_qemu
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import RESUME, read_note, write_note
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 # Seconds between two shutdown requests, because a booting guest misses the first.
 ASK_AGAIN = 15.0
@@ -106,9 +105,9 @@ class Guest:
         if drive is None or not source_of(drive):
             raise ResourceError(f"{self.name} has no CD, so it starts from its disk; set vm_cdroms, and run site.yml.")
         place = {"path": f"/machine/peripheral/{CDROM_ALIAS}0", "property": "bootindex"}
-        usual = self.ask_qemu("qom-get", place)
+        usual = ask_qemu(self.domain, "qom-get", place)
         # libvirt counts from 1.
-        self.ask_qemu("qom-set", place | {"value": 0})
+        ask_qemu(self.domain, "qom-set", place | {"value": 0})
         try:
             self.domain.reset()
             # The BIOS resets the machine once more.
@@ -118,15 +117,7 @@ class Guest:
                 lambda: self.domain.blockStats(target)[0] > reads, FIRMWARE_SECONDS, f"{self.name} did not read its CD"
             )
         finally:
-            self.ask_qemu("qom-set", place | {"value": usual})
-
-    def ask_qemu(self, command: str, arguments: Object) -> Any:
-        """Run a command of QEMU's monitor, for what libvirt can't do."""
-        text = json.dumps({"execute": command, "arguments": arguments})
-        answer = json.loads(importlib.import_module("libvirt_qemu").qemuMonitorCommand(self.domain, text, 0))
-        if "error" in answer:
-            raise ResourceError(f"domain {self.name}: {answer['error']['desc']}")
-        return answer["return"]
+            ask_qemu(self.domain, "qom-set", place | {"value": usual})
 
     def ask_to_stop(self) -> None:
         """Ask the guest to shut down; a paused one is resumed first."""

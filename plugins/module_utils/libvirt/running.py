@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import io_thread
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import LIVE_FIELDS
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_nic, scsi_controller
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
@@ -214,6 +215,8 @@ class Domain(Guest):
         element = found(self.xml(inactive=False), kind, key, value)
         if element is None:
             return
+        if element.tag == "disk":
+            end_backup(self.domain)
         self.domain.detachDeviceFlags(ET.tostring(element, "unicode"), self.libvirt.VIR_DOMAIN_AFFECT_LIVE)
         if not wait(lambda: found(self.xml(inactive=False), kind, key, value) is None, RELEASE):
             raise ResourceError(
@@ -226,6 +229,7 @@ class Domain(Guest):
         element = self.running(kind, name)
         if element is not None:
             target = disk_to_dict(element)["target"]
+            end_backup(self.domain)
             self.domain.blockResize(target, parse_size(change.after), self.libvirt.VIR_DOMAIN_BLOCK_RESIZE_BYTES)
 
     def limits(self, name: str, fields: list[str]) -> None:

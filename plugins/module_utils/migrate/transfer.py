@@ -29,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
     unless_gone,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
     RESUME,
     is_overdue,
@@ -210,6 +211,7 @@ class Transfer:
         finally:
             self.pace, self.waits = self._pace(0), ""
         discard_copy(self._reach_target(), record.name)
+        end_backup(domain)
         xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
         record.running = domain.state() != [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_USER]
         record.ports = ports_of(xml)

@@ -114,7 +114,10 @@ def discard(storage: Storage, path: str) -> None:
 def abandon(storage: Storage, path: str) -> None:
     """Delete an image that was prepared for a while only."""
     pool, name = split(path)
-    storage[pool].filling.abandon(name)
+    if storage[pool].can.instant_restore:
+        storage[pool].filling.abandon(name)
+    else:
+        storage[pool].remove(name)
 
 
 def copy(storage: Storage, store: Store, path: str) -> None:

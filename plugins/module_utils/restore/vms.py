@@ -15,6 +15,7 @@ from datetime import UTC, datetime
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
@@ -26,6 +27,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD,
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore.address import secret_word, source
+from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import copy_disk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
@@ -71,9 +74,9 @@ def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collect
                 f"{wanted['name']}: {disk['name']} has {format_size(entry['size'])} in the backup, which does not "
                 f"fit into {disk['size']}; set at least that size."
             )
-        used = sum(run[1] for run in entry["chunks"]) * manifest["chunk"]
+        chunks = Chunks(entry["size"], manifest["chunk"], [(run[0], run[1]) for run in entry["chunks"]])
         image = f"{disk['pool']}/{wanted['name']}.{disk['name']}"
-        found.append({"image": image, "folder": entry["folder"], "bytes": min(used, entry["size"])})
+        found.append({"image": image, "folder": entry["folder"], "bytes": chunks.data(), "chunks": chunks})
     if disks[0]["name"] not in there:
         raise ResourceError(
             f"{wanted['name']}: the backup of {manifest['vm']} has no {disks[0]['name']}, only "
@@ -136,7 +139,8 @@ class RestoredVms(ClaimsChanged, StorageResource):
         for disk in disks if current is not None else ():
             fetch.check_copied(self.storage, disk["image"])
         for pool in {disk["image"].partition("/")[0] for disk in disks}:
-            need = sum(disk["bytes"] for disk in disks if disk["image"].startswith(f"{pool}/"))
+            own = [disk for disk in disks if disk["image"].startswith(f"{pool}/")]
+            need = sum(disk["bytes"] if self.storage[pool].can.thin else disk["chunks"].size for disk in own)
             self.storage[pool].refuse_overfill(need + self.coming(pool), f"Restoring {wanted['name']}")
         found = {"backup": point["id"], "at": point["at"], "hardware": manifest.get("hardware", PLAIN)}
         return {"name": wanted["name"], "vm": source, **found, "over": wanted["over"]}
@@ -157,7 +161,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
         return [Change("backup", current.get("backup"), wanted["backup"], "replace")] if wanted["over"] else []
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
-        """Prepare the disks, which takes a second, and start to copy them."""
+        """Make the disks, and start the job that completes those that are only prepared."""
         now = datetime.now(UTC).isoformat(timespec="seconds")
         record = {"vm": wanted["vm"], "backup": wanted["backup"], "at": now}
         confirm(wanted["name"])
@@ -165,8 +169,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
         try:
             for disk in self.disks[wanted["name"]]:
                 if disk["image"] not in kept:
-                    about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
-                    fetch.prepare_image(self.storage, self.home, disk["image"], record | about)
+                    self.make(wanted["name"], disk, record)
             keep_owner(self.storage, self.home, wanted["name"], self.images(wanted))
         except ResourceError:
             if wanted["over"]:
@@ -177,6 +180,18 @@ class RestoredVms(ClaimsChanged, StorageResource):
                 fetch.discard(self.storage, path + HELD)
         self.restored[wanted["name"]] = {key: value for key, value in wanted.items() if key != "over"}
         run("systemctl", "start", "--no-block", JOB)
+
+    def make(self, vm: str, disk: Object, record: Object) -> None:
+        """Prepare a disk, which takes a second, or copy it if its pool can't do that."""
+        pool, name = split(disk["image"])
+        if self.storage[pool].can.instant_restore:
+            about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
+            fetch.prepare_image(self.storage, self.home, disk["image"], record | about)
+            return
+        url = source(secret_word(self.storage.store(self.home)), record["backup"], disk["folder"])
+        copy_disk(self.storage[pool], name, url, disk["chunks"], {fetch.ORIGIN: record["backup"]})
+        # That may have taken hours.
+        confirm(vm)
 
     def images(self, wanted: Object) -> list[str]:
         """Return the images to make, the first disk first."""

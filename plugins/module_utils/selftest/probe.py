@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import probe_bmc
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import LIBVIRT_PORT
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.pools import probe_pools
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 # libvirt takes the first free ones from 49152 to 49215, so real migrations use the others meanwhile. Only ports that we
@@ -214,6 +215,6 @@ def run_probe(params: Object, check_mode: bool) -> Object:
             return {"changed": False, "ports": hold_ports(params["address"])}
         if params["step"] == "tidy":
             return {"changed": tidy_node(keep_image=params["keep_image"], release=params["release"]), "tidy": True}
-        return {"changed": False, "found": probe_neighbors(params)}
+        return {"changed": False, "found": probe_neighbors(params) | {"pools": probe_pools(params["pools"])}}
     except OSError as error:
         raise ResourceError(f"{os.uname().nodename}: {error}.") from error

@@ -19,6 +19,7 @@ TITLES = {
     "bmc": "Each BMC answers another node",
     "packets": "Full-size packets cross the storage network",
     "ports": "The ports for live migration are open",
+    "pools": "Each node can use its pools outside Ceph",
     "benchmark": "Disks and links are measured",
     "guests": "A guest starts on each node",
     "networks": "Guests reach each network",
@@ -34,10 +35,11 @@ TITLES = {
     "undrain": "The node returns to service",
     "cleanup": "Nothing is left behind",
 }
-# What the option `only` chooses from. Each part is also the name of a step, except for the first two.
+# What the option `only` chooses from. Each part is also the name of a step, except for the first three.
 PARTS = {
     "bmc": ("bmc",),
     "packets": ("packets",),
+    "pools": ("pools",),
     "benchmark": ("benchmark",),
     "networks": ("guests", "networks"),
     "migration": ("ports", "migration"),

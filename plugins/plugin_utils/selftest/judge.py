@@ -43,13 +43,14 @@ def complaint(answer: Mapping[str, object]) -> str:
 
 
 def judge_probes(plan: Object, answers: Mapping[str, Object], listeners: Mapping[str, Object]) -> Iterator[Object]:
-    """Yield the results of BMCs, packets and ports, from the answers of each node's probe and listener."""
+    """Yield the results of BMCs, pools, packets and ports, from the answers of each node's probe and listener."""
     found = {node: answer["found"] for node, answer in answers.items() if "found" in answer}
     for node in sorted(answers.keys() - found.keys(), key=natural):
         if not answers[node].get("skipped"):
             yield from_error("cluster", node, f"{node} could not probe its neighbors: {complaint(answers[node])}")
     servers = {node: one["server"] for node, one in found.items()}
     for node, one in found.items():
+        yield from one.get("pools", ())
         if one["bmc"]:
             yield bmc_result(node, one["bmc"], servers)
         elif one.get("bmc_error"):

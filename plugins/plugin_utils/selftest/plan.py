@@ -96,6 +96,8 @@ def impossible(inventory: Inventory, servers: Sequence[Machine], request: Reques
         found["alert"] = ("no_manager", "There is no manager, which sends the alerts.")
     elif not receivers(inventory):
         found["alert"] = ("no_receiver", "Nobody is notified; set monitoring_mail or another receiver.")
+    if not any(node.pools for node in servers):
+        found["pools"] = ("no_pools", "All pools are in Ceph.")
     if not request.cut_power:
         found["failover"] = ("no_consent", "It needs your consent: name a node in cut_power.")
     return found
@@ -145,6 +147,7 @@ def probes(inventory: Inventory, servers: Sequence[Machine], parts: Sequence[str
                 "bmc": askers.get(name) if "bmc" in parts else None,
                 "packets": {one.name: address_of(one, "storage") for one in near if "packets" in parts},
                 "migration": {one.name: address_of(one, "migration") for one in near if "migration" in parts},
+                "pools": sorted(node.pools) if "pools" in parts else [],
                 "address": address_of(node, "migration"),
                 # A witness may be behind a thin line.
                 "benchmark": {"storage": address_of(node, "storage"), "management": management[0]} if near else {},
@@ -162,6 +165,8 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     """Return the `plan` of a run, and the `results` that are known before it begins."""
     servers = [node for node in inventory.nodes.values() if node.facts and not node.get("ha_witness")]
     cannot, chosen = impossible(inventory, servers, request), chosen_parts(request)
+    # Most clusters have none, and miss nothing.
+    chosen = [part for part in chosen if part != "pools" or part not in cannot or part in request.only]
     parts = [part for part in chosen if part not in cannot]
     speaker = inventory.nodes[next(name for name in speakers if name != request.cut_power)]
     networks, of_networks = guest_networks(inventory, servers)

@@ -10,7 +10,7 @@
   ignore_errors: true
   when: _selftest_own.migration | length > 0
 
-- name: Ask the next node's BMC, and send packets to the neighbors
+- name: Ask the next node's BMC, send packets to the neighbors, and write to the pools
   cairn.hci.selftest_probe:
     step: probe
     bmc: >-
@@ -19,6 +19,7 @@
     packets: "{{ _selftest_own.packets }}"
     size: "{{ _selftest_plan.storage.size }}"
     migration: "{{ _selftest_own.migration }}"
+    pools: "{{ _selftest_own.pools }}"
     held: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_held.ports', default=[]))) }}"
   # With pipelining, no BMC password is written to a file on the controller.
   vars:
@@ -27,7 +28,7 @@
   failed_when: false
   ignore_unreachable: true
   ignore_errors: true
-  when: _selftest_own.bmc is not none or _selftest_own.packets | length > 0 or _selftest_own.migration | length > 0
+  when: _selftest_own.bmc is not none or _selftest_own.packets | length > 0 or _selftest_own.migration | length > 0 or _selftest_own.pools | length > 0
 
 - name: Judge BMCs, packets and ports
   cairn.hci.selftest:

@@ -36,7 +36,7 @@ def planned(world, **request):
 
 def test_all_but_the_power_cut_is_tried(running):
     plan, known = planned(running)
-    assert plan["parts"] == [part for part in PARTS if part != "failover"]
+    assert plan["parts"] == [part for part in PARTS if part not in {"failover", "pools"}]
     assert set(known.values()) == {"no_consent"}
     assert [own["bmc"] for own in plan["probes"].values()] == ["node2", "node3", "node1"]
     assert plan["probes"]["node1"]["packets"] == {"node2": "10.10.0.2", "node3": "10.10.0.3"}
@@ -63,6 +63,12 @@ def test_all_but_the_power_cut_is_tried(running):
 def test_what_is_known_before_a_guest_starts(running, change, check, code):
     change(running)
     assert planned(running)[1][check] == code
+
+
+def test_each_node_tries_its_own_pools(running):
+    assert planned(running, only=["pools"])[1] == {("pools", ""): "no_pools"}
+    running.hosts["node2"] |= {"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/nvme1n1"]}}}
+    assert [own["pools"] for own in planned(running)[0]["probes"].values()] == [[], ["fast"], []]
 
 
 def test_a_remote_node_asks_no_bmc_and_keeps_its_power(running):

@@ -82,8 +82,9 @@ class Site:
         self.pools = Pools(vms={})
         self.ioctx = self.pools["vms"] = Pool()
         self.now = datetime.now(UTC)
-        # Further settings, and the arguments of each run of restic.
+        # Further settings, VMs that aren't plain, and the arguments of each run of restic.
         self.more: dict[str, Any] = {}
+        self.found: dict[str, FoundVm] = {}
         self.runs: list[tuple[str, ...]] = []
         self.snapshots: list[dict[str, Any]] = []
         self.cluster = self.pools.cluster = SimpleNamespace(fsid=lambda: "own", ioctx=lambda _pool: self.ioctx)
@@ -149,7 +150,7 @@ class Site:
         if request:
             records.request_backups(self.store, ["web1"])
         vms = {name: FoundVm(name, "<domain/>", (f"vms/{name}.disk0",)) for name in self.settings.vms}
-        finder = finder_of(self.pools, get=vms.get)
+        finder = finder_of(self.pools, own="node1", get=(vms | self.found).get)
         self.runs.clear()
         return night.Night(settings.read_settings(), finder).run()
 

@@ -1,0 +1,74 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Volumes that are made from a backup in a pool without the capability `instant_restore`: they are copied first.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import http.client
+from collections.abc import Callable, Iterator
+from contextlib import closing, suppress
+from functools import partial
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.restore.server import PATIENCE
+
+# In which a thin volume is left without data if it is all zeros.
+PIECE_BYTES = 1 << 20
+
+
+def fetched(url: str, chunks: Chunks) -> Iterator[tuple[int, bytes]]:
+    """Yield place and data of each chunk of a disk. This node's server reads ahead, and outwaits the repository."""
+    parts, offset = urlsplit(url), Qcow2(chunks, lambda _at, length: bytes(length)).data_at
+    with closing(http.client.HTTPConnection(parts.netloc, timeout=2 * PATIENCE)) as server:
+        for number in (number for first, count in chunks.runs for number in range(first, first + count)):
+            at = number * chunks.chunk
+            length = min(chunks.chunk, chunks.size - at)
+            try:
+                server.request("GET", parts.path, headers={"Range": f"bytes={offset + at}-{offset + at + length - 1}"})
+                answer = server.getresponse()
+                data = answer.read()
+                if answer.status != HTTPStatus.PARTIAL_CONTENT or len(data) != length:
+                    raise OSError(answer.reason)
+            except (OSError, http.client.HTTPException) as error:
+                raise ResourceError(
+                    f"Chunk {number} of the backup can't be read ({error}); see 'journalctl -u cairn-restore'."
+                ) from error
+            yield at, data
+
+
+def writes(volume: Volume, parts: Iterator[tuple[int, bytes]]) -> Iterator[Callable[[], None]]:
+    """Yield what writes these parts to a new volume, which is all zeros."""
+    zeros = bytes(PIECE_BYTES)
+    for at, data in parts:
+        for skip in range(0, len(data), PIECE_BYTES):
+            if not zeros.startswith(piece := data[skip : skip + PIECE_BYTES]):
+                yield partial(volume.write, at + skip, piece)
+
+
+def copy_disk(pool: Pool, name: str, url: str, chunks: Chunks, notes: dict[str, str]) -> None:
+    """Make a volume from a disk of a backup. It gets its name when it is complete."""
+    unfinished = name + UNFINISHED
+    if unfinished in pool.volumes():
+        pool.remove(unfinished)
+    pool.create(unfinished, chunks.size)
+    try:
+        with pool.open(unfinished) as volume:
+            write_all(writes(volume, fetched(url, chunks)))
+            volume.flush()
+            for key, text in notes.items():
+                volume.set_note(key, text)
+    except ResourceError:
+        with suppress(ResourceError):
+            pool.remove(unfinished)
+        raise
+    pool.rename(unfinished, name)
