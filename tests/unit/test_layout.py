@@ -66,6 +66,7 @@ CEPH = re.compile(
 MAY_USE_CEPH = (
     # What is behind these three.
     "module_utils/pools/ceph/*",
+    "module_utils/pools/images.py",
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.

@@ -21,7 +21,7 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Report, store
+from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Content, Report, store
 from ansible_collections.cairn.hci.plugins.module_utils.backup.served import ServedDisks, is_served, served_disks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
@@ -166,7 +166,7 @@ class VmBackup:
             "inventory.yml": json.dumps({"vms": {"hosts": {vm.name: own}}}, indent=2),
             "RESTORE.txt": restore_text(manifest, self.restic.repository),
         }
-        return store(self.restic, manifest, files, parent, self.report, served)
+        return store(self.restic, Content(manifest, files, served), parent, self.report)
 
 
 def parent_of(name: str, last: Object | None) -> str | None:

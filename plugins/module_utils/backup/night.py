@@ -96,7 +96,7 @@ class Night:
 
     def is_elsewhere(self, name: str) -> bool:
         """Whether only another node can read the disks of a VM. If that can't be told, the attempt will say why."""
-        if name in self.settings.vms and all_declared():
+        if name in self.settings.vms and self.finder.storage.capabilities:
             with suppress(ResourceError):
                 return not is_readable(self.finder, self.finder.get(name))
         return False

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import asdict
 from threading import Timer
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import view
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
@@ -40,6 +40,14 @@ VIEW = (
 )
 # Is told how many of how many bytes are done.
 Report = Callable[[int, int], None]
+
+
+class Content(NamedTuple):
+    """The disks of a manifest, and other files. The disks are read from its snapshot, unless they are `served`."""
+
+    manifest: Object
+    files: dict[str, str]
+    served: ServedDisks | None = None
 
 
 class Watchdog:
@@ -69,19 +77,12 @@ class Watchdog:
         self.timer.cancel()
 
 
-def store(
-    restic: Restic,
-    manifest: Object,
-    files: dict[str, str],
-    parent: str | None,
-    report: Report,
-    served: ServedDisks | None = None,
-) -> Object:
-    """Back up the disks of a manifest, and other files, and return the backup. Raise ResourceError unless it is whole.
+def store(restic: Restic, content: Content, parent: str | None, report: Report) -> Object:
+    """Make a backup, and return it. Raise ResourceError unless it is whole.
 
-    `parent` is the backup that the numbers of the chunks refer to. Without one, all chunks are read. They are read
-    from the manifest's snapshot, unless they are `served`.
+    `parent` is the backup that the numbers of the chunks refer to. Without one, all chunks are read.
     """
+    manifest, files, served = content
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
     tags = ["vm", f"snapshot={manifest['snapshot']}", f"number={manifest['number']}", f"files={total}", f"size={size}"]

@@ -25,6 +25,7 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.image import nbd
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import pull
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, under_way
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, blocks
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -49,7 +50,7 @@ MEMORY = "/run"
 
 def is_served(storage: Storage, vm: FoundVm) -> bool:
     """Whether a VM is backed up this way."""
-    return not all(storage[split(path)[0]].can.changed_blocks for path in vm.images)
+    return not all(storage.can(split(path)[0]).changed_blocks for path in vm.images)
 
 
 def connected(source: Object) -> AbstractContextManager[nbd.Export]:
@@ -306,4 +307,10 @@ def is_readable(finder: VmFinder, vm: FoundVm) -> bool:
     """Whether this node can back up a VM."""
     if not is_served(finder.storage, vm):
         return True
-    return finder.is_here(vm) if vm.node is None else vm.node == finder.own
+    if vm.node is not None:
+        return vm.node == finder.own
+    if not finder.is_here(vm):
+        return False
+    # After a migration, a node may still have an old copy of a local disk.
+    local = [(pool, name) for pool, name in map(split, vm.images) if not finder.storage.can(pool).shared]
+    return not local or stale_volumes().isdisjoint(finder.storage.volumes(pool).get(name) for pool, name in local)

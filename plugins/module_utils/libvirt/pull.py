@@ -88,11 +88,15 @@ def end_forgotten() -> list[str]:
     """End the backups whose process was killed, and return their domains. Their scratch files would grow for ever."""
     found = []
     for socket in DOMAINS.glob(f"domain-*/{SOCKET}"):
-        with suppress(BlockingIOError, FileNotFoundError), locked(socket.parent), explained(socket.parent.name):
-            with closing(connect("qemu:///system")) as connection:
-                domain = connection.lookupByID(int(socket.parent.name.split("-")[1]))
-                end_backup(domain)
-                found.append(domain.name())
+        with (
+            suppress(BlockingIOError, FileNotFoundError),
+            locked(socket.parent),
+            explained(socket.parent.name),
+            closing(connect("qemu:///system")) as connection,
+        ):
+            domain = connection.lookupByID(int(socket.parent.name.split("-")[1]))
+            end_backup(domain)
+            found.append(domain.name())
     return found
 
 

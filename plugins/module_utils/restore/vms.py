@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import secret_word, source
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import copy_disk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
@@ -112,6 +113,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""
         self.existing = [f"{pool}/{name}" for pool, images in self.storage.homes() for name in images]
+        self.existing += self.attached([item["name"] for item in wanted or [] if item["over"]])
         found = {}
         for item in wanted or []:
             first, *_others = item["disks"] or [
@@ -120,6 +122,16 @@ class RestoredVms(ClaimsChanged, StorageResource):
             if f"{item['name']}.{first['name']}" in self.storage[first["pool"]].volumes():
                 found[item["name"]] = self.restored.get(item["name"], {"name": item["name"]})
         return found
+
+    def attached(self, names: list[str]) -> list[str]:
+        """Return the volumes of VMs. The listing lacks those in a silent pool, or in a local one of another node."""
+        if not (names and self.storage.capabilities):
+            return []
+        with VmFinder(self.storage, self.home, read_settings().nodes) as finder:
+            vms = list(finder.find(names).values())
+            for vm in vms:
+                finder.require_here(vm)
+        return [path for vm in vms for path in vm.images if split(path)[0] in self.storage.capabilities]
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Choose the backup, and check that its disks fit."""

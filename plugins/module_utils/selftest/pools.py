@@ -41,7 +41,7 @@ def try_pool(pool: Pool, name: str) -> str:
 
 
 def probe_pools(names: Iterable[str]) -> list[Object]:
-    """Return the result of each pool. The volume is named after the node, so a run removes that of an interrupted one."""
+    """Return the result of each pool. The volume has the node's name, so a run removes that of an interrupted one."""
     node, found = os.uname().nodename.partition(".")[0], []
     for name in names:
         subject = f"{name} on {node}"

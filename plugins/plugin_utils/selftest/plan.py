@@ -96,8 +96,6 @@ def impossible(inventory: Inventory, servers: Sequence[Machine], request: Reques
         found["alert"] = ("no_manager", "There is no manager, which sends the alerts.")
     elif not receivers(inventory):
         found["alert"] = ("no_receiver", "Nobody is notified; set monitoring_mail or another receiver.")
-    if not any(node.pools for node in servers):
-        found["pools"] = ("no_pools", "All pools are in Ceph.")
     if not request.cut_power:
         found["failover"] = ("no_consent", "It needs your consent: name a node in cut_power.")
     return found
@@ -165,8 +163,10 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     """Return the `plan` of a run, and the `results` that are known before it begins."""
     servers = [node for node in inventory.nodes.values() if node.facts and not node.get("ha_witness")]
     cannot, chosen = impossible(inventory, servers, request), chosen_parts(request)
-    # Most clusters have none, and miss nothing.
-    chosen = [part for part in chosen if part != "pools" or part not in cannot or part in request.only]
+    if not any(node.pools for node in servers):
+        cannot["pools"] = ("no_pools", "All pools are in Ceph.")
+        # Most clusters have none, and miss nothing.
+        chosen = [part for part in chosen if part != "pools" or part in request.only]
     parts = [part for part in chosen if part not in cannot]
     speaker = inventory.nodes[next(name for name in speakers if name != request.cut_power)]
     networks, of_networks = guest_networks(inventory, servers)

@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import i
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
@@ -51,7 +52,9 @@ class Trial:
     def start(self):
         key = "dev" if self.pool.can.disk_type == "block" else "file"
         self.pool.acquire(VOLUME)
-        text = DOMAIN.format(name=NAME, can=self.pool.can, key=key, place=self.pool.place(VOLUME))
+        text = DOMAIN.format(
+            name=NAME, can=self.pool.can, key=key, place=place_of(self.pool.can, f"{self.pool.name}/{VOLUME}")
+        )
         self.domain = self.connection.createXML(text, 0)
 
     def stop(self):
@@ -131,6 +134,20 @@ def test_a_write_during_a_backup_is_in_the_next_one(trial):
     trial.write(8, 3)
     assert trial.back_up(write) == 1
     assert trial.back_up() == 2
+
+
+def test_snapshots_come_and_go_during_a_backup(trial):
+    def snapshot():
+        with trial.pool.open(VOLUME, domain=trial.domain) as volume:
+            volume.take_snapshot("during")
+            trial.write(14, 9)
+            volume.remove_snapshot("during")
+
+    if not trial.pool.can.snapshots:
+        pytest.skip("This pool has no snapshots.")
+    trial.write(14, 8)
+    assert trial.back_up(snapshot) == 1
+    assert trial.back_up() == 1
 
 
 def test_a_backup_gives_way_and_loses_no_change(trial):
