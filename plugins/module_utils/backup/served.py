@@ -223,7 +223,7 @@ class RunningDisks(ServedDisks):
         with suppress(binding().libvirtError):
             if pull.is_backed_up(self.vm.domain):
                 return
-        reason = f"the end of a migration, shutdown or change of {self.vm.name}"
+        reason = f"the end of a migration, shutdown, snapshot or change of {self.vm.name}"
         raise Busy(f"The backup of {self.vm.name} gave way; try again after {reason}.", reason)
 
     def check(self, *, now: bool = False) -> None:

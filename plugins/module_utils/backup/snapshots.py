@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.schedule import rules_due, surplus
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import release_forgotten
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import is_held_by_backup, remove_snapshots, take
 
 CONNECTION: Object = {"conf": "/etc/ceph/ceph.conf", "client": "client.libvirt", "timeout": 30}
 BY = "vm_snapshots"
@@ -47,9 +47,16 @@ def keep_schedule(finder: VmFinder, vm: str, keep: dict[str, int]) -> None:
         # One by one, because one that has clones stays.
         for name in surplus(keep, there):
             try:
-                remove_snapshots(storage, vm, [name])
+                remove_snapshots(storage, vm, [name], finder)
             except ResourceError as error:
                 say(f"{vm}: {name} stays: {error}")
+
+
+def is_ready(finder: VmFinder, vm: FoundVm) -> bool:
+    """Whether this node has the disks of a VM. Raise Busy instead of ending a backup, which might then never finish."""
+    if is_held_by_backup(finder.storage, vm):
+        raise Busy(f"{vm.name} is being backed up.", f"the backup of {vm.name}")
+    return finder.is_here(vm)
 
 
 def describe_failure(vm: str, error: Exception) -> str:
@@ -90,6 +97,8 @@ def main(_arguments: list[str]) -> int:
             say(f"{name}: its disks had been kept still by a node that was lost")
         for vm in sorted(find_due(finder, rules, failures), key=lambda vm: vm.node != finder.own):
             try:
+                if finder.storage.capabilities and not is_ready(finder, vm):
+                    continue
                 keep_schedule(finder, vm.name, rules[vm.name])
             except Busy as busy:
                 say(f"{vm.name}: postponed; it waits for {busy.reason}")

@@ -16,6 +16,8 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup, is_backed_up
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, split
@@ -49,6 +51,21 @@ def check_pools_of(finder: VmFinder, vm: FoundVm) -> None:
     finder.require_here(vm)
 
 
+def is_held_by_backup(storage: Storage, vm: FoundVm) -> bool:
+    """Whether a backup reads a VM whose snapshots QEMU keeps in its files. QEMU refuses to change them meanwhile."""
+    if vm.domain is None or all(storage.can(split(path)[0]).format == "raw" for path in vm.images):
+        return False
+    with explained(f"domain {vm.name}"):
+        return is_backed_up(vm.domain)
+
+
+def pass_backup(storage: Storage, vm: FoundVm) -> None:
+    """End such a backup, which then begins again."""
+    if is_held_by_backup(storage, vm):
+        with explained(f"domain {vm.name}"):
+            end_backup(vm.domain)
+
+
 def check_name(name: str) -> None:
     """Raise ResourceError for a name that RBD, or its notation, can't have."""
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.:+-]{0,99}", name):
@@ -65,6 +82,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
     check_pools_of(finder, vm)
     check_name(name)
     storage = finder.storage
+    pass_backup(storage, vm)
     record: Object = {"vm": vm.name, "kind": kind, "by": "", "reason": "", **notes, "disks": list(vm.images)}
     with ExitStack() as stack:
         images = {path: stack.enter_context(storage.volume(path, domain=vm.guest)) for path in vm.images}
@@ -134,11 +152,12 @@ def remove_snapshots(storage: Storage, vm: str, names: list[str], finder: VmFind
 
 
 def guest_of(storage: Storage, name: str, finder: VmFinder | None) -> Any:
-    """Return the domain that runs a VM. Raise Elsewhere if another node has its disks."""
+    """Return the domain that runs a VM, ready to change snapshots. Raise Elsewhere if another node has its disks."""
     finder = finder or VmFinder(storage, *cluster_settings(storage.connection.homes()))
     if (vm := finder.find([name]).get(name)) is None:
         return None
     finder.require_here(vm)
+    pass_backup(storage, vm)
     return vm.guest
 
 

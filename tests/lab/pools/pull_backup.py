@@ -1,4 +1,4 @@
-"""Runs on a node, by test_backup.py: backups of a running domain, with the real libvirt, QEMU, FUSE and restic.
+"""Runs on a node, by test_life.py: backups of a running domain, with the real libvirt, QEMU, FUSE and restic.
 
 The domain has a disk in the pool POOL of the environment, and no guest: QEMU's monitor writes to the disk instead.
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from contextlib import closing
+from contextlib import closing, nullcontext
 from importlib import import_module
 from pathlib import Path
 from types import SimpleNamespace
@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.places import plac
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import pass_backup
 
 NAME, VOLUME, COUNT = "pull-trial", "pull-trial.disk0", 100
 DOMAIN = """<domain type='qemu'><name>{name}</name><memory unit='MiB'>32</memory><os><type machine='q35'>hvm</type></os>
@@ -68,9 +69,12 @@ class Trial:
         assert not import_module("libvirt_qemu").qemuMonitorCommand(self.domain, command, 1)
         self.marks[chunk] = mark
 
+    def vm(self):
+        return FoundVm(NAME, "<domain/>", (f"{self.pool.name}/{VOLUME}",), (), self.domain and "own", self.domain)
+
     def back_up(self, meanwhile=lambda: None):
         """Make a backup, compare it with the disk as it was, and return how many chunks were read."""
-        vm = FoundVm(NAME, "<domain/>", (f"{self.pool.name}/{VOLUME}",), (), self.domain and "own", self.domain)
+        vm = self.vm()
         finder = SimpleNamespace(storage=self.storage, own="own", get=lambda _name: vm, is_here=lambda _vm: True)
         finder.store = SimpleNamespace(read_blob=lambda _name: None, read=lambda _table: {})
         expected, watch, summary = list(self.marks), save.watch, {}
@@ -136,8 +140,9 @@ def test_a_write_during_a_backup_is_in_the_next_one(trial):
     assert trial.back_up() == 2
 
 
-def test_snapshots_come_and_go_during_a_backup(trial):
+def test_a_snapshot_is_taken_during_a_backup(trial):
     def snapshot():
+        pass_backup(trial.storage, trial.vm())
         with trial.pool.open(VOLUME, domain=trial.domain) as volume:
             volume.take_snapshot("during")
             trial.write(14, 9)
@@ -146,7 +151,8 @@ def test_snapshots_come_and_go_during_a_backup(trial):
     if not trial.pool.can.snapshots:
         pytest.skip("This pool has no snapshots.")
     trial.write(14, 8)
-    assert trial.back_up(snapshot) == 1
+    with pytest.raises(Busy) if trial.pool.can.format == "qcow2" else nullcontext():
+        trial.back_up(snapshot)
     assert trial.back_up() == 1
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import time
+from pathlib import Path
 
 import pytest
 
@@ -134,6 +135,14 @@ def test_a_vm_is_exported_and_imported(site, machines, kind):
     expect_on(site, NEW, kind)
     assert note(machines, NEW) == "exported"
     remove_new(site, kind)
+
+
+@all_kinds
+def test_a_backup_reads_only_the_changes_and_gives_way(site, kind):
+    Repository(site)
+    suite, command = Path(__file__).with_name("pull_backup.py").read_bytes(), f"export POOL={kind.pool}\n{RUN_CONTRACT}"
+    done = site.cluster.on(next(iter(site.cluster.nodes)), command, stdin=suite, seconds=CONTRACT_SECONDS)
+    assert not done.returncode, (done.stdout + done.stderr).decode()
 
 
 @all_kinds

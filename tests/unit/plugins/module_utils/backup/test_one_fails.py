@@ -38,7 +38,7 @@ def cluster(monkeypatch):
         state.taken.append((vm.name, name))
         return notes | {"name": name, "why": "", "taken": True}
 
-    finder = SimpleNamespace(storage=None, own="node1", connection=str, find=find)
+    finder = state.finder = SimpleNamespace(storage=Pools(vms={}).storage, own="node1", connection=str, find=find)
     settings = SimpleNamespace(pool="vms", vms={name: {"snapshots": {"hourly": 9}} for name in NAMES})
     for name, double in {
         "read_settings": lambda: settings,
@@ -67,6 +67,14 @@ def test_a_snapshot_is_postponed_and_says_for_what(cluster, monkeypatch, capsys)
     assert snapshots.main([]) == 0
     assert [vm for vm, _name in cluster.taken] == ["web1", "web2"]
     assert "db1: postponed; it waits for the migration of db1 (on node9)" in capsys.readouterr().out
+
+
+def test_a_timer_leaves_a_vm_to_its_backup_and_to_its_node(cluster, monkeypatch, capsys):
+    cluster.finder.storage.capabilities, cluster.finder.is_here = {"fast": None}, lambda vm: vm.name != "web1"
+    monkeypatch.setattr(snapshots, "is_held_by_backup", lambda _storage, vm: vm.name == "db1")
+    assert snapshots.main([]) == 0
+    assert [vm for vm, _name in cluster.taken] == ["web2"]
+    assert "db1: postponed; it waits for the backup of db1" in capsys.readouterr().out
 
 
 def test_the_hour_that_comes_twice_has_two_snapshots(cluster, monkeypatch, time_zone):
