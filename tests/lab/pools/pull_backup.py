@@ -29,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import pass_backup
 
 NAME, VOLUME, COUNT = "pull-trial", "pull-trial.disk0", 100
+# The first chunks. Only they change after the first backup, and a node has little room.
+COMPARED = 16
 DOMAIN = """<domain type='qemu'><name>{name}</name><memory unit='MiB'>32</memory><os><type machine='q35'>hvm</type></os>
 <devices><controller type='usb' model='none'/><disk type='{can.disk_type}'><source {key}='{place}'/><target dev='vda'/>
 <driver type='{can.format}' cache='none' discard='unmap'/><alias name='ua-disk0'/></disk></devices></domain>"""
@@ -77,7 +79,7 @@ class Trial:
         vm = self.vm()
         finder = SimpleNamespace(storage=self.storage, own="own", get=lambda _name: vm, is_here=lambda _vm: True)
         finder.store = SimpleNamespace(read_blob=lambda _name: None, read=lambda _table: {})
-        expected, watch, summary = list(self.marks), save.watch, {}
+        expected, watch, summary = self.marks[:COMPARED], save.watch, {}
 
         def watched(*arguments):
             meanwhile()
@@ -94,8 +96,8 @@ class Trial:
 
     def restored(self, point):
         target = self.folder / point
-        self.restic.run("restore", point, "--target", str(target), seconds=600)
-        files = (target / "disk0" / chunk_path(chunk) for chunk in range(COUNT))
+        self.restic.run("restore", point, "--target", str(target), "--include", "/disk0/0000/0*", seconds=600)
+        files = (target / "disk0" / chunk_path(chunk) for chunk in range(COMPARED))
         found = [file.read_bytes()[0] if file.exists() else 0 for file in files]
         subprocess.run(["rm", "-r", target], check=True)
         return found
