@@ -2,6 +2,8 @@
 
 There is no guest: qemu-img makes the requests, 16 at a time. It drives the block layer itself, and then a virtio queue
 of qemu-storage-daemon, because only that can have an I/O thread. RUNS in the environment sets the number of runs.
+
+If the lab has pools outside Ceph, each is compared with the same requests to its bare device or file, with Linux's AIO.
 """
 
 from __future__ import annotations
@@ -41,6 +43,11 @@ def main() -> None:
             figure = bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd")
             if way == "block":
                 figure["target"] = "at least 0.9"
+    for kind, loads in script("disk_node.py", RUNS).items():
+        for load, ways in loads.items():
+            bench.add(f"{load}, {kind}, bare", ways["bare"], "/s")
+            figure = bench.add(f"{load}, {kind}, with our settings", shares(ways["ours"], ways["bare"]), "of bare")
+            figure["target"] = "at least 0.9"
     bench.finish()
 
 

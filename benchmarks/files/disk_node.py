@@ -1,5 +1,7 @@
 """Measure one RBD image through librbd and through QEMU: `disk_node.py RUNS CACHE DISCARD THREADS`.
 
+`disk_node.py RUNS` measures a volume in each pool outside Ceph instead: bare, and as libvirt would give it to QEMU.
+
 Prints the requests per second of each run, by load and way. The ways take turns, because a machine's speed drifts.
 """
 
@@ -13,10 +15,12 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from functools import partial
+from importlib import import_module
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 POOL, NAME, USER = "vms", "bench-disk", "libvirt"
+LIBRARY, CODE = "/usr/local/lib/cairn/library/current", "ansible_collections.cairn.hci.plugins.module_utils."
 KIB, MIB = 1 << 10, 1 << 20
 SIZE, DEPTH = 128 * MIB, 16
 # Seconds that a run should take, and that a command may take.
@@ -54,11 +58,12 @@ def librbd(load: Load, count: int) -> list[str]:
     return ["rbd", f"--id={USER}", "bench", f"{POOL}/{NAME}", *requests, f"--io-pattern={load.pattern}"]
 
 
-def qemu(image: str, cache: str, load: Load, count: int) -> list[str]:
+def qemu(image: str, cache: str, load: Load, count: int, aio: str = "threads") -> list[str]:
     """Return the command for QEMU's block layer."""
     writing = ["-w", "--pattern=165"] if load.kind == "write" else []
     requests = ["-c", str(count), "-d", str(DEPTH), "-s", str(load.size), "-S", str(load.step)]
-    return ["qemu-img", "bench", *writing, *requests, "-t", cache, "--image-opts", image]
+    engine = ["-n"] if aio == "native" else []
+    return ["qemu-img", "bench", *writing, *requests, "-t", cache, *engine, "--image-opts", image]
 
 
 def layers(discard: str) -> str:
@@ -98,10 +103,10 @@ def rate(command: Command, load: Load, count: int) -> float:
     return count / max(seconds(command(load, count + 1)) - idle, SECONDS / 100)
 
 
-def fitting_count(load: Load) -> int:
-    """Return the number of requests that take librbd about SECONDS."""
-    count, idle = DEPTH, seconds(librbd(load, 1))
-    while (taken := seconds(librbd(load, count)) - idle) < SECONDS / 2:
+def fitting_count(load: Load, command: Command = librbd) -> int:
+    """Return the number of requests that take about SECONDS."""
+    count, idle = DEPTH, seconds(command(load, 1))
+    while (taken := seconds(command(load, count)) - idle) < SECONDS / 2:
         count *= 4
     return max(DEPTH, int(count * SECONDS / taken))
 
@@ -123,8 +128,60 @@ def measure(runs: int, cache: str, discard: str, threads: int) -> dict[str, dict
     return found
 
 
+def our_driver(pool: Any) -> Any:
+    """Return the element `driver` of a new VM's disk in a pool."""
+    options, hardware, to_xml = (import_module(f"{CODE}libvirt.{name}") for name in ("options", "hardware", "to_xml"))
+    host = options.Capabilities("kvm", "x86_64", frozenset({"q35"}), 0)
+    disk = {"name": "disk0", "pool": pool.name, "image": NAME}
+    given = {"name": "new", "hardware": hardware.VERSIONS[-1], "disks": [disk]}
+    wanted = options.Normaliser(given, None, host, {"pools": {pool.name: pool.can}}).options()
+    return to_xml.domain_xml(wanted, host).find("devices/disk/driver")
+
+
+def measure_pool(pool: Any, runs: int) -> dict[str, dict[str, list[float]]]:
+    """Return the rates of a full volume by load and way. The bare one is its device, or a raw file beside its file."""
+    driver, is_file = our_driver(pool), pool.can.disk_type == "file"
+    protocol = "file" if is_file else "host_device"
+    with pool.qemu_image(NAME) as image:
+        bare = f"{image.file}.bare" if is_file else image.file
+        if is_file:
+            run("truncate", f"--size={SIZE}", bare)
+        nodes = f"driver={driver.get('type')},discard={driver.get('discard', 'ignore')},file.driver={protocol}"
+        ways = {
+            "bare": partial(qemu, f"driver={protocol},filename={bare}", "none", aio="native"),
+            "ours": partial(
+                qemu, f"{nodes},file.filename={image.file}", driver.get("cache"), aio=driver.get("io", "threads")
+            ),
+        }
+        for command in ways.values():
+            run(*command(LOADS["4 MiB, write"], SIZE // (4 * MIB)))
+        found: dict[str, dict[str, list[float]]] = {name: {} for name in LOADS}
+        for name, load in LOADS.items():
+            count = fitting_count(load, ways["bare"])
+            for way, command in list(ways.items()) * runs:
+                found[name].setdefault(way, []).append(rate(command, load, count))
+    return found
+
+
+def measure_pools(runs: int) -> dict[str, object]:
+    """Return the rates of each pool that this node has, by the title of its kind."""
+    sys.path.append(LIBRARY)
+    storage, found = import_module(f"{CODE}pools.storage").Storage(), dict[str, object]()
+    for pool in (storage[name] for name in storage.declared):
+        if NAME not in pool.volumes():
+            pool.create(NAME, SIZE)
+        try:
+            found[pool.can.title] = measure_pool(pool, runs)
+        finally:
+            pool.remove(NAME)
+    return found
+
+
 def main() -> None:
     """Make a full image, measure it, and remove it."""
+    if len(sys.argv) == 2:
+        print(json.dumps(measure_pools(int(sys.argv[1]))))
+        return
     runs, cache, discard, threads = sys.argv[1:]
     rbd, image = ("rbd", f"--id={USER}"), f"{POOL}/{NAME}"
     if NAME not in run(*rbd, "ls", POOL).split():

@@ -244,6 +244,7 @@ CALLS = {
     "isActive": lambda self: self.node in self.vm.guests,
     "XMLDesc": lambda self, *_flags: definition(self.vm, self.guest().marked),
     "jobInfo": lambda self: [libvirt.VIR_DOMAIN_JOB_UNBOUNDED if self.guest().job else libvirt.VIR_DOMAIN_JOB_NONE],
+    "backupGetXMLDesc": lambda _self: "",
     "jobStats": lambda _self: {},
     "maxMemory": lambda _self: 2**20,
     "fsFreeze": lambda self: self.ask_agent(True),

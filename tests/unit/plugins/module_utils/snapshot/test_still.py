@@ -30,6 +30,7 @@ class FakeDomain:
             "agentSetResponseTimeout": lambda seconds: setattr(self, "timeout", seconds),
             "setMetadata": lambda _kind, text, _prefix, _namespace, _flags: setattr(self, "note", text),
             "jobInfo": lambda: [self.job],
+            "backupGetXMLDesc": lambda: "",
             "name": lambda: "web1",
             "fsFreeze": self.freeze,
             "fsThaw": self.thaw,
