@@ -43,9 +43,8 @@ def is_arriving(domain: Any) -> bool:
 
 def is_migrating(domain: Any) -> bool:
     """Whether a running domain is the source or the target of a migration."""
-    if NAMESPACE in domain.XMLDesc():
-        return True
-    return bool(domain.jobInfo()[0] != binding().VIR_DOMAIN_JOB_NONE) and not is_backed_up(domain)
+    idle = binding().VIR_DOMAIN_JOB_NONE
+    return NAMESPACE in domain.XMLDesc() or (domain.jobInfo()[0] != idle and not is_backed_up(domain))
 
 
 def resume_guest(domain: Any) -> None:
