@@ -8,13 +8,36 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping
+from collections.abc import Callable, Container, Mapping
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import auth_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # What connects a VM to the world, or can't be used twice.
 SHARED = ("interface", "hostdev", "filesystem", "redirdev", "smartcard", "shmem", "vsock", "lease")
+
+
+def to_ceph(disk: ET.Element, image: str) -> None:
+    """Let a disk use an image in Ceph. One that was a file or device has no key yet."""
+    if (source := child(disk, "source")).get("protocol") == "rbd":
+        source.set("name", image)
+        return
+    child(disk, "driver", type="raw").attrib.pop("io", None)
+    put_source(disk, dict(zip(("pool", "image"), split(image), strict=True)))
+
+
+def with_key(text: str, key: Callable[[], Object]) -> str:
+    """Return a domain's XML in which each disk in Ceph has a key. `key` returns `ceph_user` and `ceph_secret_uuid`."""
+    root = ET.fromstring(text)
+    for disk in root.iterfind("devices/disk/source[@protocol='rbd']/.."):
+        if auth_of(disk) is None:
+            put_source(disk, key())
+    return ET.tostring(root, encoding="unicode")
 
 
 def isolated_domain(text: str, name: str, images: Mapping[str, str], there: Container[str], console: str) -> str:
@@ -34,9 +57,9 @@ def isolated_domain(text: str, name: str, images: Mapping[str, str], there: Cont
         raise ResourceError(f"{name}: its definition has no devices.")
     for device in list(devices):
         sources = device.findall("source") if device.tag == "disk" else []
-        image = next((source.get("name", "") for source in sources), "")
+        image = next((volume_of(source) or "" for source in sources), "")
         if image in images:
-            sources[0].set("name", images[image])
+            to_ceph(device, images[image])
         elif device.tag in SHARED or (device.tag == "disk" and (device.find("readonly") is None or image not in there)):
             devices.remove(device)
     for source in root.iterfind("os/nvram/source"):

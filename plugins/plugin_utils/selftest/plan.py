@@ -145,6 +145,7 @@ def probes(inventory: Inventory, servers: Sequence[Machine], parts: Sequence[str
                 "bmc": askers.get(name) if "bmc" in parts else None,
                 "packets": {one.name: address_of(one, "storage") for one in near if "packets" in parts},
                 "migration": {one.name: address_of(one, "migration") for one in near if "migration" in parts},
+                "pools": sorted(node.pools) if "pools" in parts else [],
                 "address": address_of(node, "migration"),
                 # A witness may be behind a thin line.
                 "benchmark": {"storage": address_of(node, "storage"), "management": management[0]} if near else {},
@@ -162,6 +163,10 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     """Return the `plan` of a run, and the `results` that are known before it begins."""
     servers = [node for node in inventory.nodes.values() if node.facts and not node.get("ha_witness")]
     cannot, chosen = impossible(inventory, servers, request), chosen_parts(request)
+    if not any(node.pools for node in servers):
+        cannot["pools"] = ("no_pools", "All pools are in Ceph.")
+        # Most clusters have none, and miss nothing.
+        chosen = [part for part in chosen if part != "pools" or part in request.only]
     parts = [part for part in chosen if part not in cannot]
     speaker = inventory.nodes[next(name for name in speakers if name != request.cut_power)]
     networks, of_networks = guest_networks(inventory, servers)

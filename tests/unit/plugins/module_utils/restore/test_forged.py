@@ -13,6 +13,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Res
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain, with_key
 from ansible_collections.cairn.hci.plugins.module_utils.restore.proof import NotNow, Proof
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import open_disk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import disks_to_make
@@ -50,6 +51,19 @@ def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyP
     assert made == {"fast/cairn-proof-db1.root": {"backup": "aaaaaaaa", "folder": "disk0"}}
     with pytest.raises(NotNow):
         proof.boot("gone", "aaaaaaaa")
+
+
+def test_a_disk_outside_ceph_is_tested_in_ceph_and_never_opened() -> None:
+    disk = "<disk type='file'><driver type='qcow2'/><source file='/var/lib/cairn/pools/nas/db1.{}/disk.qcow2'/></disk>"
+    text = f"<domain><devices>{disk.format('root')}{disk.format('added')}</devices></domain>"
+    text = isolated_domain(text, "test", {"nas/db1.root": "vms/cairn-proof-db1.root"}, (), "log")
+    (found,) = ET.fromstring(with_key(text, lambda: {"ceph_user": "libvirt", "ceph_secret_uuid": "1"})).iter("disk")
+    assert [found.attrib, *(part.attrib for part in found)] == [
+        {"type": "network"},
+        {"type": "raw"},
+        {"protocol": "rbd", "name": "vms/cairn-proof-db1.root"},
+        {"username": "libvirt"},
+    ]
 
 
 @pytest.mark.parametrize("link", ["manifest.json", "disk0", "disk0/0000", "disk0/0000/00"])
