@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Res
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import pull
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_migrating
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
@@ -58,7 +58,8 @@ class Trial:
         text = DOMAIN.format(
             name=NAME, can=self.pool.can, key=key, place=place_of(self.pool.can, f"{self.pool.name}/{VOLUME}")
         )
-        self.domain = self.connection.createXML(text, 0)
+        # Its firmware would keep a processor busy.
+        self.domain = self.connection.createXML(text, binding().VIR_DOMAIN_START_PAUSED)
 
     def stop(self):
         if self.domain:
