@@ -171,6 +171,9 @@ first:
     run: [test-pools]
     paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
   - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{agent/volumes,migrate/disks}.py"]}
+  - what: backups and restores outside Ceph
+    run: [test-pools]
+    paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
   - what: pools on LVM
     run: [test-pools]
     paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]

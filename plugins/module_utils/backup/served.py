@@ -87,6 +87,8 @@ class ServedDisks(ABC):
         self.record: Object = {"vm": vm.name, "name": name, "id": 0, "disks": list(vm.images)}
         self.record |= {"at": utc_time(), "clean": True, "why": ""}
         self.sources: dict[str, Object] = {}
+        # The parts that have data, of the volumes whose pools know that better than QEMU.
+        self.mapped: dict[str, list[tuple[int, int]]] = {}
 
     @abstractmethod
     def frozen(self) -> AbstractContextManager[None]:
@@ -100,16 +102,33 @@ class ServedDisks(ABC):
         """Return the bitmap that records the changes of a volume from now on."""
         return None
 
-    def changed_since(self, path: str, old: Object, number: int) -> chunks.Numbers | None:
-        """Return the chunks that have changed since the backup with the entry `old`; None if that is unknown."""
+    def changed_since(self, path: str, bitmap: str | None, number: int) -> chunks.Numbers | None:
+        """Return the chunks that have changed since a bitmap began; None if that is unknown."""
         return None
+
+    def map_volume(self, path: str) -> None:
+        """Ask a pool where a thin device has data. To QEMU, all of it has."""
+        can = self.finder.storage.can(split(path)[0])
+        if can.thin and can.disk_type == "block":
+            with self.finder.storage.volume(path, read_only=True) as volume:
+                self.mapped[path] = list(volume.extents())
+
+    def with_data(self, path: str, number: int) -> tuple[int, chunks.Numbers]:
+        """Return the size of a volume, and the chunks that may have data."""
+        with connected(self.sources[path]) as export:
+            size, bitmap = export.size, self.bitmap(path)
+            # The pool was asked before the moment of the backup, but after the bitmap began.
+            later = self.changed_since(path, bitmap, number) if path in self.mapped else None
+            if path not in self.mapped or (bitmap and later is None):
+                return size, marked(size, allocated(export), number)
+        written = chunks.areas(later, range(number, number + 1)) if later else []
+        return size, marked(size, [*self.mapped[path], *written], number)
 
     def changed_chunks(self, disk: Object, _snapshot: str, old: Object | None, number: int) -> Object:
         """Return a disk's entry in the manifest, as a pool does. Its `id` is the bitmap that began with this backup."""
         path = disk["image"]
-        with connected(self.sources[path]) as export:
-            size, numbers = export.size, marked(export.size, allocated(export), number)
-        changed = None if old is None else self.changed_since(path, old, number)
+        size, numbers = self.with_data(path, number)
+        changed = None if old is None else self.changed_since(path, old.get("id"), number)
         if old is not None and changed is not None:
             known = chunks.from_runs(old["chunks"], size)
             for chunk, (there, new) in enumerate(zip(numbers, changed, strict=True)):
@@ -160,6 +179,10 @@ class RunningDisks(ServedDisks):
 
     def begin(self, folder: Path) -> None:
         """Take the moment. The volumes that are no disks are small, and are copied to a folder."""
+        self.backup.record()
+        for path, target in self.targets.items():
+            if self.backup.is_direct(target):
+                self.map_volume(path)
         # QEMU takes all disks at once, so a VM without an agent needs no pause.
         with Stillness(self.finder, replace(self.vm, images=self.vm.images[:1])) as stillness:
             self.record["at"] = utc_time()
@@ -233,9 +256,9 @@ class RunningDisks(ServedDisks):
         """Return the new bitmap of a disk."""
         return self.backup.bitmaps[self.targets[path]] if path in self.targets else None
 
-    def changed_since(self, path: str, old: Object, number: int) -> chunks.Numbers | None:
-        """Read the bitmap that began with that backup, if this very disk still has it."""
-        name = self.backup.serve_changes(self.targets[path], str(old.get("id"))) if path in self.targets else None
+    def changed_since(self, path: str, bitmap: str | None, number: int) -> chunks.Numbers | None:
+        """Read a bitmap, if this very disk has it."""
+        name = self.backup.serve_changes(self.targets[path], bitmap) if bitmap and path in self.targets else None
         if name is None:
             return None
         with closing(nbd.Export(nbd.dial(self.backup.socket), name, nbd.BITMAP + name)) as export:
@@ -265,6 +288,7 @@ class StoppedDisks(ServedDisks):
             for path in self.vm.images:
                 pool, name = split(path)
                 image = stack.enter_context(self.finder.storage[pool].qemu_image(name))
+                self.map_volume(path)
                 # The page cache may have what was there before the VM last ran, on another node.
                 self.sources[path] = {"arguments": ["--cache=none", "-f", image.format, *image.options, image.file]}
             yield

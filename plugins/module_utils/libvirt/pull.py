@@ -134,11 +134,17 @@ class PullBackup:
         )
         return {one["name"]: one for one in found if one.get("name", "").startswith(OURS)}
 
-    def begin(self) -> None:
-        """This is the moment of the backup, the same for all disks."""
-        # They begin earlier, so that the next backup misses no write.
+    def record(self) -> None:
+        """Add the new bitmaps. They begin before the backup, so that the next one misses no write."""
         for target, name in self.bitmaps.items():
             self.change_bitmap("add", target, name, granularity=self.granularity)
+
+    def is_direct(self, target: str) -> bool:
+        """Whether what is written to a disk goes past the node's cache."""
+        return any(driver.get("cache") in {"none", "directsync"} for driver in self.disks[target].iterfind("driver"))
+
+    def begin(self) -> None:
+        """This is the moment of the backup, the same for all disks."""
         root = ET.Element("domainbackup", mode="pull")
         ET.SubElement(root, "server", transport="unix", socket=self.socket)
         disks = ET.SubElement(root, "disks")
@@ -153,15 +159,15 @@ class PullBackup:
         self.domain.backupBegin(ET.tostring(root, "unicode"), None, 0)
 
     def serve_changes(self, target: str, since: str) -> str | None:
-        """Serve a bitmap of what has changed on a disk since an earlier backup; return its name, also the export's.
+        """Serve a bitmap of what has changed on a disk since another one began; return its name, also the export's.
 
-        `since` is the bitmap that began with that. Return None if the disk doesn't have it, or if others write to it.
+        Return None if the disk doesn't have the bitmap `since`, or if others write to it.
         """
         old = self.our_bitmaps(target).get(since)
         if not (old and old["recording"]) or self.disks[target].find("shareable") is not None:
             return None
         # Only a stopped bitmap can be served. The old one goes on, because this backup may fail.
-        name, node = f"{self.bitmaps[target]}-changes", self.nodes[target]
+        name, node = f"{OURS}-{uuid.uuid4().hex}", self.nodes[target]
         self.change_bitmap("add", target, name, granularity=self.granularity, disabled=True)
         ask_qemu(self.domain, "block-dirty-bitmap-merge", {"node": node, "target": name, "bitmaps": [since]})
         # libvirt's own export is named after the target, and has no room for a bitmap.

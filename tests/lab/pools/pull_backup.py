@@ -122,6 +122,15 @@ def trial(tmp_path_factory):
             found.pool.remove(VOLUME)
 
 
+def test_of_a_thin_disk_only_the_data_is_read(trial):
+    trial.write(2, 1)
+    trial.stop()
+    assert trial.back_up() == (1 if trial.pool.can.thin else COUNT)
+    trial.start()
+    trial.write(4, 1)
+    assert trial.back_up() == (2 if trial.pool.can.thin else COUNT)
+
+
 def test_after_one_percent_has_changed_one_percent_is_read(trial):
     for chunk in range(COUNT):
         trial.write(chunk, 1)
@@ -184,11 +193,3 @@ def test_the_backup_of_a_killed_process_is_ended(trial):
     assert pull.end_forgotten() == [NAME]
     assert trial.back_up() == 1
     assert trial.leftovers() == (1, [])
-
-
-def test_all_is_read_when_it_is_off_and_after_a_start(trial):
-    trial.write(13, 7)
-    trial.stop()
-    assert trial.back_up() == COUNT
-    trial.start()
-    assert trial.back_up() == COUNT
