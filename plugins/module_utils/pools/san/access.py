@@ -84,7 +84,11 @@ class SanAccess(Resource):
         new = [lvm_filter.target_pattern(target) for target in targets if not iscsi.is_known(target)]
         ours = sorted({*lvm_filter.written(local), *new, *map(lvm_filter.pattern, wwids)})
         hiding = lvm_filter.hiding(ours, text_of(lvm_filter.MAIN), local)
-        wanted = {lvm_filter.LOCAL: hiding, MULTIPATH: multipath.settings(wwids)}
+        wanted = {
+            lvm_filter.LOCAL: hiding,
+            lvm_filter.RULES: lvm_filter.rules(ours),
+            MULTIPATH: multipath.settings(wwids),
+        }
         return {path: text for path, text in wanted.items() if text_of(path) != text}
 
     def check_visible(self, item: Object) -> None:
@@ -126,6 +130,7 @@ class SanAccess(Resource):
         for path, text in self.files().items():
             Path(path).parent.mkdir(parents=True, exist_ok=True)
             write_atomically(path, text.encode(), 0o644)
+        command.run("udevadm", "control", "--reload")
         for wwid in unknown:
             command.run("multipath", "-a", wwid)
         for unit, state in command.unit_states("multipathd.service", TIMER).items():

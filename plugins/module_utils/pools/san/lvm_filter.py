@@ -16,6 +16,7 @@ import re
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 MAIN, LOCAL = "/etc/lvm/lvm.conf", "/etc/lvm/lvmlocal.conf"
+RULES = "/etc/udev/rules.d/62-cairn-luns.rules"
 BEGIN, END = "# Written by cairn.hci, to hide the LUNs of SAN pools.\n", "# End of cairn.hci.\n"
 THEIRS = "# From lvm.conf:"
 BLOCK = re.compile(f"{re.escape(BEGIN)}.*?{re.escape(END)}", re.DOTALL)
@@ -43,6 +44,15 @@ def written(local: str) -> list[str]:
     """Return our patterns in lvmlocal.conf."""
     block = BLOCK.search(local)
     return re.findall(STRING, block[0].partition(THEIRS)[0]) if block else []
+
+
+def rules(ours: list[str]) -> str:
+    """Return udev's rules for the same LUNs. In Debian 12, LVM activates a device before it has the filtered names."""
+    lines = ["# Written by cairn.hci, so that nothing is activated or assembled from the LUNs of SAN pools."]
+    for inner in (one.removeprefix('"r|').removesuffix('|"') for one in ours):
+        lun = f'ENV{{DM_UUID}}=="mpath-{inner[:-1]}"' if inner.endswith("$") else f'ENV{{ID_PATH}}=="*{inner}*"'
+        lines.append(f'SUBSYSTEM=="block", {lun}, ENV{{ID_FS_TYPE}}!="mpath_member", ENV{{ID_FS_TYPE}}=""')
+    return "\n".join([*lines, ""])
 
 
 def hiding(ours: list[str], main: str, local: str) -> str:

@@ -50,8 +50,9 @@ class SanPool(LvmPool):
     """A shared volume group."""
 
     def __init__(self, name: str, settings: Object) -> None:
-        """Take the `wwids` of its LUNs."""
+        """Take the `wwids` of its LUNs, and `iscsi`."""
         self.wwids: list[str] = list(settings["wwids"])
+        self.portals = len((settings.get("iscsi") or {}).get("portals", []))
         super().__init__(name, CAPABILITIES[KIND], group_on(name, self.wwids))
         self.owners = Owners(name, self.group)
 
@@ -83,10 +84,15 @@ class SanPool(LvmPool):
         return SanVolume(self, name, None, read_only)
 
     def status(self) -> Status:
-        """Return its room."""
+        """Return its room, and the LUNs that lack a path. One whose login has failed is unknown to multipath."""
         self.check_paths()
         (row,) = self.group.report("vgs", ("vg_size", "vg_free"), self.group.name)
-        return Status(int(row["vg_size"]), int(row["vg_free"]))
+        lacks = []
+        for wwid in self.wwids:
+            working, known = multipath.paths(wwid)
+            if working < (wanted := max(known, self.portals)):
+                lacks.append(f"only {working} of {wanted} paths to the LUN {wwid} work")
+        return Status(int(row["vg_size"]), int(row["vg_free"]), "; ".join(lacks))
 
     def users(self, name: str) -> list[str]:
         """Describe the processes of this node that write to a volume, and the other nodes that have it."""

@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import Member
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import (
     access,
     iscsi,
@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.san import (
     owners,
     setup,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import SanPool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
@@ -275,6 +276,15 @@ def test_paths_are_counted() -> None:
     assert multipath.count_paths(status) == (1, 2)
 
 
+@pytest.mark.parametrize(("paths", "lacks"), [((2, 2), ""), ((3, 4), "3 of 4"), ((1, 1), "1 of 2"), ((0, 2), None)])
+def test_the_status_tells_of_lost_paths(paths: tuple[int, int], lacks: str | None, monkeypatch) -> None:
+    monkeypatch.setattr(multipath, "paths", lambda _wwid: paths)
+    monkeypatch.setattr(lvm.Group, "report", lambda *_words: [{"vg_size": "9", "vg_free": "4"}])
+    pool = SanPool("san", {"wwids": [WWID], "iscsi": {"portals": ["a", "b"]}})
+    with pytest.raises(PoolSilent, match="no path") if lacks is None else nullcontext():
+        assert pool.status() == Status(9, 4, lacks and f"only {lacks} paths to the LUN {WWID} work")
+
+
 def test_the_filter_keeps_what_the_administrator_has_set() -> None:
     main = 'devices {\n\t# global_filter = [ "r|old|" ]\n\tglobal_filter = [ "r|/dev/zd[0-9]#|",\n "a|.*|" ]\n}\n'
     first = lvm_filter.hiding(['"r|old$|"'], main, "local {\n}")
@@ -286,7 +296,7 @@ def test_the_filter_keeps_what_the_administrator_has_set() -> None:
 
 @pytest.mark.parametrize("known", [False, True])
 def test_all_luns_of_our_own_login_are_hidden_and_stay_so(known: bool, tmp_path, monkeypatch) -> None:
-    for name in ("MAIN", "LOCAL"):
+    for name in ("MAIN", "LOCAL", "RULES"):
         monkeypatch.setattr(lvm_filter, name, str(tmp_path / name))
     (tmp_path / "MAIN").write_text('devices { global_filter = ["r|sdz|"] }')
     resource = access.SanAccess({})
@@ -297,6 +307,9 @@ def test_all_luns_of_our_own_login_are_hidden_and_stay_so(known: bool, tmp_path,
     whole = [] if known else ['"r|-iscsi-iqn.2001-04.com.example:vms-lun-|"']
     assert lvm_filter.filter_in(text) == [*whole, HIDDEN, '"r|3600other$|"', '"r|sdz|"']
     assert lvm_filter.LOCAL not in resource.files()
+    rules = resource.files()[lvm_filter.RULES]
+    assert f'ENV{{DM_UUID}}=="mpath-{WWID}"' in rules
+    assert ('ENV{ID_PATH}=="*-iscsi-iqn.2001-04.com.example:vms-lun-*"' in rules) != known
 
 
 def test_a_filter_in_the_same_file_is_never_overridden() -> None:
