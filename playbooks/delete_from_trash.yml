@@ -4,11 +4,12 @@
   ansible.builtin.import_playbook: steps/ask.yml
   vars:
     _verb: none
+    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
     need_pacemaker: false
     cluster_lock: false
 
 - name: Delete an image in the trash for good
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   tasks:
     - name: Delete the image

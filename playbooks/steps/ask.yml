@@ -1,6 +1,7 @@
 ---
 # Imported by the other playbooks. Takes the cluster's lock (`need_lock`), gets the state of each node, and runs the check that `_verb` names. The
 # result `_asked` has the nodes that are `answering`, the `speakers` (they can run commands for the whole cluster), and the first `speaker`.
+# `with_disks` is that one, or the nodes that have the local disks of the named VMs; `vms_at` has the VMs of each.
 - name: Fail if the run would leave out nodes
   ansible.builtin.import_playbook: whole.yml
 

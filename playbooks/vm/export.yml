@@ -4,11 +4,12 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: export
+    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Export a VM
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   vars:
     export_place: "{{ to | default('', true) }}"

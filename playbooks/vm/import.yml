@@ -100,6 +100,10 @@
     import_folder: "/var/lib/cairn-upload/{{ vm }}"
     import_pool: *pool
   tasks:
+    - name: Check that this node can create the disks
+      cairn.hci.verb:
+        checks: [import_node]
+
     # Before the old machine is stopped.
     - name: Check that the disks can be created
       cairn.hci.rbd_import:
@@ -124,7 +128,7 @@
       ansible.builtin.include_tasks: foreign/upload.yml
       when: import_from.kind == 'controller'
 
-    # Those of an XVA are copied here. All others can be used at once.
+    # Those of an XVA, or outside Ceph, are copied here. All others can be used at once.
     - name: Create the images
       cairn.hci.rbd_import:
         machine: "{{ vm }}"

@@ -12,10 +12,11 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: rename
+    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Rename a VM
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   tasks:
     - name: Shut the VM down and rename it

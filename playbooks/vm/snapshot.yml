@@ -4,14 +4,15 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: snapshot
+    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Take snapshots of VMs
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   vars:
-    snapshot_names: "{{ vms | default([]) | cairn.hci.comma_separated }}"
+    snapshot_names: "{{ _asked.vms_at[inventory_hostname] | default(vms | default([]), true) | cairn.hci.comma_separated }}"
     snapshot_new:
       name: "{{ snapshot | default('', true) or now(utc=true, fmt='manual-%Y-%m-%d-%H%M%S') }}"
       reason: "{{ reason | default('', true) }}"

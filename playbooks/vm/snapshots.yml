@@ -4,16 +4,17 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: none
+    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
     need_pacemaker: false
     cluster_lock: false
 
 - name: List the snapshots of VMs
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   tasks:
     - name: Get the snapshots
       cairn.hci.vm_snapshot_info:
-        name: "{{ vms | default(vm | default([]), true) | cairn.hci.comma_separated or omit }}"
+        name: "{{ _asked.vms_at[inventory_hostname] | default(vms | default(vm | default([]), true), true) | cairn.hci.comma_separated or omit }}"
       register: snapshots_found
 
     - name: Show the snapshots

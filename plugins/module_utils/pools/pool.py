@@ -62,6 +62,7 @@ class Status:
 
     size: int
     free: int
+    degraded: str = ""  # what it lacks although it works
 
 
 @dataclass(frozen=True)

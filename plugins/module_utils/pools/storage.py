@@ -15,7 +15,8 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, client_here
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
@@ -101,7 +102,9 @@ class Storage:
     def open(self, *, cache: bool = True) -> Storage:
         """Connect to Ceph. Without `cache`, an open image has none."""
         if self.params is not None and self._ceph is None:
-            self.cluster = Cluster(self.params).open()
+            # Only this node can work on its own pools, even if it has no monitor.
+            usual = self.declared and self.params["client"] == ADMIN and not self.params.get("keyring")
+            self.cluster = Cluster(self.params | ({"client": client_here()} if usual else {})).open()
             try:
                 if not cache:
                     self.cluster.rados.conf_set("rbd_cache", "false")

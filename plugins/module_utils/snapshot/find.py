@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
@@ -189,11 +190,13 @@ class VmFinder:
         return found
 
     def is_here(self, vm: FoundVm) -> bool:
-        """Whether this node has the local disks of a VM. If the VM runs elsewhere, those here are old copies."""
+        """Whether this node has the local disks of a VM. A migration may have left old copies of them."""
         local = [path for path in vm.images if not self.storage.can(split(path)[0]).shared]
         if local and vm.node not in (None, self.own):
             return False
-        return all(self.storage.exists(path) or self.storage.exists(path + HELD) for path in local)
+        listed = [(self.storage.volumes(pool), name) for pool, name in map(split, local)]
+        identities = {there.get(name) or there.get(name + HELD) for there, name in listed}
+        return None not in identities and (not local or identities.isdisjoint(stale_volumes()))
 
     def require_here(self, vm: FoundVm) -> None:
         """Raise Elsewhere unless this node has the local disks of a VM."""

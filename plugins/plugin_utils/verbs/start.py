@@ -8,6 +8,8 @@ Private to the collection.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is_true
@@ -102,6 +104,23 @@ def reaches_ceph(node: str, facts: Object) -> bool:
     return in_quorum(facts) or speaks_to_external(node, facts)
 
 
+def _vms_at(run: Run, answering: dict[str, Object], speakers: list[str]) -> dict[str, list[str]]:
+    """Sort the VMs or the image that a playbook names by the node that has their local disks, or else the speaker."""
+    own: dict[str, str] = {}
+    for node, facts in answering.items():
+        local = [pool for pool in (facts.get("pools") or {}).values() if not CAPABILITIES[pool["kind"]].shared]
+        for volume in (volume for pool in local for volume in pool["volumes"] or ()):
+            name, trashed, _time = volume.partition(TRASHED)
+            own[name] = node
+            own |= {} if trashed else {name.removesuffix(HELD).rpartition(".")[0]: node}
+    found: dict[str, list[str]] = {}
+    # After an interrupted renaming, the disks have the new name.
+    renamed = own.get(run.text("new_name")) if own else None
+    for name in (run.names("vms") or run.names("vm") or run.names("image")) if own and speakers else ():
+        found.setdefault(own.get(name) or renamed or speakers[0], []).append(name)
+    return found or {node: [] for node in speakers[:1]}
+
+
 def ask(run: Run) -> Object:
     """Sort the nodes by their answers to steps/ask.yml. The `speakers` can run commands for the whole cluster."""
     answers = {name: run.result_of(name, "ask_node") for name in run.hosts}
@@ -122,10 +141,13 @@ def ask(run: Run) -> Object:
     elif not answering:
         run.refuse("no_answer", f"None of {', '.join(run.group('nodes'))} answers. {run.silence()}")
     homes = [run.of(vm, "vm_node") for vm in run.group("storage_vms")]
+    vms_at = _vms_at(run, answering, speakers)
     run.asked = {
         "answering": list(answering),
         "speakers": speakers,
         "speaker": "".join(speakers[:1]),
+        "with_disks": list(vms_at),
+        "vms_at": vms_at,
         "with_storage_vm": [name for name in run.hosts if name in homes and run.of(name, "ceph_osd_placement") == "vm"],
     }
     return dict(run.asked)

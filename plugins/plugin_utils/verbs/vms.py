@@ -179,6 +179,20 @@ def import_room(run: Run) -> None:
         )
 
 
+def import_node(run: Run) -> None:
+    """Check that the node that reads the old machine is the one on which the new VM gets its local disks."""
+    old, vm = run.result("import_from"), run.text("vm")
+    reader = old["host"] if old["kind"] == "node" else run.text("inventory_hostname")
+    if (holder := run.result("cairn_plan").get("holders", {}).get(vm, reader)) != reader:
+        run.refuse(
+            "other_node",
+            f"Nothing was changed, because {vm} would get its local disks on {holder}, but {reader} reads the old "
+            f"machine. Give {holder}:/PATH as the source, or import it into a shared pool and move the disks later.",
+            vm,
+            "source",
+        )
+
+
 def import_from_host(run: Run) -> None:
     """Check that libvirt has not saved the old machine."""
     old = run.result("import_from")

@@ -86,7 +86,9 @@ class SanPool(LvmPool):
         """Return its room."""
         self.check_paths()
         (row,) = self.group.report("vgs", ("vg_size", "vg_free"), self.group.name)
-        return Status(int(row["vg_size"]), int(row["vg_free"]))
+        counts = ((wwid, *multipath.paths(wwid)) for wwid in self.wwids)
+        lacks = [f"{up} of {known} paths to the LUN {wwid} work" for wwid, up, known in counts if up < known]
+        return Status(int(row["vg_size"]), int(row["vg_free"]), "; ".join(lacks))
 
     def users(self, name: str) -> list[str]:
         """Describe the processes of this node that write to a volume, and the other nodes that have it."""

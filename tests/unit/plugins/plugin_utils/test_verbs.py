@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.checks import CHECKS, decide
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reporters
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import ask, reporters
 
 from tests.unit.programs import ROOT
 
@@ -442,6 +442,12 @@ OF_SEVERAL = ("some_vms", "power", "backup", "snapshot", "migrate", "cancel_migr
     ("restore_as_new", FOUND | image("web5.data"), {}),
     ("import", {"vm": "a b", "source": "/a.ova"}, "not_given: Give the name of the new VM"),
     ("import", {"vm": "box"}, "not_given"),
+    ("import_node", {"import_from": {"kind": "node", "host": "node2"}, "cairn_plan": {"holders": {}}}, {}),
+    (
+        "import_node",
+        {"vm": "db", "import_from": {"kind": "node", "host": "node2"}, "cairn_plan": {"holders": {"db": "node3"}}},
+        "other_node: Give node3:/PATH as the source",
+    ),
     ("import_room", SPACE | {"import_bytes": 2**20}, {}),
     ("import_room", SPACE | {"import_bytes": 2**21}, "no_room: has room for 1.00 MB"),
     ("import_from_host", OLD | {"import_state": {"stdout": "Managed save:   yes"}}, "saved: start it on pve1"),
@@ -462,3 +468,19 @@ def test_a_refusal_says_what_to_correct():
 def test_the_playbooks_run_all_checks_and_no_other():
     text = "".join(path.read_text() for path in ROOT.glob("playbooks/**/*.yml"))
     assert set(re.findall(r"(?:checks: \[|_verb: )(\w+)", text)) == CHECKS.keys()
+
+
+@pytest.mark.parametrize(
+    ("named", "nodes"),
+    [
+        ({}, {"node1": []}),
+        ({"vms": "web1,db1"}, {"node1": ["web1"], "node3": ["db1"]}),
+        ({"vm": "old", "new_name": "db1"}, {"node3": ["old"]}),
+        ({"image": "web1.disk1"}, {"node3": ["web1.disk1"]}),
+    ],
+)
+def test_a_playbook_runs_where_the_local_disks_are(named: Object, nodes: Object) -> None:
+    pool = {"kind": "local", "volumes": {"db1.disk0": 1, "web1.disk1.cairn-trash-1": 1}}
+    hosts = {name: node_of(name, {"pools": {"fast": pool}} if name == "node3" else {}) for name in NODES}
+    run = Run({"ansible_play_hosts": NODES, "groups": {"nodes": NODES}, "hostvars": hosts} | named)
+    assert ask(run)["vms_at"] == nodes

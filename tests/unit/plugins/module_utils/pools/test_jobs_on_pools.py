@@ -1,0 +1,195 @@
+"""The life of a VM's disks outside Ceph. Directories stand in for a share, a node's own pool and a SAN."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+from dataclasses import replace
+from types import SimpleNamespace
+from xml.etree import ElementTree as ET
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Normaliser
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.pools import images, places, storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
+from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, rename, rollback
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
+
+from .contract import MIB, NEW, OLD, write
+from .fake import Pools
+
+OPTIONS = {"conf": "", "client": "", "timeout": 1, "pool": "vms", "nodes": [], "storage_vms": [], "by": ""}
+OPTIONS |= {"ceph_user": "libvirt", "ceph_secret_uuid": "0", "tmp_dir": "/tmp", "import_timeout": 9}
+KINDS = {"nas": "nfs", "fast": "local", "lun": "san"}
+SNAPSHOT = {"vm": "web1", "name": "good", "reason": "", "state": "present"}
+
+
+class Node:
+    """Has web1, with OLD on its disk. `homes` says where it runs."""
+
+    def __init__(self, monkeypatch, folder):
+        listed = {name: {"kind": kind, "folder": str(folder / name)} for name, kind in KINDS.items()}
+        (folder / "pools.json").write_text(json.dumps(listed | {"far": {"kind": "local", "elsewhere": True}}))
+        monkeypatch.setattr(storage, "SETTINGS", folder / "pools.json")
+        for name, kind in KINDS.items():
+            (folder / name).mkdir()
+            monkeypatch.setitem(storage.KINDS, kind, DirectoryPool)
+        ceph, self.homes = Pools(vms={}), {}
+        ceph.parent_of = None
+        nothing = dict.fromkeys(("close", "conf_set"), lambda *_given: None)
+        ceph.cluster = SimpleNamespace(pool_names=list, rados=SimpleNamespace(**nothing), **nothing)
+        monkeypatch.setattr(storage, "Cluster", lambda _options: SimpleNamespace(open=lambda: ceph.cluster))
+        monkeypatch.setattr(storage, "Pools", lambda _cluster: ceph)
+        monkeypatch.setattr(images.image.Images, "open", lambda images: setattr(images, "pools", ceph))
+        monkeypatch.setattr(read, "Pools", lambda _cluster: ceph)
+        monkeypatch.setattr(find.VmFinder, "_homes", lambda _finder: (self.homes, set()))
+        monkeypatch.setattr(find.VmFinder, "_domains", lambda *_nodes: {})
+        monkeypatch.setattr(rollback, "turn", lambda *_powers: None)
+        self.storage = ceph.storage
+
+    def define(self, pool):
+        self.storage[pool].create("web1.disk0", 2 * MIB)
+        write(self.storage[pool], "web1.disk0", 0, OLD)
+        self.storage.store("vms").put("cairn.vms", {"web1": definition(self.storage.can(pool), f"{pool}/web1.disk0")})
+
+    def content(self, path):
+        with self.storage.volume(path, read_only=True) as volume:
+            return volume.read(0, MIB)
+
+    def run(self, kind, item, *, check=False):
+        with closing(kind(dict(OPTIONS))) as resource:
+            return converge(resource, [dict(item)], check)["changed"]
+
+    def change(self, kind, item):
+        """Predict, do and repeat something."""
+        assert [self.run(kind, item, check=check) for check in (True, False, False)] == [True, True, False]
+
+    def refusal(self, kind, item):
+        with pytest.raises(ResourceError) as refused:
+            self.run(kind, item, check=True)
+        return str(refused.value)
+
+
+def definition(can, path):
+    key = {"file": "file", "block": "dev"}[can.disk_type]
+    source = f"<source {key}='{places.place_of(can, path)}'/><target dev='vda'/><alias name='ua-disk-disk0'/>"
+    return f"<domain><name>web1</name><devices><disk type='{can.disk_type}'>{source}</disk></devices></domain>"
+
+
+def moved(pool):
+    return {"name": "web1", "disks": [{"name": "disk0", "pool": pool, "image": "web1.disk0"}]}
+
+
+def clone(pool):
+    return {"name": "web2", "vm": "web1", "snapshot": None, "disks": [{"name": "disk0", "pool": pool, "size": "4M"}]}
+
+
+@pytest.fixture
+def node(monkeypatch, tmp_path):
+    return Node(monkeypatch, tmp_path)
+
+
+@pytest.mark.parametrize("kind", KINDS.values())
+def test_a_definition_names_its_volumes_also_after_a_rename(kind):
+    text = rename.renamed_definition(definition(CAPABILITIES[kind], "a/web1.disk0"), "web1", "snapshots")
+    assert (find.disks_in(text), places.attached(text)) == (
+        (("a/snapshots.disk0",), ()),
+        [("vda", "a/snapshots.disk0")],
+    )
+
+
+@pytest.mark.parametrize(("kind", "form", "key"), [("nfs", "qcow2", "file"), ("san", "raw", "dev")])
+def test_a_disk_that_leaves_ceph_has_no_key_and_no_cache(kind, form, key):
+    text = "<disk type='network'><auth username='a'/><source protocol='rbd' name='vms/b'/><target dev='vda'/></disk>"
+    ((now, disk),) = disks_of(ET.fromstring(f"<domain><devices>{text}</devices></domain>"))
+    common = {"pools": {"p": CAPABILITIES[kind]}, "ceph_user": "a", "ceph_secret_uuid": "0"}
+    item = Normaliser({"name": "web1"}, None, None, common).placed({"name": "d", "pool": "p", "image": "b"}, now, "d")
+    put_source(disk, item)
+    assert (item["format"], item["cache"], disk.find("auth")) == (form, "none", None)
+    assert disk.find("source").attrib == {key: places.place_of(CAPABILITIES[kind], "p/b")}
+
+
+def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path):
+    (tmp_path / "image").write_bytes(OLD)
+    item = {"pool": "nas", "name": "web1.disk0", "state": "present", "trash": True, "metadata": {"a": "b"}}
+    node.storage["nas"].create("web1.disk0.cairn-import", MIB)
+    node.change(images.Images, item | {"source": str(tmp_path / "image"), "format": "raw", "size": "2M"})
+    node.change(images.Images, item | {"size": "3M"})
+    assert (node.content("nas/web1.disk0"), node.storage["nas"].sizes()) == (OLD, {"web1.disk0": 3 * MIB})
+    assert "can't be shrunk" in node.refusal(images.Images, item | {"size": "1M"})
+    assert "nas is a pool on NFS, which can't" in node.refusal(images.Images, item | {"data_pool": "vms"})
+    assert "doesn't have the pool far" in node.refusal(images.Images, item | {"pool": "far"})
+    node.change(images.Images, item | {"state": "absent"})
+    assert [one["name"] for one in node.storage["nas"].bin.entries()] == ["web1.disk0"]
+
+
+def test_a_vm_is_rolled_back_and_keeps_its_snapshot_from_a_move(node):
+    node.define("fast")
+    node.change(VmSnapshots, SNAPSHOT)
+    write(node.storage["fast"], "web1.disk0", 0, NEW)
+    node.run(VmSnapshots, SNAPSHOT | {"state": "rolled_back"})
+    assert node.content("fast/web1.disk0") == OLD
+    assert "remove its snapshot good first" in node.refusal(DiskPlaces, moved("nas"))
+
+
+def test_a_disk_moves_and_its_old_volume_is_in_the_trash(node):
+    node.define("lun")
+    node.change(DiskPlaces, moved("nas"))
+    ((disk, _element),) = disks_of(ET.fromstring(node.storage.store("vms").entries("cairn.vms")["web1"]))
+    assert (disk["pool"], disk["format"], disk["cache"]) == ("nas", "qcow2", "none")
+    assert (node.content("nas/web1.disk0"), len(node.storage["lun"].bin.entries())) == (OLD, 1)
+
+
+@pytest.mark.parametrize("pool", ["nas", "lun"])
+def test_a_clone_and_an_export_are_copies_that_leave_no_snapshot(node, pool, tmp_path):
+    node.define(pool)
+    node.change(VmClones, clone("fast"))
+    (file,) = export_named(find.VmFinder(node.storage, "vms"), "web1", tmp_path, "raw")
+    assert node.content("fast/web2.disk0") == (tmp_path / file).read_bytes()[:MIB] == OLD
+    assert (list_snapshots(node.storage), node.storage["fast"].sizes()) == ({}, {"web2.disk0": 4 * MIB})
+
+
+def test_the_copy_of_a_vm_that_has_started_meanwhile_is_dropped(node, monkeypatch):
+    node.define("lun")
+    monkeypatch.setattr(images.copying, "convert", lambda *_images: node.homes.update(web1="node2"))
+    with pytest.raises(ResourceError, match="can't be cloned while it runs"):
+        node.run(VmClones, clone("nas"))
+    assert node.storage["nas"].volumes() == {}
+
+
+def test_what_a_san_can_not_do_is_refused_by_name(node):
+    node.define("lun")
+    node.homes["web1"] = "node2"
+    assert "lun is a pool on a SAN, which can't take a snapshot" in node.refusal(VmSnapshots, SNAPSHOT)
+    assert "lun is a pool on a SAN, which has no snapshots; stop the VM" in node.refusal(VmClones, clone("nas"))
+    assert "only node2 can move its disks" in node.refusal(DiskPlaces, moved("nas"))
+
+
+def test_an_old_copy_of_a_local_disk_is_not_taken_for_it(node, monkeypatch):
+    node.define("fast")
+    finder = find.VmFinder(node.storage, "vms")
+    vm = finder.get("web1")
+    assert finder.is_here(vm)
+    with pytest.raises(Elsewhere, match="run this on node2"):
+        finder.require_here(replace(vm, node="node2"))
+    monkeypatch.setattr(find, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
+    for kind, item in ((VmSnapshots, SNAPSHOT), (VmClones, clone("nas")), (DiskPlaces, moved("nas"))):
+        assert "has a local disk that is not on" in node.refusal(kind, item)
+
+
+def test_a_silent_pool_concerns_only_its_own_vms(node, tmp_path):
+    node.define("fast")
+    (tmp_path / "nas").rmdir()
+    node.change(VmSnapshots, SNAPSHOT)
+    node.storage.store("vms").put("cairn.vms", {"db1": definition(CAPABILITIES["nfs"], "nas/db1.disk0")})
+    assert "nas is not available" in node.refusal(VmSnapshots, SNAPSHOT | {"vm": "db1", "state": "absent"})
