@@ -2,7 +2,7 @@
 - name: Check that the backup can be restored
   cairn.hci.restored_vm: &restore
     name: "{{ over }}"
-    point: "{{ restore_from.id }}"
+    point: "{{ hostvars[_asked.speaker].restore_from.id }}"
     over: true
   check_mode: true
 

@@ -59,7 +59,7 @@
       when: over | default('', true) | length == 0
 
 - name: Replace the disks of a VM
-  hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
+  hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   tasks:
     - name: Replace the disks

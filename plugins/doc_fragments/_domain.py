@@ -149,7 +149,9 @@ options:
         type: str
         required: true
       pool:
-        description: Ceph pool of O(disks[].image).
+        description:
+          - Pool of O(disks[].image), in Ceph or among those of the role C(pools).
+          - The latter decides the format, and has no cache by default.
         type: str
       image:
         description: Name of an RBD image. The node reads the addresses of the monitors from its C(ceph.conf).

@@ -18,6 +18,8 @@ description:
     unprotected.
   - An imported image becomes visible only when it is complete and verified. An interrupted import is detected and
     repeated. If another run is importing the image, the module waits for it.
+  - The pool may also be one of the role C(pools). A clone is then a copy, and the options for features, snapshots, a
+    data pool and a delay in the trash are refused. Run it on the node that has a local pool.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

@@ -19,6 +19,7 @@ description:
   - Only a disk with O(pieces) is unpacked first, below C(/var/lib/cairn-import), where it stays until it is copied.
     That fails if less than a tenth of the file system would stay free.
   - Disks in the O(format) V(xva) are copied completely at once, from O(path) or from the VM O(xapi).
+  - In a pool of the role C(pools), the disks are copied completely before they can be used.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

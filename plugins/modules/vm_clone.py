@@ -15,6 +15,7 @@ description:
   - Clones all disks of a VM, or of one of its snapshots. That takes no time and no space, whatever their size.
   - The other VM may be running. As long as a clone exists, the snapshot that it was made from can't be removed.
   - Does nothing for a VM whose first disk exists.
+  - With a disk outside Ceph, all disks are copies. If a pool of the origin has no snapshots, the origin must be off.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._ceph.vms]
 options:
   name: &name

@@ -16,6 +16,8 @@ description:
   - An old RBD image goes to the trash of its pool, a file or block device of a node is left alone.
   - An interrupted move is continued or repeated. Until it is complete, the VM keeps its old disk.
   - Disks that a VM doesn't have yet are ignored, and so are VMs that don't exist.
+  - Either pool may be one of the role C(pools). Snapshots then stay behind. With a local pool or a SAN, run it on the
+    node of the VM.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

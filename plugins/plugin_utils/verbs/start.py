@@ -116,7 +116,8 @@ def _vms_at(run: Run, answering: dict[str, Object], speakers: list[str]) -> dict
     found: dict[str, list[str]] = {}
     # After an interrupted renaming, the disks have the new name.
     renamed = own.get(run.text("new_name")) if own else None
-    for name in (run.names("vms") or run.names("vm") or run.names("image")) if own and speakers else ():
+    named = next(filter(None, map(run.names, ("vms", "vm", "over", "image"))), []) if own and speakers else []
+    for name in named:
         found.setdefault(own.get(name) or renamed or speakers[0], []).append(name)
     return found or {node: [] for node in speakers[:1]}
 
