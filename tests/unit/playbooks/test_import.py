@@ -16,7 +16,6 @@ import pytest
 from tests.unit.plugins.module_utils.image.appliances import MIB, disk, drive, envelope, item, ova, raw, system
 from tests.unit.plugins.module_utils.image.pool import PASSWORD, Host
 from tests.unit.plugins.module_utils.image.xvas import xva
-from tests.unit.programs import ROOT
 
 pytestmark = pytest.mark.slow
 
@@ -26,7 +25,6 @@ INVENTORY = {"nodes": {"hosts": {"node1": {"network_bridges": {"lan": {}}}}}}
 @pytest.fixture
 def run(play, tmp_path):
     plugins = tmp_path / "ansible_collections/cairn/hci/plugins"
-    (plugins / "modules").symlink_to(ROOT / "plugins/modules")
     for name in ("appliance_info", "xapi_vm"):
         (plugins / f"action/{name}.py").unlink()
     for name in ("preflight", "rbd_import"):
