@@ -9,8 +9,10 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
+from threading import Thread
 from types import MappingProxyType
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -27,11 +29,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import D
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given, warn
 
 # What grows by itself when a domain outgrows it.
 CEILINGS = ("vcpus_max", "memory_max", "address_bits")
+SIZES_SECONDS = 20
 
 
 def has_virtualization(arch: str, cpuinfo: str) -> bool:
@@ -157,12 +161,24 @@ class Domains(PartOfVms, LibvirtResource):
         lib = self.libvirt
         sized = {item["name"] for item in wanted if any(disk.get("size") for disk in item.get("disks") or [])}
         asked = [domain for domain in running if domain.name() in sized]
-        if not asked:
-            return
-        try:
-            answers = connection.domainListGetStats(asked, lib.VIR_DOMAIN_STATS_BLOCK)
-        except lib.libvirtError:
-            return
+        answers: list[tuple[Any, Object]] = []
+
+        def ask(domains: list[Any]) -> None:
+            with suppress(lib.libvirtError):
+                answers.extend(connection.domainListGetStats(domains, lib.VIR_DOMAIN_STATS_BLOCK) if domains else ())
+
+        def has_files(domain: Any) -> bool:
+            return any(disk.get("place", "").startswith(FOLDERS) for disk in self.live[domain.name()]["disks"])
+
+        ask([domain for domain in asked if not has_files(domain)])
+        # For a file, QEMU asks its share. If that is silent, the rest is left to a later run, and the thread hanging.
+        for domain in filter(has_files, asked):
+            thread = Thread(target=ask, args=([domain],), daemon=True)
+            thread.start()
+            thread.join(SIZES_SECONDS)
+            if thread.is_alive():
+                warn(f"{domain.name()}: its pool does not answer, so disks in files are not grown in this run.")
+                break
         for domain, stats in answers:
             sizes = {
                 stats[f"block.{n}.name"]: stats.get(f"block.{n}.capacity") for n in range(stats.get("block.count", 0))

@@ -40,6 +40,7 @@ class World:
         node["hostname"] = self.state["names"].get(self.host, self.host)
         node["in_memory"] = self.host in self.state.get("in_memory", [])
         node["images"] = self.state.get("images") if images else None
+        node["pools"] = self.state.get("pools", {}).get(self.host) if images else None
         return {"ansible_facts": {"cairn_node": node}}
 
     def preflight(self, installing: bool = False, **_options: Any) -> Object:

@@ -5,10 +5,13 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from dataclasses import replace
+from threading import Event
 from types import SimpleNamespace
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Normaliser
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
@@ -193,3 +196,21 @@ def test_a_silent_pool_concerns_only_its_own_vms(node, tmp_path):
     node.change(VmSnapshots, SNAPSHOT)
     node.storage.store("vms").put("cairn.vms", {"db1": definition(CAPABILITIES["nfs"], "nas/db1.disk0")})
     assert "nas is not available" in node.refusal(VmSnapshots, SNAPSHOT | {"vm": "db1", "state": "absent"})
+
+
+def test_a_domain_on_a_silent_share_does_not_hang_the_others(monkeypatch):
+    def stats(asked, _groups):
+        if asked[0].name() == "far":
+            back.wait()
+        return [(one, {"block.count": 1, "block.0.name": "vda", "block.0.capacity": 7}) for one in asked]
+
+    back, warnings, domains = Event(), [], domain.Domains({"uri": "test:///default"})
+    monkeypatch.setattr(domain, "SIZES_SECONDS", 0.01)
+    monkeypatch.setattr(domain, "warn", warnings.append)
+    far, near = {"target": "vda", "place": places.place_of(CAPABILITIES["nfs"], "nas/a")}, {"target": "vda"}
+    domains.live, domains.libvirt = {"far": {"disks": [far]}, "near": {"disks": [near]}}, binding()
+    running = [SimpleNamespace(name=lambda name=name: name) for name in domains.live]
+    wanted = [{"name": name, "disks": [{"size": "1G"}]} for name in domains.live]
+    domains.add_sizes(SimpleNamespace(domainListGetStats=stats), running, wanted)
+    back.set()
+    assert (far.get("size"), near["size"], len(warnings)) == (None, 7, 1)
