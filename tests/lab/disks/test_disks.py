@@ -27,8 +27,8 @@ ceph.connect()
 pool = ceph.open_ioctx("vms")
 while not any(name.endswith(".cairn-rollback") for name in rbd.RBD().list(pool)):
     pass
-# Ansible sends a module to Python's standard input, so its process has no other name.
-subprocess.run(["pkill", "-9", "-fx", "/usr/bin/python3[.0-9]*"])
+# A module that runs from the node's library has no other name.
+subprocess.run(["pkill", "-9", "-f", "^/usr/bin/python3 -BI -c "])
 """
 
 
