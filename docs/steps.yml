@@ -17,13 +17,17 @@ module:
   - first_login
   - health_info
   - installation
+  - local_pool
   - mirrored_vm
+  - nfs_pool
   - node_library
   - preflight
   - proposal
   - rbd_import
   - recovery
   - restored_vm
+  - san_access
+  - san_pool
   - secure_boot_certificates
   - selftest
   - selftest_probe

@@ -69,6 +69,7 @@ minutes:
   test-partial: 25
   test-passthrough: 130
   test-pci: 20
+  test-pools: 120
   test-random: 60
   test-reinstall: 25
   test-release: 25
@@ -165,6 +166,14 @@ first:
   - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
+  - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
+  - what: pools outside Ceph
+    run: [test-pools]
+    paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
+  - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{agent/volumes,migrate/disks}.py"]}
+  - what: pools on LVM
+    run: [test-pools]
+    paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}

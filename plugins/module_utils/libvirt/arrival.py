@@ -10,18 +10,21 @@ Private to the collection.
 
 from __future__ import annotations
 
+import html
 import re
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import is_backed_up
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 NAMESPACE = "urn:cairn:migration"
 
 
-def marked(xml: str, *, running: bool) -> str:
-    """Return the XML of a guest for its copy, which notes whether the guest is `running`. Pure."""
-    mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"/>'
+def marked(xml: str, *, running: bool, disks: str = "") -> str:
+    """Return the XML of a guest for its copy, which notes whether the guest is `running`, and its `disks`. Pure."""
+    more = f' disks="{html.escape(disks)}"' if disks else ""
+    mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"{more}/>'
     # <metadata> may have attributes: libvirt moves the declarations of namespaces there.
     xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata(?: [^>]*)?/>", "", xml)
     if "</metadata>" in xml:
@@ -40,7 +43,8 @@ def is_arriving(domain: Any) -> bool:
 
 def is_migrating(domain: Any) -> bool:
     """Whether a running domain is the source or the target of a migration."""
-    return NAMESPACE in domain.XMLDesc() or bool(domain.jobInfo()[0] != binding().VIR_DOMAIN_JOB_NONE)
+    idle = binding().VIR_DOMAIN_JOB_NONE
+    return NAMESPACE in domain.XMLDesc() or (domain.jobInfo()[0] != idle and not is_backed_up(domain))
 
 
 def resume_guest(domain: Any) -> None:

@@ -84,11 +84,13 @@ def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]
     """Yield the VMs that run on the nodes `at`, with their sizes and rules."""
     sizes = {one.get("id", "").removeprefix(VM): moves.size(one) for one in cib.iter("primitive")}
     labels, avoid = apart_labels(cib), unwelcome(cib, at, set(loads))
+    # Copying their disks would be more load than it saves.
+    pinned = {name: {node} for name, node in moves.pins(cib).items()}
     for names in companions(cib, at):
         # VMs that could not be joined stay where they are.
         split = len({at[name] for name in names}) > 1
         for own in [(name,) for name in names] if split else [names]:
-            allowed = [nodes for name in own if (nodes := moves.allowed_nodes(cib, name))]
+            allowed = [nodes for name in own if (nodes := pinned.get(name) or moves.allowed_nodes(cib, name))]
             yield VmGroup(
                 own,
                 at[own[0]],
@@ -140,7 +142,8 @@ def survivors(cib: Element, lost: str) -> dict[str, str]:
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
     """Return the VMs that would not run without each node, or domain to survive. Pacemaker is asked if in doubt."""
     failover = Failover(nodes, groups, [group.node for group in groups])
-    running = {name for group in groups for name in group.names}
+    # Those with local disks never fail over.
+    running = {name for group in groups for name in group.names} - moves.pins(cib).keys()
     ours = ("cairn-", moves.MOVED, moves.ASKED, moves.DRAINED)
     known = all(one.get("id", "").startswith(ours) for one in cib.iterfind("configuration/constraints/*"))
     losses = {node.name: frozenset([node.name]) for node in nodes} | domains_to_survive(nodes)

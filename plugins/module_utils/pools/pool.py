@@ -42,6 +42,12 @@ class PoolSilent(ResourceError):
     code = "pool_silent"
 
 
+class Elsewhere(ResourceError):
+    """Only another node can do that, because it has the volume or runs its VM."""
+
+    code = "pool_elsewhere"
+
+
 class VolumeMissing(ResourceError):
     """There is no such volume."""
 
@@ -217,6 +223,14 @@ class Pool(ABC):
     def notes_of(self, volumes: Mapping[str, str], prefix: str) -> dict[str, dict[str, str]]:
         """Return the same for several volumes, whose IDs are given by name."""
         return {name: self.notes(name, identity, prefix) for name, identity in volumes.items()}
+
+    def sizes(self) -> dict[str, int]:
+        """Return the size of each volume by name. Preflight asks every node, so a kind should be quicker."""
+        found = {}
+        for name in self.volumes():
+            with self.open(name, read_only=True) as volume:
+                found[name] = volume.size()
+        return found
 
     def trash(self, name: str) -> None:
         """Move a volume without `users` to the trash. Raise VolumeBusy or VolumeMissing."""

@@ -14,6 +14,7 @@ import time
 import traceback
 from contextlib import closing, suppress
 from datetime import datetime, timedelta
+from functools import partial
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -22,15 +23,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain
+from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain, with_key
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
@@ -48,6 +50,13 @@ def guest_answers(domain: Any, console: Path) -> bool:
     with suppress(binding().libvirtError):
         return bool(domain.getTime())
     return console.exists() and b"login:" in console.read_bytes()
+
+
+def guests_key(connection: Any) -> Object:
+    """Return how domains on this node log in to Ceph."""
+    secret = connection.secretLookupByUsage(binding().VIR_SECRET_USAGE_TYPE_CEPH, GUESTS)
+    client = (external_settings() or {}).get("guests", GUESTS)
+    return {"ceph_user": client.removeprefix("client."), "ceph_secret_uuid": secret.UUIDString()}
 
 
 def free_memory() -> int:
@@ -121,8 +130,8 @@ class Proof:
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")
         folders = {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
-        copies = {path: path.replace("/", f"/{PROOF}", 1) for path in vm.images if disk_of(name, path) in folders}
-        pools = {path.partition("/")[0] for path in vm.images}
+        copies = {path: self.copy_of(path) for path in vm.images if disk_of(name, path) in folders}
+        pools = {split(self.copy_of(path))[0] for path in vm.images}
         there = {f"{pool}/{image}" for pool in pools for image in self.storage[pool].volumes()}
         console = Path(f"/var/log/libvirt/qemu/{PROOF}{name}-console.log")
         try:
@@ -135,11 +144,17 @@ class Proof:
             console.unlink(missing_ok=True)
             self.tidy()
 
+    def copy_of(self, path: str) -> str:
+        """Return the volume for the test of another one. It must be usable at once, or the test would take hours."""
+        pool, name = split(path)
+        return f"{pool if self.storage.can(pool).instant_restore else self.settings.pool}/{PROOF}{name}"
+
     def watch(self, text: str, console: Path) -> str:
         """Run a domain until its guest answers. It ends with this connection."""
         libvirt = binding()
         with closing(connect("qemu:///system")) as connection:
             try:
+                text = with_key(text, partial(guests_key, connection))
                 domain = connection.createXML(text, libvirt.VIR_DOMAIN_START_AUTODESTROY)
                 # libvirt would wait for ever, and no other backup would be tested.
                 domain.agentSetResponseTimeout(AGENT_SECONDS)

@@ -12,8 +12,8 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field, replace
 from functools import cache
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
@@ -49,11 +49,15 @@ PAGE = "docs/handbook/vms/sizes.md"
 
 @dataclass(frozen=True)
 class Placement:
-    """The node of each VM that is bound to one, the other VMs, and the room that is left for those."""
+    """The node of each VM that is bound to one, the other VMs, and the room that is left for those.
+
+    `holders` has the nodes that have the local disks of VMs.
+    """
 
     placed: dict[str, str]
     free: list[VmNeeds]
     left: list[NodeRoom]
+    holders: dict[str, str] = field(default_factory=dict)
 
 
 def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:
@@ -83,10 +87,14 @@ class Room:
     """The VMs that should exist, and the nodes. `among` has the nodes that can run each VM, `devices` the OSDs."""
 
     def __init__(
-        self, inventory: Inventory, among: dict[str, frozenset[str]], devices: dict[str, list[Object]]
+        self,
+        inventory: Inventory,
+        among: dict[str, frozenset[str]],
+        devices: dict[str, list[Object]],
+        tied: Collection[str] = (),
     ) -> None:
-        """Work out what each VM needs."""
-        self.inventory, vms, homes = inventory, inventory.vms, vm_options.homes(inventory)
+        """Work out what each VM needs. The `tied` ones have local disks."""
+        self.inventory, vms = inventory, inventory.vms
         self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
         # The memory of a storage VM includes that of its OSDs.
         self.osds = {
@@ -102,15 +110,7 @@ class Room:
         allowed = {name: nodes & {vms[name].get("vm_node")} or nodes for name, nodes in among.items()}
         self.too_large = [vms[name] for name, nodes in allowed.items() if nodes.isdisjoint(self.among[name])]
         self.free = {name for name in among if protected(vms[name], inventory)}
-        # A VM that can't move would keep its node from sleeping.
-        sleepers = {name for name, node in inventory.nodes.items() if node.get("ha_sleep")}
-        awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
-        self.needs = [
-            vm_options.needs_of(vms[name], homes[name], nodes, False)
-            if name in self.free
-            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
-            for name, nodes in self.among.items()
-        ]
+        self.needs = self.needs_of_all(tied)
         self.page_of = {
             name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
         }
@@ -119,6 +119,20 @@ class Room:
         for vm in inventory.present():
             if inventory.vm_devices.get(vm.name) and vm.name not in self.paged:
                 self.with_devices[vm.get("vm_node")] += parse_size(vm.get("vm_memory"))
+
+    def needs_of_all(self, tied: Collection[str]) -> list[VmNeeds]:
+        """What each VM needs, and where it can run."""
+        vms, homes = self.inventory.vms, vm_options.homes(self.inventory)
+        # A VM that can't move would keep its node from sleeping.
+        sleepers = {name for name, node in self.inventory.nodes.items() if node.get("ha_sleep")}
+        awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
+        needs = (
+            vm_options.needs_of(vms[name], homes[name], nodes, False)
+            if name in self.free
+            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
+            for name, nodes in self.among.items()
+        )
+        return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
 
     def settle(self, problems: Problems) -> Placement | None:
         """Place the VMs within the advised reserves if they fit, or else within the least ones."""

@@ -268,13 +268,69 @@ def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
 
 
 def known_images(inventory: Inventory) -> dict[str, int]:
-    """The sizes of the existing RBD images; empty if no node could list them."""
-    return inventory.rbd_images
+    """The sizes of the existing volumes, without those of pools that no node could list."""
+    return inventory.volumes
 
 
 def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
-    """Whether a disk is known to exist, in its pool or in another one, from which it will be moved."""
-    return bool(disk_pools(vm, disk, inventory))
+    """Whether a disk is known to exist, in its pool or in another one, from which it will be moved.
+
+    If that can't be known, nothing may be made in its place.
+    """
+    return bool(disk_pools(vm, disk, inventory)) or vm.name in inventory.once(out_of_reach)
+
+
+def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
+    """The declared pools outside Ceph that may have volumes of which no node tells, with the nodes that have tried."""
+    found = {}
+    for pool, can in inventory.storage_pools.items():
+        reports = {name: node.pool_reports[pool] for name, node in inventory.nodes.items() if pool in node.pool_reports}
+        silent = [name for name, report in reports.items() if report["volumes"] is None]
+        if silent and (not can.shared or len(silent) == len(reports)):
+            found[pool] = silent
+    return found
+
+
+def _unready(inventory: Inventory, pool: str) -> list[str]:
+    """The nodes that have yet to set up a pool which others have. A reinstalled one may still have its volumes."""
+    nodes = [node for node in inventory.nodes.values() if pool in node.pools]
+    unready = [node.name for node in nodes if pool not in node.pool_reports]
+    return unready if len(unready) < len(nodes) else []
+
+
+def out_of_reach(inventory: Inventory) -> dict[str, str]:
+    """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
+    silent = {
+        pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
+    }
+    local = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
+    if not (silent or local) or not inventory.answered():
+        return {}
+    missing = sorted({*inventory.absent, *inventory.leaving})
+    doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
+    domains = homes(inventory)
+    defined = {name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ()}
+    unready, found = {pool: nodes for pool in local if (nodes := _unready(inventory, pool))}, {}
+    for vm in inventory.ordinary_vms():
+        disks = vm_disks(vm, inventory)
+        lacking = [disk["pool"] for disk in disks if not disk_pools(vm, disk, inventory)]
+        # A new VM can name its node. The disk of an existing one may be on its way from any pool.
+        named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
+        if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
+            found[vm.name] = doubts[named[0] if named else min(doubts)]
+        elif vm.name in defined and (pool := next(filter(unready.get, lacking), None)):
+            found[vm.name] = (
+                f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
+            )
+        elif vm.name in defined and len(lacking) == len(disks) and local.intersection(lacking) and not _from_backup(vm):
+            found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
+    return found
+
+
+def _from_backup(vm: Machine) -> bool:
+    """Whether disks that don't exist come from a backup."""
+    source = or_none(origin, vm)
+    return source is not None and source.kind == BACKUP
 
 
 def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:
@@ -341,6 +397,7 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
 def dropped_pools(inventory: Inventory) -> list[str]:
     """The pools that VMs need although the inventory lacks them. Guests only have access to declared ones."""
     declared = {*(inventory.cluster("ceph_pools") or {}), *pools(inventory)}
+    declared.update(image.partition("/")[0] for image in inventory.volume_nodes)  # storage/kinds.py checks those.
     images, vms = [image.split("/", 1) for image in known_images(inventory)], homes(inventory)
     # Other pools may have copies that somebody has made by hand.
     safe = {name for pool, name in images if pool in declared}

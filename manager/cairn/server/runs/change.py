@@ -29,9 +29,11 @@ MODULES = (
 )
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",
+    steps.LOCAL_DISKS: "Prepare the local disks",
     steps.CLUSTER: "Change the VMs",
     steps.NODE: "Change the VMs of a node",
     steps.REMOVE: "Remove the disks and seeds",
+    steps.LOCAL_REMOVE: "Remove the local disks",
 }
 # The fields in the modules' diffs on which no rule or port of a network depends.
 SELF_CONTAINED_FIELDS = {
@@ -96,6 +98,7 @@ class Change:
         facts = [node.facts or {} for node in planner.inventory.nodes.values()]
         links = {link["name"] for one in facts for link in one["interfaces"]}
         pools = {pool for one in facts for pool in one.get("pool_room") or ()}
+        pools |= {pool for one in facts for pool in one.get("pools") or ()} if pools else set()
         bridges = {nic["bridge"] for one in own for nic in one.get("nics", ())}
         wanted = {disk["pool"] for one in own for disk in one.get("disks", ())}
         return not self.order.check and (not bridges <= links or bool(pools and wanted - pools))
@@ -123,6 +126,10 @@ class Change:
             "another run gives out addresses": pooled
             and not self.order.check
             and any(word in one for one in holders for word in CREATING),
+            "a pool with one of the disks is silent": not set(vms).isdisjoint(whole["out_of_reach"]),
+            "a node with one of the disks is away": any(
+                vm in vms and node not in self.order.logins for vm, node in whole["holders"].items()
+            ),
             # The playbook waits for a rolling run, which a VM on its drained node would stop.
             "a VM would start on a drained node": not self.order.check
             and not {"running", "paused"}.isdisjoint(one.get("power") for one in resting),
@@ -193,7 +200,7 @@ class Change:
         made = steps.Steps(plan, timeout, self.order.check, partial(complete_seeds, hostvars=planner.hostvars))
         found: list[tuple[str, str, list[Object]]] = []
         for stage in steps.STAGES:
-            for node in plan["domains"] if stage == steps.NODE else [speaker]:
+            for node in plan["domains"] if stage in steps.ON_EACH_NODE else [speaker]:
                 if own := made.of(stage, node):
                     joins = bool(found) and found[-1][1] == node
                     found.append(

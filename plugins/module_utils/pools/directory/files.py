@@ -69,6 +69,15 @@ def volumes(pool: Path) -> dict[str, str]:
     return found
 
 
+def sizes(pool: Path) -> dict[str, int]:
+    """Return the virtual size of each volume, from the header of its qcow2 file."""
+    found = {}
+    for name in volumes(pool):
+        with suppress(FileNotFoundError), (pool / name / DATA).open("rb", buffering=0) as handle:
+            found[name] = int.from_bytes(handle.read(32)[24:], "big")
+    return found
+
+
 def begin(pool: Path) -> str:
     """Make the folder of a new volume under a temporary name, and return that. QEMU's user must pass through it."""
     identity = os.urandom(8).hex()
@@ -86,9 +95,24 @@ def rename(pool: Path, name: str, to: str) -> None:
     sync(pool)
 
 
+def require(pool: Path, name: str) -> None:
+    """Fail unless a volume exists. A look at its data or its lock would make NFS drop a node that is only cut off."""
+    (pool / name / IDENTITY).stat()
+
+
 def is_written(pool: Path, name: str) -> bool:
-    """Whether a QEMU on any node may write to a volume."""
-    with (pool / name / DATA).open("rb") as handle:
+    """Whether a QEMU on any node may write to a volume.
+
+    An NFS server doesn't know the locks of a node to which it has delegated the file, and makes only a writer wait
+    until it has the file back. With O_DIRECT, this node asks for no delegation itself.
+    """
+    try:
+        number = os.open(pool / name / DATA, os.O_RDWR | os.O_DIRECT)
+    except OSError as error:
+        if error.errno != errno.EINVAL:
+            raise
+        number = os.open(pool / name / DATA, os.O_RDWR)
+    with open(number, "rb", buffering=0) as handle:
         asked = FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, WRITER_BYTE, 1, 0)
         return bool(FLOCK.unpack(fcntl.fcntl(handle, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
 
