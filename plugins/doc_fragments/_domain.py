@@ -151,7 +151,7 @@ options:
       pool:
         description:
           - Pool of O(disks[].image), in Ceph or among those of the role C(pools).
-          - The latter decides the format, and has no cache by default.
+          - The latter decides the format, and only allows the cache modes V(none), its default, and V(directsync).
         type: str
       image:
         description: Name of an RBD image. The node reads the addresses of the monitors from its C(ceph.conf).

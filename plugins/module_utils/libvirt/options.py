@@ -426,12 +426,14 @@ class Normaliser:
         """A disk with its source, and the defaults that depend on a new source."""
         source = self.source(item, what)
         item = {field: value for field, value in item.items() if field not in SOURCES} | source
+        can = self.common.get("pools", {}).get(source.get("pool"))
+        if can and (fault := can.cache_fault(source["pool"], item.get("cache"))):
+            raise self.fail(f"{what}: cache: {fault}")
         if same_source(item, now):
             return item
-        if can := self.common.get("pools", {}).get(source.get("pool")):
+        if can:
             if item.get("format", can.format) != can.format:
                 raise self.fail(f"{what}: {source['pool']} is {can.title}, so it is {can.format}; leave out format.")
-            # With the node's cache, a full or lost pool would fail writes that were already acknowledged.
             return ({} if now else self.new_disk(item)) | {"format": can.format, "cache": "none"} | item
         if "image" in source and item.get("format", "raw") != "raw":
             raise self.fail(f"{what}: RBD images are always raw; leave out format {item['format']}.")

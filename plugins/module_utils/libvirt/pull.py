@@ -25,6 +25,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect, explained
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Each running domain has a folder there, which goes when it stops. AppArmor lets QEMU create a socket only in that.
@@ -141,7 +142,7 @@ class PullBackup:
 
     def is_direct(self, target: str) -> bool:
         """Whether what is written to a disk goes past the node's cache."""
-        return any(driver.get("cache") in {"none", "directsync"} for driver in self.disks[target].iterfind("driver"))
+        return any(driver.get("cache") in DIRECT for driver in self.disks[target].iterfind("driver"))
 
     def begin(self) -> None:
         """This is the moment of the backup, the same for all disks."""

@@ -11,6 +11,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
+# QEMU's cache modes that go past the node's page cache. That one drops its data when it can't write them.
+DIRECT = ("none", "directsync")
+
 
 @dataclass(frozen=True)
 class Capabilities:
@@ -27,6 +30,15 @@ class Capabilities:
     changed_blocks: bool = False  # it knows what has changed between two snapshots
     fences: bool = False  # the fence's mark stops a node's writes; otherwise that takes a BMC or a watchdog
     mirroring: bool = False  # to a second cluster
+
+    def cache_fault(self, pool: str, cache: str | None) -> str:
+        """Return why a disk in such a pool can't have a cache mode; empty if it can."""
+        if self.disk_type == "network" or cache in (None, *DIRECT):
+            return ""
+        return (
+            f"{pool} is {self.title}, where {cache} uses the node's cache, which can lose writes when the pool is "
+            f"full; use {' or '.join(DIRECT)}, or leave cache out."
+        )
 
 
 CEPH = "ceph"

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import DISK_ALIAS, disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy, VolumeMissing
@@ -104,7 +105,7 @@ class DiskMove:
         element = next(element for disk, element in disks_of(root) if source_place(disk) == self.old)
         put_source(element, self.disk)
         driver = child(element, "driver", name="qemu", type=self.can.format)
-        if self.disk["place"] and driver.get("cache") not in ("none", "directsync"):
+        if self.disk["place"] and driver.get("cache") not in DIRECT:
             driver.set("cache", "none")
         child(element, "alias", name=DISK_ALIAS + self.disk["name"])
         text = ET.tostring(root, "unicode")

@@ -212,6 +212,8 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
                 f"{variable} from this VM, or put the disk into another pool, such as {first_pool(inventory)}.",
             )
+        if fault := can.cache_fault(disk["pool"], disk.get("cache")):
+            yield mistake(where, f"{where}.cache: {fault}")
         # Only the last dot of a volume's name tells its VM. Ceph may have older disks with more.
         if "." in disk["name"]:
             yield mistake(where, f"{where}.name: in {can.title}, it can't have a dot; leave this disk in Ceph.")

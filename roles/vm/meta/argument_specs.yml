@@ -145,7 +145,7 @@ argument_specs:
           cache:
             type: str
             choices: [none, writeback, writethrough, directsync, unsafe]
-            description: The QEMU cache mode. The default is C(writeback), which is safe with Ceph.
+            description: The QEMU cache mode. In Ceph, the default is C(writeback), which is safe there. Other pools allow only C(none) and C(directsync).
           discard:
             type: bool
             default: true

@@ -114,6 +114,10 @@ REFUSED: list[tuple[Change, str]] = [
     (both(disk("fast"), TOGETHER), "vm_together pair is strict, but a VM with a disk in the local pool fast"),
     (disk("san", "1536KiB"), "a pool on a SAN needs a whole number of MiB; write 2MiB"),
     (both(DOTTED, put("facts", "node1", "images", {"vms/web1.a.b": GIB})), "it can't have a dot"),
+    (
+        put("hosts", "web1", "vm_disks", [{"size": "1GiB", "pool": "nas", "cache": "writeback"}]),
+        "vm_disks[0].cache: nas is a pool on NFS, where writeback",
+    ),
     (disk("san", "101GiB"), "the pool san has only 100 GiB free"),
     (both(disk("nas"), put("facts", "node1", "pools", "nas", "free", GIB)), "the pool nas has only 1 GiB free"),
     (both(disk("nas", "1GiB"), volume("node1", "nas")), "can't be shrunk"),

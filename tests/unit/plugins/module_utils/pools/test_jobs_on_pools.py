@@ -122,6 +122,18 @@ def test_a_disk_that_leaves_ceph_has_no_key_and_no_cache(kind, form, key):
     assert disk.find("source").attrib == {key: places.place_of(CAPABILITIES[kind], "p/b")}
 
 
+@pytest.mark.parametrize("kind", KINDS.values())
+@pytest.mark.parametrize("now", [{}, {"pool": "p", "image": "b"}])
+def test_the_cache_of_the_node_is_refused(kind, now):
+    options = Normaliser({"name": "web1"}, None, None, {"pools": {"p": CAPABILITIES[kind]}})
+    item = {"name": "d", "pool": "p", "image": "b"}
+    for cache in ("default", "writeback", "writethrough", "unsafe"):
+        with pytest.raises(ResourceError, match=f"where {cache} .* use none or directsync"):
+            options.placed(item | {"cache": cache}, now, "d")
+    assert options.placed(item | {"cache": "directsync"}, now, "d")["cache"] == "directsync"
+    assert options.placed(item | {"pool": "vms", "cache": "writeback"}, now, "d")["cache"] == "writeback"
+
+
 def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path):
     (tmp_path / "image").write_bytes(OLD)
     item = {"pool": "nas", "name": "web1.disk0", "state": "present", "trash": True, "metadata": {"a": "b"}}
