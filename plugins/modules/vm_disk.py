@@ -18,6 +18,8 @@ description:
   - Disks that a VM doesn't have yet are ignored, and so are VMs that don't exist.
   - Either pool may be one of the role C(pools). Snapshots then stay behind. With a local pool or a SAN, run it on the
     node of the VM.
+  - A disk that leaves Ceph while its VM runs keeps its cache mode until the VM migrates or is started again. The
+    module warns of that, because the node's cache can lose writes when the pool is full.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

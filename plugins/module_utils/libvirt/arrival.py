@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import is_backed_up
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 NAMESPACE = "urn:cairn:migration"
@@ -30,6 +31,21 @@ def marked(xml: str, *, running: bool, disks: str = "") -> str:
     if "</metadata>" in xml:
         return re.sub(r"<metadata(?: [^>]*)?>", lambda tag: tag[0] + mark, xml, count=1)
     return xml.replace("</uuid>", f"</uuid><metadata>{mark}</metadata>", 1)
+
+
+def uncached(xml: str) -> str:
+    """Return libvirt's XML of a guest, without the node's cache for volumes that have kept it in a live move. Pure."""
+
+    def direct(found: re.Match[str]) -> str:
+        disk = found[0]
+        if not any(map(volume_at, re.findall(r"<source (?:file|dev)='([^']*)'", disk))):
+            return disk
+        # Only the node's side changes. The guest keeps its write cache, or stays without one.
+        disk = disk.replace("cache='writethrough'", "cache='directsync'")
+        disk = re.sub(r"cache='(writeback|unsafe)'", "cache='none'", disk)
+        return disk if " cache='" in disk else disk.replace("<driver ", "<driver cache='none' ", 1)
+
+    return re.sub(r"(?s)<disk .*?</disk>", direct, xml)
 
 
 def is_arriving(domain: Any) -> bool:

@@ -18,10 +18,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.copy import Copy
@@ -120,7 +121,22 @@ class DiskPlaces(ClaimsChanged, StorageResource):
                 )
         if changes and current["name"] in self.found:
             self.check_node(self.found[current["name"]], [disk["pool"] for disk in wanted["disks"]])
+            self.warn_of_caches(self.found[current["name"]], changes)
         return changes
+
+    def warn_of_caches(self, vm: FoundVm, changes: list[Change]) -> None:
+        """The target of a copy gets the cache mode of the running disk, and libvirt can't change that."""
+        leaving = [one for one in changes if one.after and self.storage.can(split(one.after)[0]).disk_type != "network"]
+        if vm.domain is None or not leaving:
+            return
+        with explained(f"domain {vm.name}"):
+            caches = {source_place(disk): disk["cache"] for disk, _one in disks_of(ET.fromstring(vm.domain.XMLDesc()))}
+        for change in leaving:
+            if (cache := caches.get(change.before) or caches.get(change.after)) not in (None, *DIRECT):
+                warn(
+                    f"{vm.name}: its disk {change.field.removeprefix('disks.')} keeps the cache mode {cache}, which "
+                    f"can lose writes if {split(change.after)[0]} gets full; migrate the VM, or stop and start it."
+                )
 
     def check_node(self, vm: FoundVm, pools: list[str]) -> None:
         """Raise ResourceError unless this node can prepare and give up the volumes of a VM."""

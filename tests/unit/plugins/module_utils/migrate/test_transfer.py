@@ -170,3 +170,23 @@ def test_a_copy_with_disks_only_starts_when_the_store_says_that_they_are_its_own
     assert calls == [(["id1"], "node2", True)] * 2
     assert [one.state()[0] for one in nodes.target.listAllDomains()] == [libvirt.VIR_DOMAIN_RUNNING] * given
     assert [one.stage for one in journal.records()] == ["switched"] * given
+
+
+@pytest.mark.parametrize(
+    ("source", "before", "after"),
+    [
+        ("file='/var/lib/cairn/pools/nas/web1.disk0/disk.qcow2'", "cache='writeback' ", "cache='none' "),
+        ("dev='/dev/cairn-san/web1.disk0'", "", "cache='none' "),
+        # The guest sees whether its disk has a write cache.
+        ("dev='/dev/cairn-san/web1.disk0'", "cache='writethrough' ", "cache='directsync' "),
+        ("dev='/dev/cairn-san/web1.disk0'", "cache='directsync' ", "cache='directsync' "),
+        ("protocol='rbd' name='vms/web1.disk0'", "cache='writeback' ", "cache='writeback' "),
+        ("file='/srv/web1.img'", "cache='writeback' ", "cache='writeback' "),
+    ],
+)
+def test_a_disk_that_has_left_ceph_leaves_the_cache_of_its_node_behind(nodes, source, before, after):
+    other = "<disk type='network'><driver cache='writeback'/><source protocol='rbd' name='vms/a'/></disk>"
+    text = f"<domain>{other}<disk type='a'>\n<driver {{}}name='qemu'/>\n<source {source}/></disk>{other}</domain>"
+    one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
+    one._domain = nodes.guest
+    assert one._options(text.format(before), 0)[1][libvirt.VIR_MIGRATE_PARAM_DEST_XML] == text.format(after)

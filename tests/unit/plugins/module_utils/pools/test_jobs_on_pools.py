@@ -10,6 +10,7 @@ from types import SimpleNamespace
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
@@ -70,8 +71,8 @@ class Node:
             return volume.read(0, MIB)
 
     def run(self, kind, item, *, check=False):
-        with closing(kind(dict(OPTIONS))) as resource:
-            return converge(resource, [dict(item)], check)["changed"]
+        with closing(kind(dict(OPTIONS))) as made:
+            return converge(made, [dict(item)], check)["changed"]
 
     def change(self, kind, item):
         """Predict, do and repeat something."""
@@ -163,6 +164,28 @@ def test_a_disk_moves_and_its_old_volume_is_in_the_trash(node):
     ((disk, _element),) = disks_of(ET.fromstring(node.storage.store("vms").entries("cairn.vms")["web1"]))
     assert (disk["pool"], disk["format"], disk["cache"]) == ("nas", "qcow2", "none")
     assert (node.content("nas/web1.disk0"), len(node.storage["lun"].bin.entries())) == (OLD, 1)
+
+
+@pytest.mark.parametrize(
+    ("cache", "pool", "warned"), [("writeback", "nas", 1), ("none", "nas", 0), ("writeback", "vms", 0)]
+)
+def test_a_live_move_warns_of_the_cache_that_the_disk_keeps(node, monkeypatch, cache, pool, warned):
+    disk = f"<disk type='network'><driver cache='{cache}'/><source protocol='rbd' name='old/web1.disk0'/>"
+    text = f"<domain><name>web1</name><devices>{disk}<target dev='vda'/></disk></devices></domain>"
+    vm = find.FoundVm("web1", text, ("old/web1.disk0",), node="node2", domain=SimpleNamespace(XMLDesc=lambda: text))
+    warnings = []
+    monkeypatch.setattr(find.VmFinder, "find", lambda *_names: {"web1": vm})
+    monkeypatch.setattr(resource, "WARNINGS", warnings)
+    assert node.run(DiskPlaces, moved(pool), check=True)
+    assert [text.startswith("web1: its disk disk0 keeps the cache mode writeback") for text in warnings] == [
+        True
+    ] * warned
+
+
+def test_a_vm_that_has_kept_that_cache_waits_for_a_restart():
+    text = definition(CAPABILITIES["nfs"], "nas/web1.disk0").replace("<source", "<driver cache='{}'/><source")
+    entry = domain.Domains({"uri": "test:///default"}).entry(text.format("none"), text.format("writeback"))
+    assert entry["restart_fields"] == ["disks.disk0.cache"]
 
 
 @pytest.mark.parametrize("pool", ["nas", "lun"])
