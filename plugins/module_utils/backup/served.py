@@ -25,7 +25,6 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.image import nbd
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import pull
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, under_way
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, blocks
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -333,8 +332,4 @@ def is_readable(finder: VmFinder, vm: FoundVm) -> bool:
         return True
     if vm.node is not None:
         return vm.node == finder.own
-    if not finder.is_here(vm):
-        return False
-    # After a migration, a node may still have an old copy of a local disk.
-    local = [(pool, name) for pool, name in map(split, vm.images) if not finder.storage.can(pool).shared]
-    return not local or stale_volumes().isdisjoint(finder.storage.volumes(pool).get(name) for pool, name in local)
+    return finder.is_here(vm)

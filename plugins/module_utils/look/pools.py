@@ -13,9 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import asdict
 
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 
@@ -31,8 +30,8 @@ def contents(pool: Pool) -> Object:
     if sizes and not pool.can.shared:
         with suppress(StoreSilent):
             stale = stale_volumes()
-            gone = {name for name, identity in pool.volumes().items() if identity in stale}
-            sizes = {name: size for name, size in sizes.items() if name not in gone}
+            own = {name for name, identity in pool.volumes().items() if identity not in stale}
+            sizes = {name: size for name, size in sizes.items() if name in own}
     return found | {"volumes": sizes}
 
 

@@ -25,14 +25,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import attached
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, VolumeBusy, VolumeMissing
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import STALE, Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, Store, StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 # By the ID of a volume: its `node` and `path`. While it may yet become a VM's, also that `vm`, the ID of its `origin`,
 # and `since` when it exists.
-TABLE = "cairn.stale_volumes"
+TABLE = STALE
 # After this time, a volume is given up unless a guest is arriving on it.
 ABANDONED_SECONDS = 600
 
@@ -199,9 +199,3 @@ def claim_own(vm: str, paths: Collection[str]) -> None:
     for path, identity in own.items():
         if identity is None or identity in listed:
             raise ResourceError(f"{vm} can't start on {node}, because another node has {path}; run site.yml.")
-
-
-def stale_volumes() -> set[str]:
-    """Return the IDs of the volumes that are no VM's disks, on all nodes."""
-    with open_store() as store:
-        return set(store.entries(TABLE)) if store else set()

@@ -76,7 +76,9 @@ class Images(image.Images):
             raise pool.unsupported(f"give {wanted['name']} the option {option}")
         if users := ", ".join((current or {}).get("users", ())):
             raise ResourceError(f"Image {path_of(wanted)} is in use by {users}: stop the VM, then run this again.")
-        return super().plan(current, wanted | {"flatten": True, "protected": None})
+        changes = super().plan(current, wanted | {"flatten": True, "protected": None})
+        self.storage.refuse_stale([path_of(wanted)] if changes else [])
+        return changes
 
     def apply_all(self, work: list[Work]) -> None:
         """RBD images come first, because the others may be copies of them. Those are made one by one."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
@@ -30,9 +30,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
+# The store's table of the local volumes that a migration has left or is filling; see migrate/disks.py.
+STALE = "cairn.stale_volumes"
 # For so long, a pool that was silent is not listed again.
 SILENT_SECONDS = 60
 # What makes a pool of each kind from its name and settings.
@@ -64,6 +67,12 @@ def _listed() -> dict[str, Object]:
         return {}
     except (OSError, ValueError) as error:
         raise ResourceError(f"{SETTINGS} can't be read ({error}); run site.yml.") from error
+
+
+def stale_volumes() -> set[str]:
+    """Return the IDs of the volumes that are no VM's disks, on all nodes."""
+    with open_store() as store:
+        return set(store.entries(STALE)) if store else set()
 
 
 def is_served(pool: str) -> bool:
@@ -192,6 +201,19 @@ class Storage:
         """Whether there is a volume `pool/name`."""
         pool, name = split(path)
         return name in self.volumes(pool)
+
+    def stale(self, paths: Iterable[str]) -> list[str]:
+        """Return those volumes that a migration has left on this node, or is filling."""
+        local = [(pool, name) for pool, name in map(split, paths) if not self.can(pool).shared]
+        # The table comes first: a volume leaves it only after it has been deleted.
+        listed = stale_volumes() if local else set()
+        there = {pool: self.volumes(pool) for pool in dict(local)} if listed else {}
+        return [f"{pool}/{name}" for pool, name in local if there.get(pool, {}).get(name) in listed]
+
+    def refuse_stale(self, paths: Iterable[str]) -> None:
+        """Raise Elsewhere if one of these volumes is such a copy."""
+        for path in self.stale(paths):
+            raise Elsewhere(f"On this node, {path} is only a copy from a migration; run this again in a minute.")
 
     def volume(
         self, path: str, *, snapshot: str | None = None, read_only: bool = False, domain: Any = None

@@ -113,6 +113,8 @@ class RestoredVms(ClaimsChanged, StorageResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs whose first disk exists."""
         self.existing = [f"{pool}/{name}" for pool, images in self.storage.homes() for name in images]
+        names = {item["name"] for item in wanted or []}
+        self.storage.refuse_stale(path for path in self.existing if split(path)[1].rpartition(".")[0] in names)
         self.existing += self.attached([item["name"] for item in wanted or [] if item["over"]])
         found = {}
         for item in wanted or []:

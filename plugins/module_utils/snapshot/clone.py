@@ -63,6 +63,7 @@ class VmClones(ClaimsChanged, FinderResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the new VMs that have their first disk, and read the snapshots of the others' origins."""
         finder, items = self.connected(), wanted or []
+        self.storage.refuse_stale(image_of(item, disk) for item in items for disk in item["disks"])
         found = {
             item["name"]: {"name": item["name"], "vm": item["vm"]}
             for item in items

@@ -25,12 +25,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.disks import stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE, Elsewhere, Unsupported
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import noted_home

@@ -148,6 +148,7 @@ class VmRenames(ClaimsFirst, FinderResource):
                     f"{old} can't be renamed, because the name of its disk {path} has a further dot; stop the VM, run "
                     "'rbd rename', and change vm_disks to match."
                 )
+        self.storage.refuse_stale(self.images.get(old, []))
         refuse_unfinished(self.connected().storage, self.images.get(old, []))
         list_snapshots(self.connected().storage, [old])  # It refuses records of a newer format.
         if any(map(self.is_mirrored, self.images.get(old, []))):

@@ -54,6 +54,7 @@ class Trash(ClaimsFirst, StorageResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """List each pool and its trash once. Return the images that are in either."""
         items, there = wanted or [], {}
+        self.storage.refuse_stale(path_of(item) for item in items if item["state"] != ABSENT)
         names = {pool: self.storage[pool].volumes() for pool in {item["pool"] for item in items} & self.storage.names}
         trash: dict[str, list[Trashed]] = {}
         for pool in names:
@@ -120,7 +121,8 @@ def unused(params: Object) -> Object:
         users, trash, images = find_users(storage, params["nodes"]), [], []
         for pool, names in storage.homes():
             trash += storage[pool].bin.entries()
+            taken = {*users.of, *storage.stale(f"{pool}/{name}" for name in names)}
             for name, number in sorted(names.items()):
-                if f"{pool}/{name}" not in users.of and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
+                if f"{pool}/{name}" not in taken and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
                     images.append({"pool": pool, "name": name, "id": number, "size": storage[pool].bin.size(number)})
     return {"trash": trash, "detached": images, "silent": users.silent}

@@ -22,12 +22,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool imp
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.restore import vms
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, rename, rollback
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
+from ansible_collections.cairn.hci.plugins.module_utils.trash import resource as trash
 
 from .contract import MIB, NEW, OLD, write
 from .fake import Pools
@@ -223,6 +225,32 @@ def test_an_old_copy_of_a_local_disk_is_not_taken_for_it(node, monkeypatch):
     monkeypatch.setattr(find, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
     for kind, item in ((VmSnapshots, SNAPSHOT), (VmClones, clone("nas")), (DiskPlaces, moved("nas"))):
         assert "has a local disk that is not on" in node.refusal(kind, item)
+
+
+RESTORE = {"name": "web2", "over": False, "disks": [{"name": "disk0", "pool": "fast"}]}
+VOLUME = {"pool": "fast", "name": "web2.disk0", "id": None, "trash": True}
+
+
+@pytest.mark.parametrize(
+    ("kind", "item"),
+    [
+        (trash.Trash, VOLUME | {"state": "trashed"}),
+        (trash.Trash, VOLUME | {"state": "restored"}),
+        (images.Images, VOLUME | {"state": "absent"}),
+        (images.Images, VOLUME | {"state": "present", "size": "2M"}),
+        (VmClones, clone("fast")),
+        (rename.VmRenames, {"name": "web2", "to": "web3"}),
+        (vms.RestoredVms, RESTORE),
+    ],
+)
+def test_an_old_copy_is_not_taken_for_a_disk_that_no_definition_has(node, monkeypatch, kind, item):
+    node.define("nas")
+    node.storage["fast"].create("web2.disk0", MIB)
+    monkeypatch.setattr(vms.RestoredVms, "open", lambda restored: restored.storage.open())
+    monkeypatch.setattr(trash, "find_users", lambda *_nodes: trash.Users())
+    monkeypatch.setattr(storage, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
+    assert "fast/web2.disk0 is only a copy from a migration" in node.refusal(kind, item)
+    assert "web2.disk0" not in [one["name"] for one in trash.unused(OPTIONS)["detached"]]
 
 
 def test_a_silent_pool_concerns_only_its_own_vms(node, tmp_path):

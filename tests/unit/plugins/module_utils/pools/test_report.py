@@ -21,3 +21,10 @@ def test_a_silent_pool_has_an_error_and_hides_no_other(tmp_path, monkeypatch):
     assert 0 < found["near"]["free"] <= found["near"]["size"]
     assert found["gone"]["volumes"] is None
     assert "gone" in found["gone"]["error"]
+
+
+def test_an_old_copy_that_is_deleted_during_the_report_is_left_out(tmp_path, monkeypatch):
+    pool = storage.KINDS["directory"]("near", {"kind": "directory", "folder": str(tmp_path)})
+    pool.create("web1.disk0", 4096)
+    monkeypatch.setattr(pools, "stale_volumes", lambda: pool.remove("web1.disk0") or set())
+    assert pools.contents(pool)["volumes"] == {}
