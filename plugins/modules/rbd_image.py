@@ -20,6 +20,7 @@ description:
     repeated. If another run is importing the image, the module waits for it.
   - The pool may also be one of the role C(pools). A clone is then a copy, and the options for features, snapshots, a
     data pool and a delay in the trash are refused. Run it on the node that has a local pool.
+  - On the node that runs a VM, its volumes on a SAN are activated, so that they can be plugged in.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

@@ -77,6 +77,8 @@ class Images(image.Images):
         if users := ", ".join((current or {}).get("users", ())):
             raise ResourceError(f"Image {path_of(wanted)} is in use by {users}: stop the VM, then run this again.")
         changes = super().plan(current, wanted | {"flatten": True, "protected": None})
+        if current and wanted["state"] == "present" and self.is_awaited(wanted):
+            changes = [*changes, Change("acquired", False, True)]
         self.storage.refuse_stale([path_of(wanted)] if changes else [])
         return changes
 
@@ -115,7 +117,7 @@ class Images(image.Images):
         self.hand_over(wanted)
 
     def change(self, wanted: Object, changes: list[Change]) -> None:
-        """Remove a volume, grow it, or change its notes."""
+        """Remove a volume, grow it, change its notes, or hand it over."""
         pool, fields = self.storage[wanted["pool"]], {change.field: change for change in changes}
         if "state" in fields:
             (pool.trash if wanted["trash"] else pool.remove)(wanted["name"])
@@ -134,10 +136,16 @@ class Images(image.Images):
                     if pool.can.format == "raw":
                         raise
                     self.warnings.append(f"{volume.path} is in use, so it grows when its domain gets that size.")
+        self.hand_over(wanted)
+
+    def is_awaited(self, wanted: Object) -> bool:
+        """Whether the VM of a volume runs here, and could not open it."""
+        vm = self.vm_of(wanted)
+        return bool(vm and runs_here(vm) and not self.storage[wanted["pool"]].is_acquired(wanted["name"]))
 
     def hand_over(self, wanted: Object) -> None:
-        """Make a new volume ready for a VM that runs here. The module that plugs it in may run on another node."""
-        if (vm := self.vm_of(wanted)) and runs_here(vm):
+        """Make a volume ready for a VM that runs here. The module that plugs it in may run on another node."""
+        if self.is_awaited(wanted):
             self.storage[wanted["pool"]].acquire(wanted["name"])
 
 

@@ -212,6 +212,10 @@ class Pool(ABC):
         """Make a volume ready for its VM on this node. With `incoming`, the node that the VM leaves still has it."""
         return
 
+    def is_acquired(self, name: str) -> bool:
+        """Whether a VM on this node has a volume, or can open it now."""
+        return True
+
     def release(self, name: str) -> None:
         """Give a volume up after its VM has ended here. Both can be repeated."""
         return

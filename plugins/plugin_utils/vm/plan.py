@@ -162,7 +162,10 @@ class VmPlan:
                 given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), clone_of=clone)
             )
         note = self.hardware.note(vm)
-        return [disk | note for disk in found if len(disk) > 2] + self.states(vm)
+        # The node that runs the VM activates a block device, in case it is plugged in again.
+        blocks = [disk for disk in found if len(disk) == 2 and self.inventory.can(disk["pool"]).disk_type == "block"]
+        there = [disk for disk in blocks if f"{disk['pool']}/{disk['name']}" in self.existing]
+        return [disk | note for disk in found if len(disk) > 2] + there + self.states(vm)
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""

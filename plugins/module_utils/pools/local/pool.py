@@ -103,9 +103,13 @@ class LocalPool(LvmPool):
             for one in reversed(doomed):
                 group.run("lvremove", group.path(one.name))
 
+    def is_acquired(self, name: str) -> bool:
+        """Whether a volume is active."""
+        return self.group.device(names.logical_name(name)).exists()
+
     def acquire(self, name: str, *, incoming: bool = False) -> None:
         """Activate a volume, if the boot has not."""
-        if not self.group.device(names.logical_name(name)).exists():
+        if not self.is_acquired(name):
             with self.changing() as group:
                 group.activate(self.settled(group, name).name)
 

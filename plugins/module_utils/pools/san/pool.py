@@ -183,6 +183,11 @@ class SanPool(LvmPool):
             self.refresh(name, lock)
             self.owners.keep(names.logical_name(name))
 
+    def is_acquired(self, name: str) -> bool:
+        """Whether a volume is open here, or kept for a VM. One that is only active is about to be given up."""
+        logical = names.logical_name(name)
+        return self.owners.is_awaited(logical) or self.group.is_open(logical)
+
     def release(self, name: str) -> None:
         """Give a volume up, unless it is open. That fails neither without the LUNs nor without the store."""
         self.owners.drop(names.logical_name(name))

@@ -252,6 +252,11 @@ def test_the_node_that_runs_a_vm_works_on_its_san_disks(pooled: World, change: C
     assert ("disks_on" in spec(plan), spec(plan)["nodes"]) == (False, None)
 
 
+def test_the_node_that_runs_a_vm_gets_its_san_disk_even_without_a_size(pooled: World) -> None:
+    both(runs("node2"), volume("node1", "san"), put("hosts", "web1", "vm_disks", [{"pool": "san"}]))(pooled)
+    assert images(pooled.plan(), steps.LOCAL_DISKS, "node2") == ["web1.disk0"]
+
+
 def test_a_node_without_a_monitor_uses_the_key_of_the_guests(pooled: World) -> None:
     pooled.add_node("node4")
     pooled.available()

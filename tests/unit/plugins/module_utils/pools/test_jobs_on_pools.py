@@ -151,6 +151,17 @@ def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path
     assert [one["name"] for one in node.storage["nas"].bin.entries()] == ["web1.disk0"]
 
 
+def test_a_volume_that_exists_is_acquired_on_the_node_that_runs_its_vm(node, monkeypatch):
+    item, acquired = {"pool": "lun", "name": "web1.disk1", "state": "present", "size": "1M"}, set()
+    node.storage["lun"].create("web1.disk1", MIB)
+    monkeypatch.setattr(DirectoryPool, "acquire", lambda _pool, name: acquired.add(name))
+    monkeypatch.setattr(DirectoryPool, "is_acquired", lambda _pool, name: name in acquired)
+    assert not node.run(images.Images, item)
+    monkeypatch.setattr(images, "runs_here", "web1".__eq__)
+    node.change(images.Images, item)
+    assert acquired == {"web1.disk1"}
+
+
 def test_a_vm_is_rolled_back_and_keeps_its_snapshot_from_a_move(node):
     node.define("fast")
     node.change(VmSnapshots, SNAPSHOT)

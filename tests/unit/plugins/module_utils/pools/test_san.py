@@ -118,6 +118,19 @@ def test_only_a_migration_gives_a_volume_to_two_nodes(table: Table) -> None:
     assert (list(table.records), a.others("vm"), b.others("vm")) == (["vm/b"], ["b"], [])
 
 
+def test_a_volume_is_acquired_while_its_vm_has_it_or_is_about_to(table: Table, monkeypatch) -> None:
+    pool = SanPool("san", {"wwids": [WWID]})
+    pool.owners = node("a")
+    pool.group = pool.owners.group
+    assert not pool.is_acquired("vm")
+    pool.owners.keep("vm")
+    assert pool.is_acquired("vm")
+    monkeypatch.setattr(owners, "START_SECONDS", -1)
+    assert not pool.is_acquired("vm")
+    start(pool.owners)
+    assert pool.is_acquired("vm")
+
+
 def test_of_two_nodes_at_once_one_wins(table: Table) -> None:
     table.meanwhile.append(lambda: start(node("b")))
     with pytest.raises(VolumeBusy, match="in use on b"):
