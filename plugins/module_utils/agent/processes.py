@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 from contextlib import suppress
 from pathlib import Path
 
@@ -27,8 +28,8 @@ def content(path: Path) -> bytes:
 
 
 def has_volumes(command: bytes) -> bool:
-    """Whether the command line of a QEMU has a volume outside Ceph."""
-    return any(f'"filename":"{place}'.encode() in command for place in PLACES)
+    """Whether the command line of a QEMU has a volume outside Ceph. HOST-vg is the system's volume group."""
+    return bool(re.search(f'"filename":"({PLACES[0]}[^/]+(?<!-vg)/|{PLACES[1]})'.encode(), command))
 
 
 def may_still_write(process: Path) -> bool:

@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from fnmatch import fnmatchcase
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -96,6 +97,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
         yield mistake(
             where, f"{where}: use at most 24 small letters, digits, '-' and '_' for a name, and begin with a letter."
         )
+    if lvm.group_of(name).endswith(lvm.SYSTEM):
+        yield mistake(where, f"{where}: Debian's own volume groups have names that end with vg; choose another.")
     for option, value in settings.items():
         if option in needed and not value:
             yield mistake(where, f"{where}.{option} is missing; a pool of the kind {kind} needs it.")

@@ -27,6 +27,7 @@ def process(monkeypatch, tmp_path):
         (f'{{"driver":"file","filename":"{FILE}"}}', FILE, [70]),
         (f'{{"driver":"host_device","filename":"{DEVICE}"}}', "/dev/dm-3", [70]),
         ('{"driver":"host_device","filename":"/dev/other/firewall"}', "/dev/dm-3", []),
+        ('{"driver":"host_device","filename":"/dev/cairn-1-vg/firewall"}', "/dev/dm-3", []),
         # Its main thread has ended.
         ("", FILE, [70]),
         ("", "/dev/dm-3", [70]),

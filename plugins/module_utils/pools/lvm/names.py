@@ -20,6 +20,8 @@ from collections.abc import Iterable
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 GROUP, OWN = "cairn-", "+"
+# Debian's installer names the system's group HOST-vg, and the name of a host may begin like our groups.
+SYSTEM = "-vg"
 # Tags: of a group, with its kind and with the ID of its cluster; of a volume, with its ID and with a part of a note.
 KIND_TAG, CLUSTER_TAG, ID_TAG, NOTE_TAG = "cairn.kind=", "cairn.cluster=", "cairn.id=", "cairn.note="
 # lvm(8) allows 1024 characters in a tag.
@@ -54,7 +56,7 @@ def device_of(pool: str, name: str) -> str:
 
 def volume_at(device: str) -> str | None:
     """Return `pool/name` for what `device_of` has returned; None for other devices."""
-    match = re.fullmatch(rf"/dev/{GROUP}([^/]+)/([^/+][^/]*)", device)
+    match = re.fullmatch(rf"/dev/{GROUP}([^/]+)(?<!{SYSTEM})/([^/+][^/]*)", device)
     return f"{match[1]}/{volume_name(match[2])}" if match else None
 
 

@@ -83,6 +83,7 @@ MIXED = both(
 TOGETHER = both(put("vms", "vm_together", ["pair"]), put("vms", "vm_affinity_strict", True))
 REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
+    (pool("data-vg", NAS | {"path": "/b"}), "storage_pools.data-vg: Debian's own volume groups"),
     (pool("vms", NAS | {"path": "/b"}), "storage_pools.vms: Ceph has a pool of this name"),
     (pool("nas", NAS | {"kind": "smb"}), "storage_pools.nas.kind is 'smb'; choose one of local, nfs, san"),
     (pool("nas", {"server": "nas"}), "storage_pools.nas.kind is missing"),

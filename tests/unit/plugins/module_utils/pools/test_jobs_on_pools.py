@@ -114,6 +114,13 @@ def test_a_definition_names_its_volumes_also_after_a_rename(kind):
     )
 
 
+@pytest.mark.parametrize("host", ["cairn", "cairn-1"])
+def test_the_volume_group_of_the_system_is_no_pool(host):
+    """Debian's installer names it after the host."""
+    item = {"device": f"/dev/{host}-vg/firewall"}
+    assert Normaliser({"name": "web1"}, None, None, {}).source(item, "d") == item
+
+
 @pytest.mark.parametrize(("kind", "form", "key"), [("nfs", "qcow2", "file"), ("san", "raw", "dev")])
 def test_a_disk_that_leaves_ceph_has_no_key_and_no_cache(kind, form, key):
     text = "<disk type='network'><auth username='a'/><source protocol='rbd' name='vms/b'/><target dev='vda'/></disk>"
