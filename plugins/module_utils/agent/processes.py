@@ -13,6 +13,8 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import DRIVER
 
 PROC = Path("/proc")
+# Only a node with pools outside Ceph has this file.
+POOLS = Path("/etc/cairn/pools.json")
 # How the path of each volume outside Ceph begins; see pools/places.py.
 PLACES = ("/dev/cairn-", "/var/lib/cairn/pools/")
 # The same for the files that a process has open.
@@ -34,7 +36,7 @@ def has_volumes(command: bytes) -> bool:
 
 def may_still_write(process: Path) -> bool:
     """Whether a QEMU that is ending has a volume open. One thread can go on waiting for a silent pool."""
-    if content(process / "comm").startswith((b"qemu", b"kvm")):
+    if content(process / "comm").startswith((b"qemu", b"kvm")) and POOLS.exists():
         with suppress(OSError):
             for file in process.glob("task/*/fd/*"):
                 with suppress(OSError):

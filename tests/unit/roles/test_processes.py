@@ -15,6 +15,8 @@ FILE, DEVICE = f"{FOLDERS}/nas/a.disk0/disk.qcow2", device_of("san", "a.disk0")
 @pytest.fixture
 def process(monkeypatch, tmp_path):
     monkeypatch.setattr(processes, "PROC", tmp_path)
+    monkeypatch.setattr(processes, "POOLS", tmp_path / "pools.json")
+    processes.POOLS.touch()
     (tmp_path / "70/task/71/fd").mkdir(parents=True)
     (tmp_path / "70/comm").write_text("qemu-system-x86\n")
     return tmp_path / "70"
@@ -38,6 +40,12 @@ def test_the_guests_that_a_fenced_node_must_end(process, command, file, found):
     (process / "cmdline").write_text(command)
     (process / "task/71/fd/9").symlink_to(file)
     assert processes.guests() == found
+
+
+def test_a_node_with_only_ceph_does_not_wait_for_a_guest_that_hangs_on_its_own_disk(process):
+    processes.POOLS.unlink()
+    (process / "task/71/fd/9").symlink_to("/dev/dm-3")
+    assert processes.guests() == []
 
 
 @pytest.mark.parametrize(("command", "kills"), [(f'"filename":"{DEVICE}"', 4), ('"driver":"rbd"', 50)])
