@@ -154,7 +154,8 @@ class Proof:
         libvirt = binding()
         with closing(connect("qemu:///system")) as connection:
             try:
-                text = with_key(text, partial(guests_key, connection))
+                if self.storage.capabilities:
+                    text = with_key(text, partial(guests_key, connection))
                 domain = connection.createXML(text, libvirt.VIR_DOMAIN_START_AUTODESTROY)
                 # libvirt would wait for ever, and no other backup would be tested.
                 domain.agentSetResponseTimeout(AGENT_SECONDS)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -12,7 +13,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, proof
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain, with_key
 from ansible_collections.cairn.hci.plugins.module_utils.restore.proof import NotNow, Proof
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import open_disk
@@ -44,13 +45,25 @@ def test_a_backup_does_not_choose_what_a_node_starts(monkeypatch: pytest.MonkeyP
     vm = FoundVm("db1", DOMAIN.format("/usr/bin/kvm"), ("fast/db1.root", "vms/db1.added"))
     pools = Pools(vms={"db1.added": "a", "db1.seed": "b"}, fast={})
     finder = finder_of(pools, find=lambda _names: {"db1": vm})
-    proof = Proof(Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={}), finder)
-    root = ET.fromstring(proof.boot("db1", "aaaaaaaa"))
+    test = Proof(Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={}), finder)
+    root = ET.fromstring(test.boot("db1", "aaaaaaaa"))
     assert root.findtext("devices/emulator") == "/usr/bin/kvm"
     assert [source.get("name") for source in root.iter("source")] == ["fast/cairn-proof-db1.root", "vms/db1.seed"]
     assert made == {"fast/cairn-proof-db1.root": {"backup": "aaaaaaaa", "folder": "disk0"}}
     with pytest.raises(NotNow):
-        proof.boot("gone", "aaaaaaaa")
+        test.boot("gone", "aaaaaaaa")
+
+
+def test_a_cluster_with_only_ceph_tests_a_disk_without_a_key_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
+    def create(text: str, _flags: int) -> Any:
+        started.append(text)
+        return SimpleNamespace(agentSetResponseTimeout=int, destroy=int)
+
+    started: list[str] = []
+    monkeypatch.setattr(proof, "connect", lambda _uri: SimpleNamespace(createXML=create, close=int))
+    monkeypatch.setattr(proof, "guest_answers", lambda *_guest: True)
+    settings = Settings("vms", [], "/srv/backup", "", {}, append_only=True, window="", rate=0, vms={})
+    assert (Proof(settings, finder_of(Pools(vms={}))).watch(DOMAIN, Path("log")), started) == ("", [DOMAIN])
 
 
 def test_a_disk_outside_ceph_is_tested_in_ceph_and_never_opened() -> None:
