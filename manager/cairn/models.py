@@ -554,11 +554,11 @@ class Occupant(BaseModel):
 
 
 class StoredImage(BaseModel):
-    """An image in Ceph that is no disk of a VM now: a detached disk, a base image or CD, or one in the trash."""
+    """An image in a pool that is no disk of a VM now: a detached disk, a base image or CD, or one in the trash."""
 
     pool: str
-    name: str  # in Ceph
-    id: str = ""  # the trash may have several with one name; empty until Ceph has said
+    name: str  # in its pool
+    id: str = ""  # the trash may have several with one name; empty while it is unknown
     kind: Literal["disk", "image"] = "disk"
     owner: str = ""  # the VM that a disk is named after, or the name of an image in vm_images
     size: int = 0

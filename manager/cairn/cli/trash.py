@@ -50,6 +50,10 @@ def find(cairn: Cairn, name: str, identity: str, *, trashed: bool) -> StoredImag
         which = f"{name} with the ID {identity}" if identity else name
         where = "in the trash; see 'cairn trash list'" if trashed else "detached; see 'cairn trash unused'"
         raise Missing(f"{which} is not {where}.")
+    if len({one.path for one in found}) > 1 and not all(one.id for one in found):
+        raise Refused(f"Several pools have {name}; name one of {', '.join(sorted({one.path for one in found}))}.")
+    if trashed and len(found) > 1 and not found[0].id:
+        raise Refused(f"Several images are called {name}, and their IDs are unknown here; trash.yml shows them.")
     if len(found) > 1:
         raise Refused(f"Several images are called {name}; add --id with one of {', '.join(one.id for one in found)}.")
     return found[0]
@@ -86,6 +90,8 @@ def delete(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait
     """Delete an image in the trash for good. --yes needs --id."""
     cairn = connect()
     found = find(cairn, image, identity, trashed=True)
+    if not found.id:
+        raise Refused(f"The ID of {found.path} is unknown here; use trash.yml and delete_from_trash.yml.")
     if yes and not identity:
         raise Refused(f"Without a question, name exactly what may be deleted: add --id {found.id}.")
     what = f"{found.path} ({words.size(found.size)}, in the trash since {moment(found.trashed)}, ID {found.id})"

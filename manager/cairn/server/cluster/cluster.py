@@ -304,15 +304,15 @@ class Cluster:
         return self._watch.known.saved.of(vm)
 
     def stored(self) -> frozenset[str] | None:
-        """Return all images in Ceph, as pool/name; None if it has not said yet."""
-        return self._watch.known.saved.disks
+        """Return the images in all pools, as pool/name; None if Ceph has not said yet."""
+        return self._watch.known.saved.stored
 
     def size(self, image: str) -> int:
         """Return the size of an image, which is written as pool/name; 0 if Ceph has not said yet."""
         return self._watch.known.images.get(image, (0, None))[0]
 
     def has_remains(self, vm: str) -> bool:
-        """Whether Ceph has disks or backups of a VM with this name, which a new one would get."""
+        """Whether there are disks or backups of a VM with this name, which a new one would get."""
         self._complete.wait(PATIENCE)
         if self._watch.known.saved.disks is None:
             raise Unavailable(f"Ceph has not said yet whether an earlier {vm} has left disks; try again in a minute.")

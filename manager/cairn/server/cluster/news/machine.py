@@ -11,6 +11,7 @@ from typing import Any
 from cairn.models import VmState
 from cairn.server.cluster.news.domains import Domain, Domains
 from cairn.server.cluster.news.rates import Rates
+from cairn.server.cluster.news.volumes import Listing, listings
 
 MEGABIT = 125_000  # bytes
 
@@ -49,6 +50,7 @@ class Machine:
     pooled: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # from pools, by VM and interface
     rules: Mapping[str, str] = field(default_factory=dict)  # whether those of nftables are loaded, by their names
     pools: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # those outside Ceph, as it sees them
+    listings: Mapping[str, Listing] = field(default_factory=dict)  # of these; they stay while it doesn't answer
 
     def __post_init__(self) -> None:
         """Begin to count."""
@@ -70,7 +72,11 @@ class Machine:
             self.addresses = news.get("addresses", self.addresses)
             self.pooled = news.get("pooled", self.pooled)
             self.rules = news.get("rules", self.rules)
-            self.pools = news.get("pools", self.pools)
+            if "pools" in news:
+                self.pools = news["pools"]
+                self.listings = {pool: one for pool, one in self.listings.items() if pool in self.pools}
+            if fresh := listings(news, self.pools, time.monotonic()):
+                self.listings = {**self.listings, **fresh}
         return before != self._noticeable()
 
     def _noticeable(self) -> tuple[object, ...]:

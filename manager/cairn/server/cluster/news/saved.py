@@ -22,13 +22,20 @@ Point = TypeVar("Point", Snapshot, Backup)
 class Archive:
     """What VMs can be restored from."""
 
-    disks: frozenset[str] | None = None  # all images, as pool/name; None if Ceph has not said yet
+    disks: frozenset[str] | None = None  # Ceph's images, as pool/name; None if it has not said yet
     # By image, each with its VM. Only first disks have any.
     snapshots: Mapping[str, list[tuple[str, Snapshot]]] = field(default_factory=dict)
     copies: Mapping[str, str] = field(default_factory=dict)  # images that another cluster has copied here -> its name
     records: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # of backups, by VM
     details: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # id, size and parent, by image
     trash: Sequence[Mapping[str, Any]] = ()  # as rbd_trash_info returns it, each with its parent
+    volumes: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # outside Ceph: id and size, by pool/name
+    other_trash: Sequence[Mapping[str, Any]] = ()  # outside Ceph, where nothing has a parent
+
+    @property
+    def stored(self) -> frozenset[str] | None:
+        """What is in the pools of all kinds, as pool/name; None if Ceph has not said yet."""
+        return None if self.disks is None else self.disks.union(self.volumes)
 
     def learn(self, news: Mapping[str, Any]) -> Archive:
         """Return what is known after some news; the same if they are about something else."""
@@ -77,7 +84,7 @@ class Archive:
 
     def has(self, vm: str) -> bool:
         """Whether there are disks or backups of a VM with this name."""
-        return vm in self.records or any(owner(image) == vm for image in self.disks or ())
+        return vm in self.records or any(owner(image) == vm for image in self.stored or ())
 
 
 def owner(image: str) -> str:

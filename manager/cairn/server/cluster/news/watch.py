@@ -19,6 +19,7 @@ from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.news.pacemaker import understand
+from cairn.server.cluster.news.volumes import joined
 from cairn.server.cluster.ssh import Ssh
 
 if TYPE_CHECKING:
@@ -90,6 +91,7 @@ class Watch:
             await self.lines.pop(name).close()
         machines = {name: self.known.machines.get(name) or Machine(name) for name in addresses}
         self.know(machines=machines, refusal="", **known)
+        self.join_volumes()
         for name in addresses.keys() - self.lines.keys():
             self.lines[name] = Line(self.ssh, name, addresses[name], self.hear)
         self.order()
@@ -117,11 +119,24 @@ class Watch:
         machine = self.known.machines.get(name)
         if machine is None:
             return
-        happened = machine.hear(news)
+        listings, happened = machine.listings, machine.hear(news)
+        if machine.listings is not listings:
+            happened |= self.join_volumes()
         if name == self.speaker and news is not None:
             happened |= self.hear_cluster(news)
         self.choose()
         self.changed(happened)
+
+    def join_volumes(self) -> bool:
+        """Take what all nodes have in the pools outside Ceph. Return whether that has changed."""
+        known = self.known
+        volumes, trash = joined(machine.listings for machine in known.machines.values())
+        if (volumes, trash) == (known.saved.volumes, list(known.saved.other_trash)):
+            return False
+        sizes = {path: (one["size"], None) for path, one in volumes.items()}
+        saved = replace(known.saved, volumes=volumes, other_trash=trash)
+        self.known = replace(known, saved=saved, images={**known.images, **sizes})
+        return True
 
     def choose(self) -> None:
         """Choose who speaks for the cluster: a node that answers, with Pacemaker if any has it. Stay if possible."""

@@ -22,7 +22,7 @@ def occupants(known: Known, vms: Sequence[Vm]) -> list[Occupant]:
     users, loose = attached(known, "disks"), detached(known, vms)
     images: dict[tuple[Kind, str], list[str]] = {}
     former: dict[str, str] = {}
-    for image in known.saved.disks or ():
+    for image in known.saved.stored or ():
         name = next(iter(users.get(image, ())), "") or owner(image) or image.partition("/")[2]
         if name in names and image in loose:
             former[image.partition("/")[2]], name = name, image.partition("/")[2]

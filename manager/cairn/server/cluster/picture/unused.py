@@ -1,4 +1,4 @@
-"""The images in Ceph that are no disks of VMs: detached disks, base images and CDs, and the trash. Pure."""
+"""The images that are no disks of VMs: detached disks, base images and CDs, and the trash. Pure."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def detached(known: Known, vms: Sequence[Vm]) -> set[str]:
         kept = vm_of(name) in unknown or (vm_of(name) in defined and name.rpartition(".")[2] in STATES)
         return path in used or passes or kept or is_base(name) or is_declared(known.vms, name)
 
-    return {path for path in known.saved.disks or () if not is_needed(path)}
+    return {path for path in known.saved.stored or () if not is_needed(path)}
 
 
 def is_base(name: str) -> bool:
@@ -76,10 +76,11 @@ def stored_images(known: Known, vms: Sequence[Vm]) -> list[StoredImage]:
     found = []
     for path in sorted(detached(known, vms) | bases, key=natural):
         pool, _slash, name = path.partition("/")
-        own = {key: value for key, value in saved.details.get(path, {}).items() if key != "parent"}
+        details = saved.details.get(path) or saved.volumes.get(path, {})
+        own = {key: value for key, value in details.items() if key != "parent"}
         needs = {"clones": sorted(clones.get(path, ()), key=natural), "drives": drives.get(path, [])}
         found.append(_described(pool, name, **own, **needs))
-    for one in sorted(saved.trash, key=lambda one: str(one["at"]), reverse=True):
+    for one in sorted((*saved.trash, *saved.other_trash), key=lambda one: str(one["at"]), reverse=True):
         times = {"trashed": one["at"], "kept_until": one["kept_until"] or None}
         found.append(_described(one["pool"], one["name"], id=one["id"], size=one["size"], **times))
     return found
