@@ -40,7 +40,7 @@ if answers[address]:
     while any(f'"{vm}"' in about for vm in os.listdir(f"{folder}/busy")):
         print("# Waits for the migration of web1 (on node2)", flush=True)
         time.sleep(0.02)
-    print(json.dumps(answers[address] if name == "look" else answers[name]))
+    print(json.dumps(answers[address] if name == "look" else answers.get(f"{name} on {address}", answers[name])))
 """
 DISKS = ["vms/web1.disk0", "vms/db1.disk0", "vms/db1.disk1"]
 CONNECTION = ROOT / "roles/manager/templates/connection.yml.j2"
@@ -301,3 +301,13 @@ def test_what_no_rule_or_certificate_depends_on_is_a_call(tmp_path, bring, varia
     assert site.apply(change).state == RunState.DONE
     assert site.steps()["vm"]["vms"][0]["priority"] == 2
     assert reaches_playbook(site.runs.get(site.predict(vm_nics=[{"network": "lan"}] * 2).run))
+
+
+@pytest.mark.parametrize(("holder", "state"), [("192.0.2.12", RunState.DONE), ("192.0.2.19", RunState.FAILED)])
+def test_the_node_that_has_a_local_disk_deletes_it(tmp_path, bring, holder, state):
+    site = Site(tmp_path, bring, nodes={"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/sdb"]}}})
+    site.answers |= {"perform": {"changed": False}, f"perform on {holder}": {"changed": True}}
+    site.write()
+    run = site.wait(site.runs.start("delete_from_trash", {"pool": "fast", "image": "a.disk0", "id": "x1"}, OPS1).id)
+    assert run.state == state
+    assert [node for _name, node, _check, _params in site.asked()][:2] == ["192.0.2.11", "192.0.2.12"]

@@ -123,6 +123,7 @@ class Active:
         nodes = sorted((name for name in declared.nodes if name not in silent), key=lambda name: name in resting)
         addresses = {name: str(declared.nodes[name].get("ansible_host") or name) for name in nodes}
         given = [str(declared.vms.get(vm, {}).get("vm_shutdown_timeout")) for vm in run.about]
+        pools = [pool for node in declared.nodes.values() for pool in (node.get("storage_pools") or {}).items()]
         found = Shortcut(
             folder=self.folder.path,
             answers=self.variables,
@@ -133,6 +134,7 @@ class Active:
             resting=list(resting),
             storage_vms=declared.groups.get("storage_vms", []),
             shutdown_timeout=max((int(one) for one in given if one.isdecimal()), default=SHUTDOWN_TIMEOUT),
+            local_pools=sorted({name for name, pool in pools if pool.get("kind") == "local"}),
             scope=self.scope,
         )
         if self.scope:

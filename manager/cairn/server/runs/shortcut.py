@@ -72,6 +72,7 @@ class Shortcut(BaseModel):
     resting: list[str]  # the nodes that are out of service
     storage_vms: list[str]
     shutdown_timeout: int
+    local_pools: list[str] = []
     # Only for a change of the inventory.
     scope: Scope | None = None
     sources: Excerpt | list[str] = []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
@@ -10,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs.library import step
 
 from cairn.server.runs.shortcut import TRASH, Shortcut
-from cairn.server.runs.task import Task
+from cairn.server.runs.task import UNABLE, Task, Uncertain
 
 MODULES = ("migration", "rbd_trash", "vm_backup", "vm_migration", "vm_power", "vm_snapshot")
 BACKUP_LOOK_SECONDS = 1.0
@@ -67,10 +68,27 @@ def back_up(task: Task) -> None:
             task.record(node, result)
 
 
+def delete_local(task: Task) -> None:
+    """Delete a volume on the node that has it. To each of the others, it is gone already."""
+    order, (title, call) = task.order, call_of(task.order)
+    task.begin(title)
+    for node in order.logins:
+        with suppress(Uncertain):
+            _node, result = task.call([node], [call])
+            able = UNABLE.isdisjoint(one["code"] for one in result.get("problems", ()))
+            if result.get("changed") or (result.get("failed") and able):
+                task.record(node, result)
+                return
+    image = f"{order.answers['pool']}/{order.answers['image']}"
+    task.record(order.nodes[0], {"failed": True, "msg": f"No node that answers has {image} with this ID in its trash."})
+
+
 def perform(task: Task) -> None:
     """Do a verb."""
     if task.order.verb == "backup":
         back_up(task)
+    elif task.order.verb == "delete_from_trash" and task.order.answers.get("pool") in task.order.local_pools:
+        delete_local(task)
     else:
         title, call = call_of(task.order)
         task.perform(title, task.order.logins, [call])
