@@ -15,6 +15,7 @@ from fastapi.responses import Response
 from cairn.errors import Refused
 from cairn.models import Edit, Problem, Role
 from cairn.server.access.rights import FROM
+from cairn.server.changes.disks import pools_of
 from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.files.rules import objection
 from cairn.server.inventory.inherited import Inherited, inherited
@@ -108,6 +109,8 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "sizes": sizes(values),
         "chosen": first_choice(values, fresh=not (copy or again)),
         "disk": (DISK, (again and disk.get("size")) or first_disk(disk.get("size"), free)),
+        "pools": _pools(view, disk) if view.whole else {},
+        "pool": disk.get("pool"),
         "further": {name: len((values.get(name) or [])[1:]) for name in ("vm_disks", "vm_nics")},
         "networks": networks if view.whole else [],
         "network": network,
@@ -120,6 +123,13 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "values": ({"vm_vnc": True} if view.whole else {}) | flavours.sizes_of(values) | values,
     }
     return view.page("pages/new.html", **context)
+
+
+def _pools(view: View, disk: dict[str, Any]) -> dict[str, int | None]:
+    """Return the pools that a disk can choose, the usual one first, each with its free space."""
+    names, storage = pools_of(view.declared), view.state.storage
+    there = {one.name for one in storage.pools} | {one.name for one in storage.other_pools}
+    return {name: _free(view, {"pool": name}) for name in names if name in {*there, names[0], disk.get("pool")}}
 
 
 def _free(view: View, disk: dict[str, Any]) -> int | None:
@@ -181,6 +191,8 @@ def _wanted(fields: dict[str, Field], base: Inherited, given: dict[str, str], co
     values = {name: base.declared.lean(name, value) for name, value in {**base.values, **wanted}.items()}
     if "disk" in given:
         wanted["vm_disks"] = _disks(values, read({"disk": DISK}, given)["disk"])
+        if pool := given.get("pool"):
+            wanted["vm_disks"] = _in_pool(wanted["vm_disks"], pool, pools_of(base.declared)[0])
     if "network" in given:
         wanted["vm_nics"] = _nics(values, given["network"])
     return wanted
@@ -205,6 +217,15 @@ def _disks(values: dict[str, Any], size: str | None) -> list[dict[str, Any]]:
     if not first.get("size") and not values.get("vm_image"):
         raise Refused(Problem(text="An empty disk needs a size.", field="disk"))
     return [first, *others] if first or others else []
+
+
+def _in_pool(disks: list[dict[str, Any]], pool: str, usual: str) -> list[dict[str, Any]]:
+    """Return the disks of a VM whose first one is in this pool."""
+    first, *others = disks or [{}]
+    if pool == (first.get("pool") or usual):
+        return disks
+    first = {key: value for key, value in first.items() if key != "pool"}
+    return [first if pool == usual else first | {"pool": pool}, *others]
 
 
 def _nics(values: dict[str, Any], network: str) -> list[dict[str, Any]]:
