@@ -88,3 +88,8 @@ def test_the_pools_outside_ceph_are_listed(desk):
     ]
     page = desk.text("/storage").partition("Pools outside Ceph")[2].partition("</section>")[0]
     assert all(words in page for words in ("fast", "3 GiB", "does not answer on node2"))
+
+
+def test_the_headline_names_a_pool_that_does_not_answer(desk):
+    desk.cluster.now.storage.other_pools = [OtherPool(name="nas", kind="nfs", errors={"node2": "Away."})]
+    assert "The pool nas does not answer.</h1>" in desk.text("/storage")
