@@ -25,6 +25,7 @@ from cairn.models import (
     Newcomer,
     Node,
     NodeState,
+    OtherPool,
     Problem,
     Receiver,
     Run,
@@ -148,7 +149,18 @@ def state(found: State) -> Group:
     }
     sentence = problems(found.problems) if found.problems else Text("Everything runs.")
     parts = [sentence, Text(), table("", [fact for fact in facts.items() if fact[1]])]
-    return Group(*parts, Text(), nodes(found.nodes)) if found.nodes else Group(*parts)
+    parts += [Text(), nodes(found.nodes)] if found.nodes else []
+    parts += [Text(), _other_pools(found.storage.other_pools)] if found.storage.other_pools else []
+    return Group(*parts)
+
+
+def _other_pools(found: list[OtherPool]) -> Table:
+    rows = []
+    for one in found:
+        room = ["" if size is None else words.size(size) for size in (one.size, one.free)]
+        health = "does not answer" if one.errors else "degraded" if one.degraded else "works"
+        rows.append((one.name, one.kind, one.node or "all", *room, health))
+    return table("Pool,Kind,Node,>Size,>Free,State", rows)
 
 
 def _backups(found: list[Vm]) -> str:

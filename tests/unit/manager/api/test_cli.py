@@ -10,14 +10,15 @@ import ssl
 import subprocess
 import sys
 from collections.abc import Callable
+from datetime import UTC, datetime
 from hashlib import sha256
 from pathlib import Path
 
 import pytest
 from cairn.cli import main
-from cairn.cli.show import out
+from cairn.cli.show import out, show
 from cairn.client import Cairn
-from cairn.models import RunState
+from cairn.models import OtherPool, RunState, State, Storage
 from rich.console import Console
 
 from ..demo.manager import TOKEN
@@ -327,3 +328,13 @@ def test_an_id_is_never_folded_and_neither_is_a_row_in_a_pipe(
     for words in (["tasks"], ["runs", "list"]):
         (row,) = [line for line in cairn(*words)[1].splitlines() if long["id"] in line]
         assert (long["waits"] in row) != terminal
+
+
+def test_the_status_lists_the_pools_outside_ceph(capsys: pytest.CaptureFixture[str]) -> None:
+    pools = [
+        OtherPool(name="fast", kind="local", node="node1", size=2**32, free=2**30),
+        OtherPool(name="nas", kind="nfs", errors={"node2": "Away."}),
+    ]
+    show(State(at=datetime.now(UTC), storage=Storage(other_pools=pools)))
+    rows = [" ".join(line.split()) for line in capsys.readouterr().out.splitlines()]
+    assert rows[-2:] == ["fast local node1 4 GiB 1 GiB works", "nas nfs all does not answer"]
