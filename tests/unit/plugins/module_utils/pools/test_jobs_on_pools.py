@@ -10,6 +10,7 @@ from types import SimpleNamespace
 from xml.etree import ElementTree as ET
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
@@ -21,12 +22,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool imp
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.restore import vms
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, rename, rollback
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
+from ansible_collections.cairn.hci.plugins.module_utils.trash import resource as trash
 
 from .contract import MIB, NEW, OLD, write
 from .fake import Pools
@@ -70,8 +73,8 @@ class Node:
             return volume.read(0, MIB)
 
     def run(self, kind, item, *, check=False):
-        with closing(kind(dict(OPTIONS))) as resource:
-            return converge(resource, [dict(item)], check)["changed"]
+        with closing(kind(dict(OPTIONS))) as made:
+            return converge(made, [dict(item)], check)["changed"]
 
     def change(self, kind, item):
         """Predict, do and repeat something."""
@@ -122,6 +125,18 @@ def test_a_disk_that_leaves_ceph_has_no_key_and_no_cache(kind, form, key):
     assert disk.find("source").attrib == {key: places.place_of(CAPABILITIES[kind], "p/b")}
 
 
+@pytest.mark.parametrize("kind", KINDS.values())
+@pytest.mark.parametrize("now", [{}, {"pool": "p", "image": "b"}])
+def test_the_cache_of_the_node_is_refused(kind, now):
+    options = Normaliser({"name": "web1"}, None, None, {"pools": {"p": CAPABILITIES[kind]}})
+    item = {"name": "d", "pool": "p", "image": "b"}
+    for cache in ("default", "writeback", "writethrough", "unsafe"):
+        with pytest.raises(ResourceError, match=f"where {cache} .* use none or directsync"):
+            options.placed(item | {"cache": cache}, now, "d")
+    assert options.placed(item | {"cache": "directsync"}, now, "d")["cache"] == "directsync"
+    assert options.placed(item | {"pool": "vms", "cache": "writeback"}, now, "d")["cache"] == "writeback"
+
+
 def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path):
     (tmp_path / "image").write_bytes(OLD)
     item = {"pool": "nas", "name": "web1.disk0", "state": "present", "trash": True, "metadata": {"a": "b"}}
@@ -151,6 +166,28 @@ def test_a_disk_moves_and_its_old_volume_is_in_the_trash(node):
     ((disk, _element),) = disks_of(ET.fromstring(node.storage.store("vms").entries("cairn.vms")["web1"]))
     assert (disk["pool"], disk["format"], disk["cache"]) == ("nas", "qcow2", "none")
     assert (node.content("nas/web1.disk0"), len(node.storage["lun"].bin.entries())) == (OLD, 1)
+
+
+@pytest.mark.parametrize(
+    ("cache", "pool", "warned"), [("writeback", "nas", 1), ("none", "nas", 0), ("writeback", "vms", 0)]
+)
+def test_a_live_move_warns_of_the_cache_that_the_disk_keeps(node, monkeypatch, cache, pool, warned):
+    disk = f"<disk type='network'><driver cache='{cache}'/><source protocol='rbd' name='old/web1.disk0'/>"
+    text = f"<domain><name>web1</name><devices>{disk}<target dev='vda'/></disk></devices></domain>"
+    vm = find.FoundVm("web1", text, ("old/web1.disk0",), node="node2", domain=SimpleNamespace(XMLDesc=lambda: text))
+    warnings = []
+    monkeypatch.setattr(find.VmFinder, "find", lambda *_names: {"web1": vm})
+    monkeypatch.setattr(resource, "WARNINGS", warnings)
+    assert node.run(DiskPlaces, moved(pool), check=True)
+    assert [text.startswith("web1: its disk disk0 keeps the cache mode writeback") for text in warnings] == [
+        True
+    ] * warned
+
+
+def test_a_vm_that_has_kept_that_cache_waits_for_a_restart():
+    text = definition(CAPABILITIES["nfs"], "nas/web1.disk0").replace("<source", "<driver cache='{}'/><source")
+    entry = domain.Domains({"uri": "test:///default"}).entry(text.format("none"), text.format("writeback"))
+    assert entry["restart_fields"] == ["disks.disk0.cache"]
 
 
 @pytest.mark.parametrize("pool", ["nas", "lun"])
@@ -188,6 +225,32 @@ def test_an_old_copy_of_a_local_disk_is_not_taken_for_it(node, monkeypatch):
     monkeypatch.setattr(find, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
     for kind, item in ((VmSnapshots, SNAPSHOT), (VmClones, clone("nas")), (DiskPlaces, moved("nas"))):
         assert "has a local disk that is not on" in node.refusal(kind, item)
+
+
+RESTORE = {"name": "web2", "over": False, "disks": [{"name": "disk0", "pool": "fast"}]}
+VOLUME = {"pool": "fast", "name": "web2.disk0", "id": None, "trash": True}
+
+
+@pytest.mark.parametrize(
+    ("kind", "item"),
+    [
+        (trash.Trash, VOLUME | {"state": "trashed"}),
+        (trash.Trash, VOLUME | {"state": "restored"}),
+        (images.Images, VOLUME | {"state": "absent"}),
+        (images.Images, VOLUME | {"state": "present", "size": "2M"}),
+        (VmClones, clone("fast")),
+        (rename.VmRenames, {"name": "web2", "to": "web3"}),
+        (vms.RestoredVms, RESTORE),
+    ],
+)
+def test_an_old_copy_is_not_taken_for_a_disk_that_no_definition_has(node, monkeypatch, kind, item):
+    node.define("nas")
+    node.storage["fast"].create("web2.disk0", MIB)
+    monkeypatch.setattr(vms.RestoredVms, "open", lambda restored: restored.storage.open())
+    monkeypatch.setattr(trash, "find_users", lambda *_nodes: trash.Users())
+    monkeypatch.setattr(storage, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
+    assert "fast/web2.disk0 is only a copy from a migration" in node.refusal(kind, item)
+    assert "web2.disk0" not in [one["name"] for one in trash.unused(OPTIONS)["detached"]]
 
 
 def test_a_silent_pool_concerns_only_its_own_vms(node, tmp_path):
