@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, HELD, path_of, split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import QemuImage, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, QemuImage, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins
@@ -76,6 +76,11 @@ class Images(image.Images):
             raise pool.unsupported(f"give {wanted['name']} the option {option}")
         if users := ", ".join((current or {}).get("users", ())):
             raise ResourceError(f"Image {path_of(wanted)} is in use by {users}: stop the VM, then run this again.")
+        is_described = wanted["state"] == "absent" or any(map(wanted.get, ("size", "parent", "source")))
+        if not (current or pool.can.shared or is_described):
+            raise Elsewhere(
+                f"Image {path_of(wanted)} is not on this node; if its VM has just migrated, run this again."
+            )
         changes = super().plan(current, wanted | {"flatten": True, "protected": None})
         if current and wanted["state"] == "present" and self.is_awaited(wanted):
             changes = [*changes, Change("acquired", False, True)]

@@ -165,7 +165,12 @@ class VmPlan:
         # The node that runs the VM activates a block device, in case it is plugged in again.
         blocks = [disk for disk in found if len(disk) == 2 and self.inventory.can(disk["pool"]).disk_type == "block"]
         there = [disk for disk in blocks if f"{disk['pool']}/{disk['name']}" in self.existing]
-        return [disk | note for disk in found if len(disk) > 2] + there + self.states(vm)
+        return [self.kept(disk) | note for disk in found if len(disk) > 2] + there + self.states(vm)
+
+    def kept(self, disk: Object) -> Object:
+        """A local disk that has its size is listed without it. If it migrates meanwhile, no empty one can be made."""
+        size = None if self.inventory.can(disk["pool"]).shared else self.existing.get(f"{disk['pool']}/{disk['name']}")
+        return given(**disk | {"size": None}) if size and size == parse_size(disk["size"]) else disk
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""

@@ -258,6 +258,14 @@ def test_the_node_that_runs_a_vm_gets_its_san_disk_even_without_a_size(pooled: W
     assert images(pooled.plan(), steps.LOCAL_DISKS, "node2") == ["web1.disk0"]
 
 
+@pytest.mark.parametrize(("size", "planned"), [("20GiB", False), ("30GiB", True)])
+def test_a_local_disk_that_migrates_during_the_run_can_not_be_made_again(
+    pooled: World, size: str, planned: bool
+) -> None:
+    both(disk("fast", size), volume("node2"), runs("node2"))(pooled)
+    assert ["size" in one for one in pooled.plan()["disks"] if one["name"] == "web1.disk0"] == [planned]
+
+
 def test_a_node_without_a_monitor_uses_the_key_of_the_guests(pooled: World) -> None:
     pooled.add_node("node4")
     pooled.available()

@@ -154,6 +154,7 @@ def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path
     assert "can't be shrunk" in node.refusal(images.Images, item | {"size": "1M"})
     assert "nas is a pool on NFS, which can't" in node.refusal(images.Images, item | {"data_pool": "vms"})
     assert "doesn't have the pool far" in node.refusal(images.Images, item | {"pool": "far"})
+    assert "if its VM has just migrated" in node.refusal(images.Images, item | {"pool": "fast"})
     node.change(images.Images, item | {"state": "absent"})
     assert [one["name"] for one in node.storage["nas"].bin.entries()] == ["web1.disk0"]
 
