@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: steps/ask.yml
   vars:
     _verb: none
-    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
+    need_images: "{{ storage_pools | default(none) is mapping }}"
     need_pacemaker: false
     cluster_lock: false
 

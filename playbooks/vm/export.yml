@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: export
-    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
+    need_images: "{{ storage_pools | default(none) is mapping }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 

@@ -12,7 +12,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: rename
-    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
+    need_images: "{{ storage_pools | default(none) is mapping }}"
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
 - name: Rename a VM

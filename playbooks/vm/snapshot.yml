@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
     _verb: snapshot
-    need_images: "{{ storage_pools | default({}, true) | length > 0 }}"
+    need_images: "{{ storage_pools | default(none) is mapping }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
 
@@ -12,7 +12,7 @@
   hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   vars:
-    snapshot_names: "{{ _asked.vms_at[inventory_hostname] | default(vms | default([]), true) | cairn.hci.comma_separated }}"
+    snapshot_names: "{{ _asked.vms_at[inventory_hostname] | default(vms | default([], true), true) | cairn.hci.comma_separated }}"
     snapshot_new:
       name: "{{ snapshot | default('', true) or now(utc=true, fmt='manual-%Y-%m-%d-%H%M%S') }}"
       reason: "{{ reason | default('', true) }}"

@@ -154,8 +154,13 @@ def watch(restic: Restic, task: Object, report: Report) -> Object:
     restic.clear_locks()
     if watchdog.fired:
         raise restic.fault(f"no progress within {INDEX_SECONDS:g} s: timeout")
+    raise failure(restic, messages, words, process.returncode)
+
+
+def failure(restic: Restic, messages: dict[str, Object], words: list[str], status: int) -> ResourceError:
+    """Return why restic has ended without a snapshot."""
     if unreadable := messages.get("unreadable"):
-        raise ResourceError(unreadable["problem"])
+        return ResourceError(unreadable["problem"])
     # The view passes restic's status on, as one byte.
-    words += [KILLED] if process.returncode in {-signal.SIGKILL, 256 - signal.SIGKILL} else []
-    raise restic.fault("".join(words) or json.dumps(messages.get("error") or messages.get("exit_error") or {}))
+    said = "".join(words) + (KILLED if status in {-signal.SIGKILL, 256 - signal.SIGKILL} else "")
+    return restic.fault(said or json.dumps(messages.get("error") or messages.get("exit_error") or {}))

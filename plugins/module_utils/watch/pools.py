@@ -8,7 +8,7 @@ from __future__ import annotations
 import threading
 import time
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.pools import report, rooms
+from ansible_collections.cairn.hci.plugins.module_utils.look.pools import ask_all, contents, rooms
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 ROOM_SECONDS = 20
@@ -24,7 +24,13 @@ def pools(watcher: Watcher, bell: threading.Event) -> None:
             watcher.say(pools=found)
             told = found
         if found and time.monotonic() > due:
-            listed = {pool: one["volumes"] or {} for pool, one in report().items()}
-            watcher.say(images={f"{pool}/{name}": [own[name], None] for pool, own in listed.items() for name in own})
+            listed = ask_all(lambda pool: contents(pool) | {"ids": pool.volumes()}, volumes=None, ids=None)
+            sizes, ids = (
+                {f"{pool}/{name}": value for pool, one in listed.items() for name, value in (one[key] or {}).items()}
+                for key in ("volumes", "ids")
+            )
+            # A pool that has just fallen silent must not pass for empty.
+            told = {pool: {key: one[key] for key in one.keys() - {"volumes", "ids"}} for pool, one in listed.items()}
+            watcher.say(pools=told, images={path: [size, None] for path, size in sizes.items()}, identities=ids)
             due = time.monotonic() + VOLUME_SECONDS
         pause(bell, ROOM_SECONDS)

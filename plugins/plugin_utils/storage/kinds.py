@@ -47,7 +47,11 @@ NAME = re.compile(r"[a-z][a-z0-9_-]{0,23}")
 FORMS = {
     "devices": (re.compile(r"/dev/\S+"), "a path below /dev, such as /dev/disk/by-id/nvme-NAME"),
     "wipe": (re.compile(r"\S+@\w+"), "what the error about the disk shows; a disk's name alone could erase later data"),
-    "wwids": (re.compile(r"\w[\w.:-]*", re.ASCII), "the WWID that 'multipath -ll' shows, without a path"),
+    # The first digit says of which type the LUN's own ID is: a text of its vendor, or a number.
+    "wwids": (
+        re.compile(r"(?!0x)[01S][\w.-]{7,}|[23][0-9a-f]{7,}|(eui|nvme|uuid)\.[0-9a-f-]{8,}", re.ASCII),
+        "the WWID that 'multipath -ll' shows; for an array's naa.624A..., that is 3624a... in small letters",
+    ),
     "portals": (
         re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
         "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",

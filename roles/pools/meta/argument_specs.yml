@@ -14,6 +14,7 @@ argument_specs:
           - A local pool is on the nodes that declare it, each with its own devices. All others must be the same on all nodes but the witnesses.
   storage_pools:
     short_description: The options of a pool
+    description: What each entry of C(storage_pools) may have.
     options:
       kind:
         type: str

@@ -94,7 +94,10 @@ REFUSED: list[tuple[Change, str]] = [
     (pool("again", NAS | {"path": "/srv/vms/"}), "192.0.2.5:/srv/vms is already in the pool nas"),
     (pool("again", SAN), "36001405abc is already in the pool san"),
     (pool("san", SAN | {"wipe": ["lun@c0ffee"]}), "storage_pools.san.wipe has no meaning for a pool of the kind san"),
-    (pool("san", SAN | {"wwids": ["/dev/sdb"]}), "storage_pools.san.wwids: '/dev/sdb' is invalid"),
+    *(
+        (pool("san", SAN | {"wwids": [wwid]}), f"storage_pools.san.wwids: '{wwid}' is invalid")
+        for wwid in ("/dev/sdb", "naa.624a9370ab", "0x624a9370ab", "3624A9370AB", "624a9370ab", "mpatha")
+    ),
     (pool("san", SAN | {"iscsi": ISCSI | {"user": "cairn"}}), "CHAP needs both user and password"),
     (pool("san", SAN | {"iscsi": ISCSI | {"portals": []}}), "storage_pools.san.iscsi.portals is empty"),
     (pool("fast", FAST | {"wipe": ["ata-FAST"]}), "a disk's name alone could erase later data"),

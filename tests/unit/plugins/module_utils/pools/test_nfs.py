@@ -70,8 +70,13 @@ def node(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def set_up(node, run_module):
-    return lambda *pools, **options: run_module("nfs_pool", pools=list(pools), **{"cluster": "ours"} | options)
+def set_up(node, run_module, monkeypatch):
+    def run(*pools, **options):
+        warnings = []
+        monkeypatch.setattr("ansible.module_utils.basic.AnsibleModule.warn", lambda _self, text: warnings.append(text))
+        return run_module("nfs_pool", pools=list(pools), **{"cluster": "ours"} | options) | {"warnings": warnings}
+
+    return run
 
 
 @pytest.fixture
