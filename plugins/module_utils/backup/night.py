@@ -68,6 +68,8 @@ class Night:
         self.store = finder.store
         # What this run has tried, or others are working on.
         self.seen: set[str] = set()
+        # The request that each VM had at its turn. Another one gives it a further turn.
+        self.requests: dict[str, str] = {}
         # The VMs that another operation had.
         self.postponed: set[str] = set()
         self.rounds = BUSY_ROUNDS
@@ -85,6 +87,7 @@ class Night:
         while not self.ended and (found := self.next_or_postponed()):
             name, wanted = found
             self.seen.add(name)
+            self.requests[name] = wanted
             # Before the lock, which would keep the right node away.
             if self.is_elsewhere(name):
                 continue
@@ -142,10 +145,11 @@ class Night:
         # They wait until their disks are complete.
         often |= {name: NEVER for name in records.being_restored(self.store) if name in often}
         now = records.current_time().astimezone()
+        done = self.seen - {name for name, at in wanted.items() if self.requests.get(name, at) != at}
         waiting = [
             name
             for name, how_often in often.items()
-            if (name == only or (only is None and name not in self.seen))
+            if (name == only or (only is None and name not in done))
             and (name in wanted or is_due(how_often, there.get(name, {}), self.settings.window, now))
         ]
         if waiting:

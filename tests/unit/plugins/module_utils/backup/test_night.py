@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -56,3 +57,20 @@ def test_the_repository_is_checked_after_the_last_backup(
     own = night.Night(settings, finder)
     own.seen = {"web1", records.CLUSTER}
     assert own.next() == found
+
+
+def test_a_request_during_the_night_is_served_although_the_vm_has_had_its_turn(site, monkeypatch):
+    """The service can't be started while it runs, and no other node may be able to read the disks."""
+    attempt, served = night.Night.attempt, []
+
+    def then_ask(own, name, wanted):
+        done = attempt(own, name, wanted)
+        served.append(name)
+        if served == ["web1"]:
+            records.request_backups(site.store, ["web1"])
+            site.now += timedelta(minutes=1)
+        return done
+
+    monkeypatch.setattr(night.Night, "attempt", then_ask)
+    assert site.run(2) == 0
+    assert (served.count("web1"), records.read_requests(site.store)) == (2, {})
