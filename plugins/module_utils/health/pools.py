@@ -59,7 +59,7 @@ def pool_problems(pools: Iterable[SeenPool]) -> Iterator[Problem]:
     for pool in pools:
         if pool.errors:
             short = f"The pool {pool.name} does not answer on {', '.join(pool.errors)}, so its VMs there wait."
-            yield problem("pool", f"{short} {next(iter(pool.errors.values()))}", pool.title, short=short)
+            yield problem("pool", f"{short} {next(iter(pool.errors.values()), '')}", pool.title, short=short)
         for node, lack in pool.degraded.items():
             yield problem("pool_degraded", f"The pool {pool.name} on {node}: {lack.rstrip('.')}.", node)
         if pool.size and pool.free is not None and CAPABILITIES[pool.kind].thin:

@@ -17,7 +17,7 @@ import json
 import os
 import time
 from collections.abc import Callable, Collection, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, dataclass
 from typing import Any
 
@@ -82,8 +82,8 @@ def local_disks(xml: str, domain: Any) -> list[LocalDisk]:
 @contextmanager
 def ledger() -> Iterator[Store]:
     """Open the store."""
-    with open_store() as store:
-        if store is None:
+    with ExitStack() as stack:
+        if (store := stack.enter_context(open_store())) is None:
             raise StoreSilent("This node is in no cluster, so it can't know which node has the disks; run site.yml.")
         yield store
 

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd import image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
-Work = tuple[Object | None, Object, list[Change]]
+Work = tuple["Object | None", Object, list[Change]]
 # The options that only a pool with linked clones and a trash of its own has.
 OF_RBD = ("features", "data_pool", "protected", "trash_delay", "snapshots", "snapshots_absent")
 

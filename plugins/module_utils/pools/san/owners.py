@@ -17,7 +17,7 @@ import json
 import os
 import time
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from datetime import datetime
 from xml.etree.ElementTree import Element
 
@@ -70,8 +70,8 @@ class Owners:
     @contextmanager
     def store(self) -> Iterator[Store]:
         """Open the store."""
-        with open_store() as store:
-            if store is None:
+        with ExitStack() as stack:
+            if (store := stack.enter_context(open_store())) is None:
                 raise StoreSilent(f"The pool {self.pool} needs the cluster's store, but this node is in no cluster.")
             yield store
 
