@@ -158,7 +158,8 @@ def test_a_second_backup_is_restored_in_its_place_and_into_ceph(site, machines, 
     assert note(machines, kind.vm) == "second"
 
     declare_new(site, KINDS["ceph"])
-    site.succeed("vm/restore", vm=kind.vm, new_name=NEW)
+    site.tree["vms"]["hosts"][NEW]["vm_from"] = f"backup:{kind.vm}"
+    site.succeed("site", "--tags", "vm")
     expect_on(site, NEW, KINDS["ceph"])
     assert note(machines, NEW) == "second"
     remove_new(site, KINDS["ceph"])
