@@ -19,6 +19,7 @@ import yaml
 from cairn.errors import Conflict, Refused
 from cairn.models import UNDER_WAY, Problem, Run, RunState, Step
 from cairn.server.runs import Catalogue, Runs
+from cairn.server.runs.callbacks.cairn_run import CallbackModule
 from cairn.server.runs.folder import Folder, Progress
 from cairn.server.runs.steps import Recorder
 from cairn.server.settings import Settings
@@ -295,3 +296,12 @@ def test_a_prediction_does_not_wait_for_a_place_among_tasks(runs: Runs, monkeypa
     started = [runs.start("refuse", {}, OPS1, check=check) for check in (False, False, True)]
     assert [run.state for run in started] == [RunState.RUNNING, RunState.QUEUED, RunState.RUNNING]
     assert {await_run(runs, run).state for run in started} == {RunState.REFUSED}
+
+
+def test_a_stop_between_two_tasks_kills_no_worker(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    signals: list[int] = []
+    monkeypatch.setattr(os, "kill", lambda _process, number: signals.append(number))
+    monkeypatch.setenv("CAIRN_STOP", str(tmp_path))
+    with pytest.raises(KeyboardInterrupt):
+        CallbackModule.v2_playbook_on_task_start(cast("Any", None), None, is_conditional=False)
+    assert signals == []

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import signal
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
@@ -39,4 +38,6 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         """Interrupt the run."""
         if os.path.exists(os.environ.get("CAIRN_STOP", "")):
-            os.kill(os.getpid(), signal.SIGINT)
+            # A signal would also kill the last task's worker. If that still had the lock of Ansible's queue of
+            # results, the run would never end.
+            raise KeyboardInterrupt
