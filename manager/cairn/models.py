@@ -238,15 +238,15 @@ class OtherPool(BaseModel):
 
     name: str
     kind: str
-    node: str = ""  # for one that each node has for itself
-    size: int | None = None  # None if it answers no node
+    node: str = ""  # only for a local pool
+    size: int | None = None  # None if no node can reach it
     free: int | None = None
     errors: dict[str, str] = {}  # why it does not answer, by node
-    degraded: dict[str, str] = {}  # what it lacks although it works, such as a path, by node
+    degraded: dict[str, str] = {}  # by node: a fault that it survives, such as a lost path
 
 
 class Storage(BaseModel):
-    """Ceph, and the other pools."""
+    """Ceph."""
 
     answers: bool = True
     external: bool = False  # others run it; size and usage are those of their whole cluster
@@ -255,7 +255,6 @@ class Storage(BaseModel):
     size: int = 0
     used: int = 0
     pools: list[Pool] = []
-    other_pools: list[OtherPool] = []
     recovery: str = ""  # a sentence while data is copied
 
 
@@ -268,6 +267,7 @@ class State(BaseModel):
     nodes: list[Node] = []
     vms: list[Vm] = []
     storage: Storage = Storage()
+    other_pools: list[OtherPool] = []
     problems: list[Problem] = []
     health: int = 100  # percent
     routers: dict[str, str] | None = None  # of isolated networks, with their nodes; None if OVN doesn't answer

@@ -150,7 +150,7 @@ def state(found: State) -> Group:
     sentence = problems(found.problems) if found.problems else Text("Everything runs.")
     parts = [sentence, Text(), table("", [fact for fact in facts.items() if fact[1]])]
     parts += [Text(), nodes(found.nodes)] if found.nodes else []
-    parts += [Text(), _other_pools(found.storage.other_pools)] if found.storage.other_pools else []
+    parts += [Text(), _other_pools(found.other_pools)] if found.other_pools else []
     return Group(*parts)
 
 

@@ -14,6 +14,4 @@ def test_each_vm_runs_on_its_pool_and_keeps_its_records(site, writing):
 
 
 def test_a_second_run_changes_nothing(site):
-    # The memory that User Mode Linux reports grows a little after its boot, and with it the nodes' room.
-    site.succeed("site", "--tags", "ha")
     site.unchanged()

@@ -21,9 +21,7 @@ def names(things: Any) -> Tree:
 
 def field(schema: Tree, required: bool) -> Tree:
     """Describe a parameter or field of the API."""
-    # A model as a default has the defaults of its fields, which are compared there.
-    default = None if "$ref" in schema and isinstance(schema.get("default"), dict) else schema.get("default")
-    found = {"type": schema.get("type"), "default": default, "required": required}
+    found = {"type": schema.get("type"), "default": schema.get("default"), "required": required}
     return found | {"choices": names(schema.get("enum"))}
 
 

@@ -136,7 +136,7 @@ def state_for(user: User, state: State) -> State:
     vms = [vm for vm in state.vms if vm.name in user.vms]
     problems = [_masked(user, problem) for problem in state.problems if problem.about in user.vms]
     return state.model_copy(
-        update={"vms": vms, "nodes": [], "storage": Storage(), "problems": problems, "routers": None}
+        update={"vms": vms, "nodes": [], "storage": Storage(), "other_pools": [], "problems": problems, "routers": None}
     )
 
 

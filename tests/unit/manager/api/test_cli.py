@@ -18,7 +18,7 @@ import pytest
 from cairn.cli import main
 from cairn.cli.show import out, show
 from cairn.client import Cairn
-from cairn.models import OtherPool, RunState, State, Storage
+from cairn.models import OtherPool, RunState, State
 from rich.console import Console
 
 from ..demo.manager import TOKEN
@@ -335,6 +335,6 @@ def test_the_status_lists_the_pools_outside_ceph(capsys: pytest.CaptureFixture[s
         OtherPool(name="fast", kind="local", node="node1", size=2**32, free=2**30),
         OtherPool(name="nas", kind="nfs", errors={"node2": "Away."}),
     ]
-    show(State(at=datetime.now(UTC), storage=Storage(other_pools=pools)))
+    show(State(at=datetime.now(UTC), other_pools=pools))
     rows = [" ".join(line.split()) for line in capsys.readouterr().out.splitlines()]
     assert rows[-2:] == ["fast local node1 4 GiB 1 GiB works", "nas nfs all does not answer"]

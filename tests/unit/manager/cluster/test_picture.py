@@ -339,7 +339,7 @@ def test_a_pool_outside_ceph_is_a_problem_while_it_is_silent(healthy: Recording)
     nas = {"kind": "nfs", "size": 10 * GIB, "free": 4 * GIB, "error": None}
     healthy.watch.hear("node1", {"at": 9, "pools": {"nas": nas}})
     healthy.watch.hear("node2", {"at": 9, "pools": {"nas": nas | {"size": None, "free": None, "error": "Away."}}})
-    assert [(one.name, one.free) for one in healthy.state.storage.other_pools] == [("nas", 4 * GIB)]
+    assert [(one.name, one.free) for one in healthy.state.other_pools] == [("nas", 4 * GIB)]
     assert [one.text for one in healthy.problems] == ["The pool nas does not answer on node2, so its VMs there wait."]
     healthy.watch.hear("node2", {"at": 10, "pools": {"nas": nas}})
     assert not healthy.problems

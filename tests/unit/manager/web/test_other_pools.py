@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
+from types import SimpleNamespace
+
 import pytest
-from cairn.models import Edit, OtherPool
+from cairn.models import Edit, OtherPool, State
+from cairn.server.access.scope import state_for
 
 from ..conftest import OPS1
 from .conftest import GIB, Desk
@@ -16,7 +20,7 @@ def declare(desk: Desk, pools: object) -> None:
         desk.parts.changes.propose([Edit(host="nodes", whole_group=True, settings={"storage_pools": pools})], OPS1).id,
         OPS1,
     )
-    desk.cluster.now.storage.other_pools = [OtherPool(name="nas", kind="nfs", size=100 * GIB, free=50 * GIB)]
+    desk.cluster.now.other_pools = [OtherPool(name="nas", kind="nfs", size=100 * GIB, free=50 * GIB)]
 
 
 @pytest.mark.parametrize(
@@ -32,7 +36,7 @@ def test_a_new_vm_gets_the_chosen_pool(desk: Desk, pool: str, written: str | Non
 @pytest.mark.parametrize("shared", [{"vm_disks": [{"size": "9GiB", "pool": "nas"}]}])
 def test_the_pool_of_the_group_stays_chosen_while_no_node_reports_it(desk: Desk) -> None:
     declare(desk, {"nas": NAS})
-    desk.cluster.now.storage.other_pools = []
+    desk.cluster.now.other_pools = []
     assert desk.form("/new").values["pool"] == "nas"
 
 
@@ -42,3 +46,9 @@ def test_a_disk_is_added_to_such_a_pool_or_moves_there(desk: Desk) -> None:
     moved = desk.change("/vms/own/items/vm_disks/1?whole=true", {"pool": "nas"})
     assert [one.get("pool") for one in desk.settings(added, "own")["vm_disks"]] == [None, None, None, "nas"]
     assert [one.get("pool") for one in desk.settings(moved, "own")["vm_disks"]] == [None, "nas", None]
+
+
+def test_a_tenant_sees_no_pool() -> None:
+    state = State(at=datetime.now(UTC), other_pools=[OtherPool(name="nas", kind="nfs", errors={"node2": "Away."})])
+    assert state_for(OPS1, state).other_pools == state.other_pools
+    assert state_for(SimpleNamespace(vms=["web1"]), state).other_pools == []

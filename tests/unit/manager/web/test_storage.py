@@ -82,7 +82,7 @@ def test_a_removed_image_leaves_its_pool_unless_it_is_needed(desk, monkeypatch, 
 
 
 def test_the_pools_outside_ceph_are_listed(desk):
-    desk.cluster.now.storage.other_pools = [
+    desk.cluster.now.other_pools = [
         OtherPool(name="fast", kind="local", node="node1", size=2**32, free=2**30),
         OtherPool(name="nas", kind="nfs", errors={"node2": "Away."}),
     ]
@@ -91,5 +91,5 @@ def test_the_pools_outside_ceph_are_listed(desk):
 
 
 def test_the_headline_names_a_pool_that_does_not_answer(desk):
-    desk.cluster.now.storage.other_pools = [OtherPool(name="nas", kind="nfs", errors={"node2": "Away."})]
+    desk.cluster.now.other_pools = [OtherPool(name="nas", kind="nfs", errors={"node2": "Away."})]
     assert "The pool nas does not answer.</h1>" in desk.text("/storage")

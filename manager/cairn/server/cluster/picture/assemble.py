@@ -24,7 +24,6 @@ def assemble(known: Known, now: datetime, before: State | None) -> State:
     storage = known.ceph.storage() if known.ceph else Storage(answers=False)
     storage.external = any(node.get("ceph_external") for node in known.nodes.values())
     seen = seen_pools({name: machine.pools for name, machine in known.machines.items()})
-    storage.other_pools = [OtherPool(**asdict(one)) for one in seen]
     return State(
         at=now,
         quorum=known.pacemaker is not None and known.pacemaker.quorum,
@@ -32,6 +31,7 @@ def assemble(known: Known, now: datetime, before: State | None) -> State:
         nodes=list(since(nodes(known), before.nodes if before else [], now)),
         vms=list(since(Vms(known), before.vms if before else [], now)),
         storage=storage,
+        other_pools=[OtherPool(**asdict(one)) for one in seen],
         routers=known.routers,
     )
 

@@ -77,7 +77,7 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
 
 def _storage(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with the storage, without what follows from the loss of a node."""
-    yield from pools.pool_problems(pools.SeenPool(**one.model_dump()) for one in state.storage.other_pools)
+    yield from pools.pool_problems(pools.SeenPool(**one.model_dump()) for one in state.other_pools)
     if known.ceph is None:
         return
     there, status = [node.name for node in state.nodes if node.state not in AWAY], known.ceph.status

@@ -127,8 +127,8 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
 
 def _pools(view: View, disk: dict[str, Any]) -> dict[str, int | None]:
     """Return the pools that a disk can choose, the usual one first, each with its free space."""
-    names, storage = pools_of(view.declared), view.state.storage
-    there = {one.name for one in storage.pools} | {one.name for one in storage.other_pools}
+    names, state = pools_of(view.declared), view.state
+    there = {one.name for one in state.storage.pools} | {one.name for one in state.other_pools}
     return {name: _free(view, {"pool": name}) for name in names if name in {*there, names[0], disk.get("pool")}}
 
 
@@ -136,10 +136,10 @@ def _free(view: View, disk: dict[str, Any]) -> int | None:
     """Return the free space in the pool of a disk; None if it is unknown. Of a local one, the most on any node."""
     node = next(iter(view.parts.inventory.declared().nodes.values()), {})
     name = disk.get("pool") or next(iter(node.get("ceph_pools") or ["vms"]))
-    storage = view.parts.cluster.state().storage
-    free = [pool.available for pool in storage.pools if pool.name == name]
+    state = view.parts.cluster.state()
+    free = [pool.available for pool in state.storage.pools if pool.name == name]
     return max(
-        free + [one.free for one in storage.other_pools if one.name == name and one.free is not None], default=None
+        free + [one.free for one in state.other_pools if one.name == name and one.free is not None], default=None
     )
 
 

@@ -54,7 +54,7 @@ def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | Non
     """Offer what there is: networks, images, nodes and pools."""
     declared, state = view.declared, view.state
     systems, cds = kinds_of(declared, images or declared.images)
-    made = {one.name for one in state.storage.pools} | {one.name for one in state.storage.other_pools}
+    made = {one.name for one in state.storage.pools} | {one.name for one in state.other_pools}
     there = {
         "network": list(declared.networks),
         "image": systems,
