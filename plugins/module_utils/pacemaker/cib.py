@@ -31,6 +31,8 @@ REMOTE = "cairn-remote"
 WITNESS = "cairn-witness"
 # The attributes of a node that takes no VMs, and of one that is on its way there; see cib_migrations.py.
 STANDBY, DRAINING = "standby", "cairn-draining"
+# The MiB by which the kernel's count of a node's memory may differ from one look to the next.
+MEMORY_DRIFT = 16
 # The last kind is left over from a power failure, see agent/power.py, and has long expired.
 CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-", "cairn-connection-")
 # Prefixes of the IDs of constraints that last only while a node is drained or a VM moves; see moves.py.
@@ -171,4 +173,15 @@ def _merge_nodes(nodes: Element, wanted: Iterable[Element]) -> None:
         if node is None:
             nodes.append(copy.deepcopy(element))
         else:
-            _put(node, element)
+            _put(node, (_steady(node, one) for one in element))
+
+
+def _steady(node: Element, wanted: Element) -> Element:
+    """Return a set of a node, with the memory that the node has now if that is nearly the same."""
+    path = "nvpair[@name='memory']"
+    now, new = node.find(f"utilization[@id='{wanted.get('id')}']/{path}"), copy.deepcopy(wanted)
+    if now is not None and (pair := new.find(path)) is not None:
+        before, after = now.get("value", ""), pair.get("value", "")
+        if before.isdecimal() and after.isdecimal() and abs(int(before) - int(after)) <= MEMORY_DRIFT:
+            pair.set("value", before)
+    return new

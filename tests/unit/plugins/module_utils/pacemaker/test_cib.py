@@ -67,6 +67,13 @@ def test_the_same_again_changes_nothing(cluster: Cluster) -> None:
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cib)
 
 
+@pytest.mark.parametrize(("more", "changes"), [(3, False), (-16, False), (17, True), (-1024, True)])
+def test_the_room_of_a_node_does_not_follow_a_few_mebibytes(cluster: Cluster, more: int, changes: bool) -> None:
+    ha = copy.deepcopy(cluster.plan["ha"])
+    ha["capacity"]["node1"]["memory"] += more
+    assert (text(pacemaker_cib.merge(cluster.cib, cluster_elements(ha), ())) != text(cluster.cib)) == changes
+
+
 def test_what_an_interrupted_destroy_has_left_is_ours(cluster: Cluster) -> None:
     cib = copy.deepcopy(cluster.cib)
     left = ElementTree.SubElement(find(cib, "configuration/crm_config"), "cluster_property_set", id="cairn-destroy")
