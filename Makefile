@@ -30,7 +30,7 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage
+APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -341,6 +341,8 @@ bench-restore: $(TOOLS) /usr/bin/fusermount3 ## measure the instant restore from
 
 /usr/bin/fusermount3: | $(TOOLS)
 	$(APT) update && $(APT) install --no-install-recommends fuse3
+
+bench-move: ## measure live moves of a disk; needs the lab of test-pools
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 

@@ -6,7 +6,14 @@ import time
 
 import pytest
 
+from tests.lab.harness.machines import Machines
 from tests.lab.pools.kinds import PERIOD_SECONDS, await_records
+
+
+@pytest.fixture
+def machines(site):
+    site.save()
+    return Machines(site.path)
 
 
 @pytest.fixture

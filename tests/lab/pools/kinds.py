@@ -62,6 +62,16 @@ def volumes(cluster: Cluster, node: str, kind: Kind) -> list[str]:
     return cluster.run(node, f"PYTHONPATH={LIBRARY} python3", stdin=VOLUMES.format(pool=kind.pool).encode()).split()
 
 
+def write(machines: Machines, vm: str, word: str) -> None:
+    """Leave a note on a guest's first disk."""
+    expect(machines.inside(vm, f"echo {word} > /data/note && sync && echo done") == "done", f"{vm} can't write")
+
+
+def note(machines: Machines, vm: str) -> str:
+    """Return the note on a guest's first disk."""
+    return machines.inside(vm, "cat /data/note")
+
+
 def await_records(cluster: Cluster, since: float, *vms: str, not_run: str = "") -> None:
     """Wait until VMs, by default all, have acknowledged a record after a time."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 import time
 from contextlib import contextmanager
+from functools import partial
 
 import pytest
 from host import ssh_command
@@ -27,8 +28,19 @@ DROP = """table ip lab {{
 }}
 """
 FILLER = "/srv/vms/.filler"
-FILL = f"fallocate --length 1T {FILLER}; dd if=/dev/zero of={FILLER}.rest bs=4k conv=fsync; true"
-# The guest's disk has no room for it on the share yet.
+# The commands that fill a pool, and that make room again.
+FILLING = {
+    "nas": (
+        f"fallocate --length 1T {FILLER}; dd if=/dev/zero of={FILLER}.rest bs=4k conv=fsync; true",
+        f"rm -f {FILLER}*",
+    ),
+    "fast": (
+        "lvcreate -qq --thin cairn-fast/ --virtualsize 1T --name filler && "
+        "! dd if=/dev/zero of=/dev/cairn-fast/filler bs=4M oflag=direct",
+        "lvremove -qq --yes cairn-fast/filler",
+    ),
+}
+# The guest's disk has no room for it in the pool yet.
 WRITE_MUCH = """
 head -c 16777216 /dev/urandom > /run/much
 trap '' HUP
@@ -132,9 +144,11 @@ def test_the_store_is_away_for_two_minutes(writing, server, kind, record_propert
     record_property(f"{kind.vm} writes after its store's return", f"{writing.acks.first(kind.vm, end) - end:.0f} s")
 
 
-@each("nfs")
-def test_a_full_share_pauses_its_vm_until_there_is_room(writing, server, kind):
+@each("nfs", "local")
+def test_a_full_pool_pauses_its_vm_until_there_is_room(writing, server, kind):
     node = writing.homes()[kind.vm]
+    run = server.run if kind == KINDS["nfs"] else partial(writing.run, node, seconds=ANSWER_SECONDS)
+    fill, empty = FILLING[kind.pool]
 
     def running():
         state = writing.run(node, f"virsh domstate --reason {kind.vm}")
@@ -142,12 +156,12 @@ def test_a_full_share_pauses_its_vm_until_there_is_room(writing, server, kind):
 
     with unharmed(writing):
         try:
-            server.run(FILL)
+            run(fill)
             writing.on(kind.vm, WRITE_MUCH)
             wait(running, ANSWER_SECONDS)
-            await_records(writing, time.monotonic(), CEPH, LOCAL)
+            await_records(writing, time.monotonic(), *writing.guests.keys() - {kind.vm})
         finally:
-            server.run(f"rm -f {FILLER}*")
+            run(empty)
     wait(lambda: [] if writing.succeeds(kind.vm, READ_MUCH) else ["its new file is not whole"], ANSWER_SECONDS)
 
 

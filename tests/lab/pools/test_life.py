@@ -1,28 +1,14 @@
-"""On each kind of pool: the contract of all pools, and the life of a VM."""
+"""On each kind of pool: the contract of all pools, growth, migration, snapshots, and what a backup reads."""
 
 from __future__ import annotations
 
 import re
-import time
 from pathlib import Path
-
-import pytest
 
 from tests.lab.harness import ROOT
 from tests.lab.harness.guests import expect_as_declared
-from tests.lab.harness.machines import Machines
 from tests.lab.harness.repository import Repository
-from tests.lab.pools.kinds import (
-    KINDS,
-    LAB,
-    LIBRARY,
-    PERIOD_SECONDS,
-    await_records,
-    each,
-    expect_on,
-    home,
-    volumes,
-)
+from tests.lab.pools.kinds import LAB, LIBRARY, PERIOD_SECONDS, each, expect_on, home, note, write
 
 pytestmark = LAB
 all_kinds = each("local", "nfs", "san")
@@ -45,34 +31,6 @@ cd /var/tmp && cat > test_contract.py
 python3 -c 'import pytest' || apt-get install -qqy -o DPkg::Lock::Timeout=600 --no-install-recommends python3-pytest
 PYTHONPATH={LIBRARY} python3 -m pytest -q --tb=short -p no:cacheprovider test_contract.py
 """
-NEW, EXPORTS = "copy1", "/var/tmp/exports"
-
-
-@pytest.fixture
-def machines(site):
-    site.save()
-    return Machines(site.path)
-
-
-def write(machines, vm, word):
-    """Leave a note on a guest's disk."""
-    assert machines.inside(vm, f"echo {word} > /data/note && sync && echo done") == "done"
-
-
-def note(machines, vm):
-    return machines.inside(vm, "cat /data/note")
-
-
-def declare_new(site, kind):
-    site.tree["vms"]["hosts"][NEW] = {"ansible_host": "10.85.0.110", "vm_disks": [{"size": "1GiB", "pool": kind.pool}]}
-
-
-def remove_new(site, kind):
-    node, hosts = home(site, NEW), site.tree["vms"]["hosts"]
-    hosts[NEW] |= {"vm_state": "absent", "vm_delete_disks": True}
-    site.succeed("site", "--tags", "vm,backup")
-    del hosts[NEW]
-    assert f"{NEW}.disk0" not in volumes(site.cluster, node, kind)
 
 
 @all_kinds
@@ -115,51 +73,8 @@ def test_a_snapshot_is_refused_by_name(site, kind):
 
 
 @all_kinds
-def test_a_vm_is_cloned(site, machines, kind):
-    write(machines, kind.vm, "original")
-    declare_new(site, kind)
-    site.succeed("vm/clone", vm=kind.vm, new_name=NEW)
-    expect_on(site, NEW, kind)
-    assert note(machines, NEW) == "original"
-    write(machines, NEW, "clone")
-    assert note(machines, kind.vm) == "original"
-    remove_new(site, kind)
-
-
-@all_kinds
-def test_a_vm_is_exported_and_imported(site, machines, kind):
-    write(machines, kind.vm, "exported")
-    site.succeed("vm/export", vm=kind.vm, to=f"node1:{EXPORTS}")
-    declare_new(site, kind)
-    site.succeed("vm/import", vm=NEW, source=f"node1:{EXPORTS}/{kind.vm}.ova", network="lan")
-    expect_on(site, NEW, kind)
-    assert note(machines, NEW) == "exported"
-    remove_new(site, kind)
-
-
-@all_kinds
 def test_a_backup_reads_only_the_changes_and_gives_way(site, kind):
     Repository(site)
     suite, command = Path(__file__).with_name("pull_backup.py").read_bytes(), f"export POOL={kind.pool}\n{RUN_CONTRACT}"
     done = site.cluster.on(next(iter(site.cluster.nodes)), command, stdin=suite, seconds=CONTRACT_SECONDS)
     assert not done.returncode, (done.stdout + done.stderr).decode()
-
-
-@all_kinds
-def test_a_second_backup_is_restored_in_its_place_and_into_ceph(site, machines, writing, kind):
-    Repository(site)
-    for word in ("first", "second"):
-        write(machines, kind.vm, word)
-        site.succeed("vm/backup", vms=kind.vm)
-    write(machines, kind.vm, "lost")
-    site.succeed("vm/restore", vm=kind.vm, over=kind.vm)
-    await_records(writing, time.monotonic(), kind.vm)
-    expect_on(site, kind.vm, kind)
-    assert note(machines, kind.vm) == "second"
-
-    declare_new(site, KINDS["ceph"])
-    site.tree["vms"]["hosts"][NEW]["vm_from"] = f"backup:{kind.vm}"
-    site.succeed("site", "--tags", "vm")
-    expect_on(site, NEW, KINDS["ceph"])
-    assert note(machines, NEW) == "second"
-    remove_new(site, KINDS["ceph"])
