@@ -41,7 +41,7 @@ def assemble(settings: Settings) -> Manager:
     changes = Changes(inventory, runs)
     cluster = Cluster(settings, inventory)
     runs.silent, runs.login = partial(silent_nodes, cluster), cluster.login
-    runs.resting = partial(resting_nodes, cluster)
+    runs.resting, runs.ended = partial(resting_nodes, cluster), cluster.list_volumes
     users, newcomers = Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
     uploads, shells = Uploads(settings), Shells(settings)
     return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)

@@ -237,6 +237,10 @@ class Pool(ABC):
                 found[name] = volume.size()
         return found
 
+    def occupied(self) -> dict[str, int]:
+        """Return the bytes that each volume takes in the pool, as far as that is known."""
+        return {} if self.can.thin else self.sizes()
+
     def trash(self, name: str) -> None:
         """Move a volume without `users` to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, trash_name(name))

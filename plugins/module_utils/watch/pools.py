@@ -9,14 +9,38 @@ import threading
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import ask_all, contents, rooms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 ROOM_SECONDS = 20
 VOLUME_SECONDS = 120
 
 
+def described(pool: Pool) -> Object:
+    """Return the room of a pool, and for each volume its size and use, its ID, and the records of its snapshots."""
+    # The room comes first, because a silent pool ends that question soonest.
+    found, identities, used = contents(pool), pool.volumes(), pool.occupied()
+    sizes = {name: size for name, size in found.pop("volumes").items() if name in identities}
+    notes = pool.notes_of({name: identities[name] for name in sizes}, RECORD) if pool.can.snapshots else {}
+    texts = {name: {key.removeprefix(RECORD): text for key, text in own.items()} for name, own in notes.items() if own}
+    images = {name: [size, used.get(name)] for name, size in sizes.items()}
+    return found | {"lists": {"images": images, "identities": identities, "descriptions": texts}}
+
+
+def listing() -> Object:
+    """Return the news of all volumes. With them comes the room: a pool that has just fallen silent is not empty."""
+    rooms_now = ask_all(described)
+    news: Object = {"pools": rooms_now, "images": {}, "identities": {}, "descriptions": {}}
+    for pool, one in rooms_now.items():
+        for kind, values in one.pop("lists", {}).items():
+            news[kind] |= {f"{pool}/{name}": value for name, value in values.items()}
+    return news
+
+
 def pools(watcher: Watcher, bell: threading.Event) -> None:
-    """Report their room or that they don't answer, and less often the size of each volume."""
+    """Report their room or that they don't answer; less often, and after each order, also their volumes."""
     told: object = {}
     due = 0.0
     while True:
@@ -24,13 +48,7 @@ def pools(watcher: Watcher, bell: threading.Event) -> None:
             watcher.say(pools=found)
             told = found
         if found and time.monotonic() > due:
-            listed = ask_all(lambda pool: contents(pool) | {"ids": pool.volumes()}, volumes=None, ids=None)
-            sizes, ids = (
-                {f"{pool}/{name}": value for pool, one in listed.items() for name, value in (one[key] or {}).items()}
-                for key in ("volumes", "ids")
-            )
-            # A pool that has just fallen silent must not pass for empty.
-            told = {pool: {key: one[key] for key in one.keys() - {"volumes", "ids"}} for pool, one in listed.items()}
-            watcher.say(pools=told, images={path: [size, None] for path, size in sizes.items()}, identities=ids)
-            due = time.monotonic() + VOLUME_SECONDS
-        pause(bell, ROOM_SECONDS)
+            watcher.say(**(news := listing()))
+            told, due = news["pools"], time.monotonic() + VOLUME_SECONDS
+        if pause(bell, ROOM_SECONDS):
+            due = 0.0

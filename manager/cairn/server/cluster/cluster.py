@@ -115,6 +115,11 @@ class Cluster:
         """Return the beginning of a command line that reaches a node over the connection that watches it."""
         return self._ssh.command(address)
 
+    def list_volumes(self) -> None:
+        """Learn soon what a task has done in the pools outside Ceph."""
+        if self._complete.is_set():
+            self._loop.call_soon_threadsafe(self._watch.list_volumes)
+
     def _changed(self, happened: bool) -> None:
         """Note that there is something new."""
         self._moved.set()

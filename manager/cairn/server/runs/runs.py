@@ -86,6 +86,8 @@ class Runs(Background):
         self.unfinished: Callable[[str], builtins.list[str]] = lambda _change: []
         # The nodes that are drained.
         self.resting: Callable[[], Sequence[str]] = tuple
+        # Called after each run that may have changed something.
+        self.ended: Callable[[], None] = lambda: None
         self._upkeep = Upkeep(settings.home / "upkeep")
         # When a playbook has last changed nodes; nobody knows what happened before this server.
         self._changed_at = time.time()
@@ -311,6 +313,8 @@ class Runs(Background):
             self._upkeep.end(done=run.state == RunState.DONE)
         elif active.calls and active.scope and active.scope.vms and not run.check:
             self._upkeep.add(())
+        if not run.check:
+            self.ended()
         self._past.forget()
 
     async def _work(self) -> None:

@@ -78,6 +78,15 @@ def sizes(pool: Path) -> dict[str, int]:
     return found
 
 
+def occupied(pool: Path) -> dict[str, int]:
+    """Return what the file of each volume takes, which includes its snapshots."""
+    found = {}
+    for name in volumes(pool):
+        with suppress(FileNotFoundError):
+            found[name] = (pool / name / DATA).stat().st_blocks * 512
+    return found
+
+
 def begin(pool: Path) -> str:
     """Make the folder of a new volume under a temporary name, and return that. QEMU's user must pass through it."""
     identity = os.urandom(8).hex()

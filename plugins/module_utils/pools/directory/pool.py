@@ -105,6 +105,10 @@ class DirectoryPool(Pool):
         """Read them all in one process."""
         return dict(self.call(files.sizes))
 
+    def occupied(self) -> dict[str, int]:
+        """Ask its file system."""
+        return dict(self.call(files.occupied))
+
     def create(self, name: str, size: int) -> None:
         """Create the volume under another name, so that it is complete when it appears."""
         new = self.call(files.begin)

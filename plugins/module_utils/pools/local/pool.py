@@ -57,6 +57,13 @@ class LocalPool(LvmPool):
         size = int(row["lv_size"])
         return Status(size, 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100))
 
+    def occupied(self) -> dict[str, int]:
+        """Return what the thin pool has given to each active volume."""
+        rows = self.group.report("lvs", ("lv_name", "data_percent"), self.group.name)
+        percent = {row["lv_name"]: float(row["data_percent"]) for row in rows if row["data_percent"]}
+        listed = self.listed().items()
+        return {name: int(one.size * percent[one.name] / 100) for name, one in listed if one.name in percent}
+
     def create(self, name: str, size: int) -> None:
         """Create a thin volume."""
         with self.changing() as group:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from cairn.server.cluster.picture.occupants import occupants
 from cairn.server.cluster.picture.unused import stored_images
@@ -61,3 +63,30 @@ def test_silence_and_news_of_ceph_empty_no_pool(pooled: Recording) -> None:
 def test_a_pool_that_a_node_no_longer_has_is_forgotten(pooled: Recording) -> None:
     pooled.watch.hear("node2", {"at": 9, "pools": {}})
     assert unused(pooled) == ["nas/old1.disk0", "fast/ci1.disk0"]
+
+
+def test_snapshots_and_use_come_from_the_node_that_has_the_disk(pooled: Recording) -> None:
+    path = "fast/web1.disk0"
+    texts = {
+        name: json.dumps({"vm": "web1", "at": "2026-01-01T00:00:00+00:00", "kind": kind, "disks": [path]})
+        for name, kind in (("before", "manual"), ("backup-1", "backup"))
+    }
+    others = pooled.known.saved.of("web1").snapshots
+    pooled.watch.hear("node2", {"at": 9, "images": {path: [5, 2]}, "descriptions": {path: texts}})
+    pooled.watch.hear("node1", {"at": 9, "disks": sorted(pooled.known.saved.disks or ())})
+    assert [one.name for one in pooled.known.saved.of("web1").snapshots if one not in others] == ["before"]
+    assert pooled.known.images[path] == (5, 2)
+    lists(pooled, "node2", path)
+    assert pooled.known.saved.of("web1").snapshots == others
+
+
+@pytest.mark.parametrize(("vm", "orders"), [("web1", 1), ("db1", 0)])
+def test_the_nodes_list_again_when_work_on_such_a_vm_has_ended(
+    pooled: Recording, monkeypatch: pytest.MonkeyPatch, vm: str, orders: int
+) -> None:
+    given: list[None] = []
+    monkeypatch.setattr(pooled.watch, "order", lambda: given.append(None))
+    claim = {"id": "a", "vms": {vm: "snapshot"}, "by": "", "node": "node2", "process": 1, "since": 1.0}
+    for claims in ([claim], [claim], [], []):
+        pooled.watch.hear("node1", {"at": 9, "claims": claims})
+    assert len(given) == orders

@@ -1,4 +1,4 @@
-"""Snapshots and backups of VMs, as Ceph has them."""
+"""Snapshots and backups of VMs, as the pools and the store have them."""
 
 from __future__ import annotations
 
@@ -29,7 +29,8 @@ class Archive:
     records: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # of backups, by VM
     details: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # id, size and parent, by image
     trash: Sequence[Mapping[str, Any]] = ()  # as rbd_trash_info returns it, each with its parent
-    volumes: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # outside Ceph: id and size, by pool/name
+    volumes: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # outside Ceph, as in a Listing
+    other_snapshots: Sequence[tuple[str, Snapshot]] = ()  # of those, each with its VM
     other_trash: Sequence[Mapping[str, Any]] = ()  # outside Ceph, where nothing has a parent
 
     @property
@@ -65,7 +66,9 @@ class Archive:
         """Return what there is of a VM, the oldest first."""
         record = self.records.get(vm, {})
         given = record.get("points") or []
-        snapshots = [one for found in self.snapshots.values() for name, one in found if name == vm]
+        snapshots = [
+            one for found in (*self.snapshots.values(), self.other_snapshots) for name, one in found if name == vm
+        ]
         return Saved(
             snapshots=sorted(snapshots, key=lambda one: one.at),
             backups=sorted(read_points(Backup, given if isinstance(given, list) else []), key=lambda one: one.at),

@@ -17,7 +17,7 @@ class Listing:
 
     shared: bool
     at: float  # by the manager's monotonic clock
-    volumes: Mapping[str, Mapping[str, Any]]  # size and id, by pool/name
+    volumes: Mapping[str, Mapping[str, Any]]  # size, used, id and the descriptions of its snapshots, by pool/name
 
 
 def listings(news: Mapping[str, Any], pools: Mapping[str, Mapping[str, Any]], now: float) -> dict[str, Listing]:
@@ -25,10 +25,15 @@ def listings(news: Mapping[str, Any], pools: Mapping[str, Mapping[str, Any]], no
     # Ceph's images come under the same key, but never together with these.
     if "images" not in news or any(split(path)[0] not in pools for path in news["images"]):
         return {}
-    identities = news.get("identities", {})
+    identities, texts = news.get("identities", {}), news.get("descriptions", {})
     found: dict[str, dict[str, Any]] = {pool: {} for pool in pools}
-    for path, (size, _used) in news["images"].items():
-        found[split(path)[0]][path] = {"size": size, "id": identities.get(path, "")}
+    for path, (size, used) in news["images"].items():
+        found[split(path)[0]][path] = {
+            "size": size,
+            "used": used,
+            "id": identities.get(path, ""),
+            "snapshots": texts.get(path, {}),
+        }
     return {
         name: Listing(CAPABILITIES[pool["kind"]].shared, now, found[name])
         for name, pool in pools.items()

@@ -19,6 +19,7 @@ from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.news.pacemaker import understand
+from cairn.server.cluster.news.saved import owner, read_snapshots
 from cairn.server.cluster.news.volumes import joined
 from cairn.server.cluster.ssh import Ssh
 
@@ -109,7 +110,7 @@ class Watch:
                 self.hear(name, None)
 
     def order(self, every: int | None = None) -> None:
-        """Tell the nodes what to report. They also read their VMs' definitions again."""
+        """Tell the nodes what to report. They also read their VMs' definitions and list their volumes again."""
         self.every = every or self.every
         for name, line in self.lines.items():
             line.order({"every": self.every, "cluster": name == self.speaker})
@@ -133,8 +134,9 @@ class Watch:
         volumes, trash = joined(machine.listings for machine in known.machines.values())
         if (volumes, trash) == (known.saved.volumes, list(known.saved.other_trash)):
             return False
-        sizes = {path: (one["size"], None) for path, one in volumes.items()}
-        saved = replace(known.saved, volumes=volumes, other_trash=trash)
+        sizes = {path: (one["size"], one["used"]) for path, one in volumes.items()}
+        snapshots = [found for path, one in volumes.items() for found in read_snapshots(path, one["snapshots"])]
+        saved = replace(known.saved, volumes=volumes, other_snapshots=snapshots, other_trash=trash)
         self.known = replace(known, saved=saved, images={**known.images, **sizes})
         return True
 
@@ -166,7 +168,7 @@ class Watch:
         if "routers" in news:
             self.know(routers=news["routers"])
         if "claims" in news:
-            self.known = replace(self.known, claims=[Entry(**one) for one in news["claims"]])
+            self.learn_claims([Entry(**one) for one in news["claims"]])
         if "images" in news:
             images = {name: (size, used) for name, (size, used) in news["images"].items()}
             self.known = replace(self.known, images={**self.known.images, **images})
@@ -176,6 +178,19 @@ class Watch:
         if "registry" in news:
             self.learn(news["registry"])
         return happened or "registry" in news
+
+    def learn_claims(self, claims: list[Entry]) -> None:
+        """Take what is being done to VMs. Work that has ended may have changed their volumes."""
+        lasting = {one.id for one in claims}
+        ended = {vm for one in self.known.claims if one.id not in lasting for vm in one.vms}
+        self.known = replace(self.known, claims=claims)
+        if ended and not ended.isdisjoint(map(owner, self.known.saved.volumes)):
+            self.order()
+
+    def list_volumes(self) -> None:
+        """Let the nodes list their pools outside Ceph, which don't tell of changes by themselves."""
+        if any(machine.pools for machine in self.known.machines.values()):
+            self.order()
 
     def learn(self, texts: Mapping[str, str | None]) -> None:
         """Take new definitions of VMs. The running ones have probably changed, too."""

@@ -77,7 +77,7 @@ def stored_images(known: Known, vms: Sequence[Vm]) -> list[StoredImage]:
     for path in sorted(detached(known, vms) | bases, key=natural):
         pool, _slash, name = path.partition("/")
         details = saved.details.get(path) or saved.volumes.get(path, {})
-        own = {key: value for key, value in details.items() if key != "parent"}
+        own = {key: value for key, value in details.items() if key in ("id", "size")}
         needs = {"clones": sorted(clones.get(path, ()), key=natural), "drives": drives.get(path, [])}
         found.append(_described(pool, name, **own, **needs))
     for one in sorted((*saved.trash, *saved.other_trash), key=lambda one: str(one["at"]), reverse=True):

@@ -151,7 +151,7 @@ class Vms:
         return found
 
     def disks(self, disks: list[Disk], definition: Definition | None) -> list[Disk]:
-        """Add the size and usage that Ceph knows."""
+        """Add the size and usage that the pools know."""
         images = {}
         for one in definition.options["disks"] if definition else ():
             images[one["name"]] = self.known.images.get(f"{one.get('pool')}/{one.get('image')}", (0, None))

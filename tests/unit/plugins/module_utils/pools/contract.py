@@ -115,6 +115,10 @@ class Contract:
                 found[at : at + length] = volume.read(at, length)
         assert found == expected
 
+    def test_a_volume_occupies_at_least_its_data(self, pool: Pool) -> None:
+        # LVM rounds its percentage. Ceph tells it by other means, slowly.
+        assert 0.99 * MIB <= pool.occupied().get(NAME, MIB) <= SIZE
+
     def test_it_grows_with_zeros_and_never_shrinks(self, pool: Pool) -> None:
         with pool.open(NAME) as volume:
             volume.grow(2 * SIZE)
