@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Req
 class ActionModule(ActionBase):
     """Plans, judges and reports on the controller; the other steps run in the module."""
 
-    _VALID_ARGS = frozenset(("step", "state", "answers", "listeners", "only", "cut_power"))
+    _VALID_ARGS = frozenset(("step", "state", "answers", "listeners", "built", "only", "cut_power"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> Object:
         """Return the new state."""
@@ -87,7 +87,8 @@ class ActionModule(ActionBase):
             if not answers.get("checksum"):
                 return [from_error("guests", "image", judge.complaint(answers), "Fix that, and run this again.")]
             plan["image"] = answers["path"]
-        return self.in_module(step, plan, variables)
+        without_disk = list(judge.judge_disks(plan, self._task.args["built"], answers)) if step == "pools" else []
+        return without_disk + self.in_module(step, plan, variables)
 
     def in_module(self, step: str, plan: Object, variables: Object) -> list[Object]:
         """Run a step on its host. A lost connection or a crash is a result, too, so that the run goes on."""

@@ -24,16 +24,19 @@ options:
     description: The step.
     type: str
     required: true
-    choices: [plan, send_alert, begin, probes, benchmark, image, networks, migration, snapshots, backup, await_alert,
-      drain, failover, cleanup, tidying, forget, report]
+    choices: [plan, send_alert, begin, probes, benchmark, image, networks, migration, pools, snapshots, backup,
+      await_alert, drain, failover, cleanup, tidying, forget, report]
   state:
     description: The state that the step before has returned.
     type: dict
   answers:
-    description: What other tasks have registered for the steps V(probes), V(benchmark), V(image) and V(tidying).
+    description: What other tasks have registered for V(probes), V(benchmark), V(image), V(pools) and V(tidying).
     type: dict
   listeners:
     description: What the listener on each node's ports for migration has registered, for the step V(probes).
+    type: dict
+  built:
+    description: What each node has registered when it built the guests' image, for the step V(pools).
     type: dict
   only:
     description: The parts to try, for the step V(plan); all by default.
@@ -91,6 +94,7 @@ OPTIONS = {
     "state": {"type": "dict"},
     "answers": {"type": "dict"},
     "listeners": {"type": "dict"},
+    "built": {"type": "dict"},
     "only": {"type": "list", "elements": "str"},
     "cut_power": {"type": "str"},
 }

@@ -26,7 +26,7 @@ options:
     description: What to do.
     type: str
     required: true
-    choices: [listen, probe, tidy]
+    choices: [listen, probe, disks, tidy]
   address:
     description: The node's address for live migration.
     type: str
@@ -59,6 +59,13 @@ options:
     type: list
     elements: str
     default: []
+  image:
+    description: The file that V(disks) copies.
+    type: str
+  guests:
+    description: The guests for which V(disks) makes a disk, by its pool.
+    type: dict
+    default: {}
   keep_image:
     description: Whether V(tidy) leaves the guests' image for the next run.
     type: bool
@@ -89,6 +96,10 @@ found:
   returned: by V(probe)
   type: dict
   sample: {bmc: null, packets: {node2: 1500}, ports: {node2: [49152]}, pools: []}
+errors:
+  description: Why a disk could not be made, by pool; empty if it was.
+  returned: by V(disks)
+  type: dict
 tidy:
   description: Always true.
   returned: by V(tidy)
@@ -101,7 +112,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.probe import ru
 TEXT = {"type": "str", "required": True}
 BMC = {"name": TEXT, "address": TEXT, "user": TEXT, "password": TEXT | {"no_log": True}}
 OPTIONS = {
-    "step": {"type": "str", "required": True, "choices": ["listen", "probe", "tidy"]},
+    "step": {"type": "str", "required": True, "choices": ["listen", "probe", "disks", "tidy"]},
     "address": {"type": "str"},
     "bmc": {"type": "dict", "options": BMC},
     "packets": {"type": "dict", "default": {}},
@@ -109,6 +120,8 @@ OPTIONS = {
     "migration": {"type": "dict", "default": {}},
     "held": {"type": "dict", "default": {}},
     "pools": {"type": "list", "elements": "str", "default": []},
+    "image": {"type": "str"},
+    "guests": {"type": "dict", "default": {}},
     "keep_image": {"type": "bool", "default": False},
     "release": {"type": "bool", "default": False},
 }

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drains a node, cuts its power under the main guest, and returns it to service.
+"""Drains a node, cuts its power under the main guest and one on each other shared pool, and returns it to service.
 
 A constraint that draws the guest to the node says that the drain is ours. It is one of those that undrain.yml removes,
 so a node that somebody has returned and drained again is left alone.
@@ -16,6 +16,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from typing import NamedTuple
 from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -23,18 +24,20 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, dr
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent, Records
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import has_osds, set_noout
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
     failures_of,
     move_guest,
     place_now,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.pool_guests import movable
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
     HELD,
+    PARTS,
     Fault,
     failures,
     from_error,
@@ -85,7 +88,7 @@ def obstacle(node: str, nodes: Sequence[str], earlier: Sequence[Object]) -> str:
         return f"{node} takes no guest now."
     if not any(one["check"] == "bmc" and one["subject"] == node and one["state"] == HELD for one in earlier):
         return f"The BMC of {node} has not passed its check."
-    if failures(earlier, "cluster", "bmc", "packets", "ports", "guests", "networks", "migration"):
+    if failures(earlier, "cluster", "bmc", "packets", "ports", "guests", "networks", "migration", *PARTS["pools"]):
         return "Checks have failed on which the VMs would depend."
     if any(one["code"] == "node_asleep" for one in earlier):
         return "Not all nodes are awake."
@@ -120,20 +123,20 @@ def check_drain(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
         yield timed("drain", lambda: drain_node(guests, node), node)
 
 
-def ban_others(node: str, guest: str, end: datetime) -> Element:
-    """Return a constraint that keeps all resources but a guest off a node, as standby does for all. Pure."""
-    found = Element("rsc_location", {"id": BAN, "rsc-pattern": f"!^{resource_id(guest)}$"})
+def ban_others(node: str, guests: Sequence[str], end: datetime) -> Element:
+    """Return a constraint that keeps all resources but some guests off a node, as standby does for all. Pure."""
+    found = Element("rsc_location", {"id": BAN, "rsc-pattern": f"!^({'|'.join(map(resource_id, guests))})$"})
     rule = SubElement(found, "rule", {"id": f"{BAN}-rule", "score": f"-{ALWAYS}", "boolean-op": "and"})
     SubElement(rule, "expression", id=f"{BAN}-node", attribute="#uname", operation="eq", value=node)
     SubElement(rule, "date_expression", id=f"{BAN}-end", operation="lt", end=f"{end:%Y-%m-%d %H:%M:%S}Z")
     return found
 
 
-def refuse_harm(guests: Guests, node: str) -> None:
-    """Raise Fault unless, at this moment, only the guest would go down with the node."""
+def refuse_harm(guests: Guests, node: str, ours: Sequence[str]) -> None:
+    """Raise Fault unless, at this moment, only these guests would go down with the node."""
     with closing(ClusterNodes(CONNECTION | {"storage_vms": guests.plan["storage_vms"]})) as nodes:
         vms = nodes.read(None)[node]["vms"]
-        found = [f"{name} runs there" for name in (*vms, *nodes.domains(node)) if name != guests.main]
+        found = [f"{name} runs there" for name in (*vms, *nodes.domains(node)) if name not in ours]
         found += [f"{name} is offline" for name, state in nodes.shown.items() if not state.get("online")]
         found += nodes.storage_blockers({node})
     if found:
@@ -177,35 +180,75 @@ def why_no_failover(agent: Agent, boot: str) -> Fault:
     return Fault("no_failover", cause, FENCING_REMEDY)
 
 
-def cut_power(guests: Guests, node: str) -> str:
-    """Cut the power of a drained node under the guest, and return how long the guest was away."""
-    name = guests.main
-    change_cib(put=[ban_others(node, name, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
-    try:
-        move_guest(guests, guests.agent(name), node)
+class Before(NamedTuple):
+    """A guest just before the power cut."""
+
+    agent: Agent
+    boot: str
+    records: Records
+
+
+def bring(guests: Guests, name: str, node: str) -> Before:
+    """Move a guest to a node, unless it is there."""
+    if (agent := guests.agent(name)).node != node:
+        move_guest(guests, agent, node)
         agent = guests.agent(name)
-        boot, records = agent.boot_id(), agent.records()
-        refuse_harm(guests, node)
+    return Before(agent, agent.boot_id(), agent.records())
+
+
+def starts(names: Sequence[str], node: str, begin: float) -> Iterator[tuple[str, float | None]]:
+    """Yield each guest as soon as it runs on another node, with the seconds since `begin`; None if it never does."""
+    left, seen = list(names), dict[str, float]()
+
+    def one_runs() -> bool:
+        now = time.monotonic() - begin
+        seen.update({name: now for name in left if name not in seen and place_now(name) not in (None, node, "stopped")})
+        return not seen.keys().isdisjoint(left)
+
+    while left and wait(one_runs, FAILOVER_SECONDS, pause=0.5):
+        left.remove(name := next(name for name in left if name in seen))
+        yield name, seen[name]
+    yield from ((name, None) for name in left)
+
+
+def survival(guests: Guests, before: Before, begin: float, started: float | None) -> str:
+    """Return how long a guest was away. Raise Fault unless it is back with its records."""
+    if started is None:
+        raise why_no_failover(before.agent, before.boot)
+    agent = guests.agent(before.agent.name)
+    booted = time.monotonic() - begin
+    if agent.boot_id() == before.boot:
+        raise outlived(before.agent.node)
+    return f"runs on {agent.node} after {started:.1f} s, answers after {booted:.0f} s, {agent.expect(before.records)}"
+
+
+def cut_power(guests: Guests, node: str, others: Sequence[Place]) -> Iterator[Object]:
+    """Cut the power of a drained node under the main guest and these others, and yield the result of each."""
+    subjects = {guests.main: node} | {one.name: f"{node}, {one.pool}" for one in others}
+    names = list(subjects)
+    change_cib(put=[ban_others(node, names, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
+    try:
+        if others:
+            guests.start(others)
+        before = {name: bring(guests, name, node) for name in names}
+        refuse_harm(guests, node, names)
         begin = time.monotonic()
         switch_off(node)
-        if not wait(lambda: place_now(name) not in (None, node, "stopped"), FAILOVER_SECONDS, pause=0.5):
-            raise why_no_failover(agent, boot)
-        started = time.monotonic() - begin
+        for name, started in starts(names, node, begin):
+            try:
+                yield held("failover", subjects[name], survival(guests, before[name], begin, started))
+            except ResourceError as error:
+                yield from_error("failover", subjects[name], error, FENCING_REMEDY)
     finally:
         change_cib(gone=[BAN], standby={node: "on"})
-    agent = guests.agent(name)
-    booted = time.monotonic() - begin
-    if agent.boot_id() == boot:
-        raise outlived(node)
-    return f"runs on {agent.node} after {started:.1f} s, answers after {booted:.0f} s, {agent.expect(records)}"
 
 
 def check_failover(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
-    """Yield the result of the power cut."""
+    """Yield the results of the power cut."""
     node = guests.plan["cut_power"]
     if any(one["check"] == "drain" and one["state"] == HELD for one in earlier):
         try:
-            yield held("failover", node, cut_power(guests, node))
+            yield from cut_power(guests, node, movable(guests.plan, earlier))
         except ResourceError as error:
             yield from_error("failover", node, error, FENCING_REMEDY)
     elif failures(earlier, "drain"):
@@ -230,7 +273,7 @@ def undrain_node(guests: Guests, node: str) -> str:
         vms = set_availability(guests, node, "active")["vms"]
     if not osds_are_up:
         raise Fault("osds_down", f"OSDs of {node} stay down.", "See docs/handbook/maintenance/replace-disk.md.")
-    return f"OSDs up, VMs back: {len(set(vms) - {guests.main})}"
+    return f"OSDs up, VMs back: {sum(not name.startswith(guests.plan['run']) for name in vms)}"
 
 
 def return_nodes(guests: Guests) -> Iterator[Object]:

@@ -40,11 +40,12 @@ NICS = 8
 
 
 class Place(NamedTuple):
-    """A guest, the node where it should start, and its networks."""
+    """A guest, the node where it should start, its networks, and the pool outside Ceph that has its disk, if any."""
 
     name: str
     node: str
     networks: Sequence[Object] = ()
+    pool: str = ""
 
 
 class GuestVms(Vms):
@@ -119,6 +120,7 @@ class Guests:
     def domain(self, place: Place) -> Object:
         """Return the options of a guest's domain."""
         name = place.name
+        pool, image = (place.pool, mark.volume_of(name)) if place.pool else (self.pool, f"{name}.disk0")
         return {
             "name": name,
             "uuid": mark.guest_uuid(name),
@@ -129,7 +131,7 @@ class Guests:
             "vcpus_max": 1,
             "power": "running",
             "shutdown_timeout": SHUTDOWN_SECONDS,
-            "disks": [{"name": "disk0", "pool": self.pool, "image": f"{name}.disk0"}],
+            "disks": [{"name": "disk0", "pool": pool, "image": image}],
             "cloud_init": {"pool": self.pool, "image": f"{name}.seed"},
             "nics": [interface(name, number, network) for number, network in enumerate(place.networks)],
         }
@@ -137,7 +139,10 @@ class Guests:
     def rules(self, place: Place) -> Object:
         """Return where Pacemaker may run a guest. It is not bound to its node, whose drain it would block."""
         able = set(self.plan["members"]).intersection(*(network["nodes"] for network in place.networks))
-        limit = {} if able == set(self.plan["members"]) else {"nodes": sorted(able)}
+        able &= set(self.plan["pools"][place.pool]["nodes"]) if place.pool else able
+        limit: Object = {} if able == set(self.plan["members"]) else {"nodes": sorted(able)}
+        if place.pool and not self.plan["pools"][place.pool]["shared"]:
+            limit["disks_on"] = place.node
         return {"prefer": [place.node], "priority": PRIORITY, **limit}
 
     def prepare(self, places: Sequence[Place], *, disks: bool = True) -> None:

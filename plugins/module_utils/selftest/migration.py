@@ -70,10 +70,14 @@ def tour(nodes: Sequence[str], home: str) -> list[str]:
     return [*nodes[at:], *nodes[:at]]
 
 
+def broken_paths(earlier: Sequence[Object]) -> set[tuple[str, ...]]:
+    """Return the pairs of nodes between which a check has failed. Pure."""
+    return {tuple(path) for one in failures(earlier, "ports", "packets") for path in one["paths"]}
+
+
 def check_migration(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the result of each migration. None is tried on a path that is known to be broken."""
-    broken = {tuple(path) for one in failures(earlier, "ports", "packets") for path in one["paths"]}
-    nodes = guests.plan["nodes"]
+    broken, nodes = broken_paths(earlier), guests.plan["nodes"]
     if len(nodes) < 2:
         yield skipped("migration", "", "one_node", "Fewer than two nodes can take a guest.")
         return

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets a node write to its pools outside Ceph, and read that back.
+"""What a node does in its pools outside Ceph: write and read back, and make and remove the disks of guests.
 
 Private to the collection.
 """
@@ -10,9 +10,18 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
+from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
+    Pool,
+    PoolSilent,
+    QemuImage,
+    VolumeBusy,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held
@@ -20,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human
 
 REMEDY = "See playbooks/status.yml and docs/handbook/setup/local-nas-san.md."
+# A node that has just lost a guest may take that long to give its disk up.
+BUSY_SECONDS = 60
 
 
 def try_pool(pool: Pool, name: str) -> str:
@@ -51,4 +62,53 @@ def probe_pools(names: Iterable[str]) -> list[Object]:
             found.append(from_error("pools", subject, Fault(error.code, str(error), REMEDY)))
         except ResourceError as error:
             found.append(from_error("pools", subject, error, REMEDY))
+    return found
+
+
+def make_disks(image: str, guests: Mapping[str, str]) -> dict[str, str]:
+    """Copy the image into pools, for the guest of each. Return why that has failed for a pool; empty if it hasn't."""
+    errors = dict.fromkeys(guests, "")
+    for pool, guest in guests.items():
+        try:
+            copying.fill(Storage()[pool], mark.volume_of(guest), QemuImage(image, "qcow2"), {})
+        except ResourceError as error:
+            errors[pool] = str(error)
+    return errors
+
+
+def remove_from(pool: Pool) -> bool:
+    """Remove the disks of all runs' guests from a pool, and return whether there were any."""
+
+    def ours() -> list[str]:
+        return [name for name in pool.volumes() if mark.is_volume(name.removesuffix(UNFINISHED))]
+
+    def are_gone() -> bool:
+        for name in ours():
+            try:
+                pool.remove(name)
+            except ResourceError as error:
+                # All nodes do this at once.
+                if not isinstance(error, VolumeBusy) and name in ours():
+                    raise
+        return not ours()
+
+    pool.status()
+    if found := bool(ours()):
+        wait(are_gone, BUSY_SECONDS, f"A guest's disk in {pool.name} is still in use", pause=2)
+    return found
+
+
+def remove_disks() -> bool:
+    """Do that in all pools of this node. One that fails doesn't keep the others from it."""
+    storage, errors, found = Storage(), [], False
+    for name in storage.declared:
+        try:
+            found |= remove_from(storage[name])
+        except ResourceError as error:
+            errors.append(str(error))
+    if found:
+        # The store may still list the copy that a migration has left.
+        disks.sweep()
+    if errors:
+        raise ResourceError(" ".join(errors))
     return found

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each node does for the self-test: hold ports open, probe its neighbors, and remove files.
+"""What each node does for the self-test: hold ports open, probe its neighbors, make disks, and remove files.
 
 Private to the collection.
 """
@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import probe_bmc
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import LIBVIRT_PORT
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.pools import probe_pools
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.pools import make_disks, probe_pools, remove_disks
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 # libvirt takes the first free ones from 49152 to 49215, so real migrations use the others meanwhile. Only ports that we
@@ -200,10 +200,9 @@ def tidy_node(*, keep_image: bool, release: bool) -> bool:
     logs = list(guest_logs(LOGS))
     for log in logs:
         log.unlink(missing_ok=True)
-    if IMAGE_FOLDER.exists() and not keep_image:
+    if image := IMAGE_FOLDER.exists() and not keep_image:
         shutil.rmtree(IMAGE_FOLDER)
-        return True
-    return bool(logs)
+    return remove_disks() or image or bool(logs)
 
 
 def run_probe(params: Object, check_mode: bool) -> Object:
@@ -213,6 +212,8 @@ def run_probe(params: Object, check_mode: bool) -> Object:
     try:
         if params["step"] == "listen":
             return {"changed": False, "ports": hold_ports(params["address"])}
+        if params["step"] == "disks":
+            return {"changed": False, "errors": make_disks(params["image"], params["guests"])}
         if params["step"] == "tidy":
             return {"changed": tidy_node(keep_image=params["keep_image"], release=params["release"]), "tidy": True}
         return {"changed": False, "found": probe_neighbors(params) | {"pools": probe_pools(params["pools"])}}

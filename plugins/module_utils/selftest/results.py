@@ -24,6 +24,7 @@ TITLES = {
     "guests": "A guest starts on each node",
     "networks": "Guests reach each network",
     "migration": "A guest migrates without a restart",
+    "pool_guests": "A guest works on each pool outside Ceph",
     "snapshot": "A snapshot freezes the guest",
     "rollback": "A rollback returns to the snapshot",
     "clone": "A clone has all records",
@@ -35,11 +36,11 @@ TITLES = {
     "undrain": "The node returns to service",
     "cleanup": "Nothing is left behind",
 }
-# What the option `only` chooses from. Each part is also the name of a step, except for the first three.
+# What the option `only` chooses from. Each part is also the name of a step, except for the first two.
 PARTS = {
     "bmc": ("bmc",),
     "packets": ("packets",),
-    "pools": ("pools",),
+    "pools": ("pools", "pool_guests"),
     "benchmark": ("benchmark",),
     "networks": ("guests", "networks"),
     "migration": ("ports", "migration"),
@@ -48,7 +49,7 @@ PARTS = {
     "alert": ("alert",),
     "failover": ("drain", "failover", "undrain"),
 }
-WITH_GUESTS = ("networks", "migration", "snapshots", "backup", "failover")
+WITH_GUESTS = ("pools", "networks", "migration", "snapshots", "backup", "failover")
 LOOK_AGAIN = "Run playbooks/verify.yml, fix what it names, and run the self-test again."
 
 

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     journal,
     migration,
     networks,
+    pool_guests,
     room,
     snapshots,
 )
@@ -47,6 +48,7 @@ def begin(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
         room.refuse_without_room(guests, unusable)
         yield from (skipped("guests", node, "node_unusable", why) for node, why in unusable.items())
         plan |= {"nodes": [node for node in plan["nodes"] if node not in unusable], "room": True}
+        plan["disks"] = pool_guests.assign_disks(plan)
 
 
 def import_image(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
@@ -63,6 +65,7 @@ STEPS: dict[str, tuple[Step, str]] = {
     "image": (import_image, "guests"),
     "networks": (networks.check_networks, "networks"),
     "migration": (migration.check_migration, "migration"),
+    "pools": (pool_guests.check_pools, pool_guests.CHECK),
     "snapshots": (snapshots.check_snapshots, "snapshot"),
     "backup": (backup.check_backup, "backup"),
     "drain": (failover.check_drain, "drain"),

@@ -36,6 +36,17 @@ def is_guest(name: str, identity: str) -> bool:
     return bool(GUEST.fullmatch(name)) and identity == guest_uuid(name)
 
 
+def volume_of(guest: str) -> str:
+    """Return the name of a guest's disk outside Ceph. It has the mark, so each node knows such disks by itself."""
+    return f"{guest}.{guest_uuid(guest)[:8]}"
+
+
+def is_volume(name: str) -> bool:
+    """Whether a volume outside Ceph belongs to the self-test."""
+    guest = owner_of(name)[1]
+    return bool(guest) and name == volume_of(guest)
+
+
 def owner_of(image: str) -> tuple[str, str]:
     """Return the run and the guest that an image is named after; empty if there are none."""
     found = GUEST.fullmatch(image.partition(".")[0])

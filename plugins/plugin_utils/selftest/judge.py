@@ -108,11 +108,23 @@ def judge_benchmark(plan: Object, answer: Object) -> Iterator[Object]:
         yield skipped("benchmark", "disks", "external_ceph", "They belong to the external Ceph cluster.")
 
 
+def judge_disks(plan: Object, built: Mapping[str, Object], answers: Mapping[str, Object]) -> Iterator[Object]:
+    """Yield a failure for each pool in which no guest has got its disk, and note the others as `filled`."""
+    plan["filled"] = []
+    for node, own in plan["disks"].items():
+        last = answers.get(node, {}) if built.get(node, {}).get("checksum") else built.get(node, {})
+        for pool in own:
+            if why := last["errors"][pool] if "errors" in last else complaint(last):
+                yield from_error("pool_guests", pool, f"{node} can't make the guest's disk: {why}")
+            else:
+                plan["filled"].append(pool)
+
+
 def judge_tidying(answers: Mapping[str, Object]) -> Iterator[Object]:
     """Yield a failure for each node that may still have files."""
     for node, answer in answers.items():
         if "tidy" not in answer:
-            cause = f"Files may be left on {node}: {complaint(answer)}"
+            cause = f"Files or volumes may be left on {node}: {complaint(answer)}"
             yield from_error("cleanup", node, cause, "Run playbooks/selftest.yml -e only=cleanup when it answers.")
 
 

@@ -153,9 +153,17 @@ def probes(inventory: Inventory, servers: Sequence[Machine], parts: Sequence[str
     return found
 
 
+def guest_pools(inventory: Inventory, servers: Sequence[Machine]) -> dict[str, Object]:
+    """Return the pools outside Ceph, each with its nodes and whether they share it."""
+    return {
+        pool: {"nodes": [node.name for node in servers if pool in node.pools], "shared": can.shared}
+        for pool, can in sorted(inventory.storage_pools.items())
+    }
+
+
 def chosen_parts(request: Request) -> list[str]:
     """Return the parts that were asked for. Before a power cut, all is checked that the VMs would depend on."""
-    needed = ("bmc", "packets", "networks", "migration", "failover") if request.cut_power else ()
+    needed = ("bmc", "packets", "pools", "networks", "migration", "failover") if request.cut_power else ()
     return [part for part in PARTS if part in (*(request.only or PARTS), *needed)]
 
 
@@ -188,6 +196,8 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
         "members": [name for name in inventory.nodes if name not in inventory.witnesses],
         "nodes": [node.name for node in servers],
         "storage_vms": inventory.storage_vms,
+        "pools": guest_pools(inventory, servers) if "pools" in parts else {},
+        "disks": {},
         "networks": networks,
         "storage": storage_network(servers, {node.name: address_of(node, "storage") for node in servers}),
         "probes": probes(inventory, servers, parts),

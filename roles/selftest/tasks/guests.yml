@@ -1,17 +1,6 @@
 ---
-- name: Build the image of the tiny guest
-  cairn.hci.tiny_guest:
-    path: /var/cache/cairn-selftest/guest.qcow2
-    scripts: "{{ dict(_selftest_scripts | map('basename') | zip(query('ansible.builtin.file', *_selftest_scripts))) }}"
-  delegate_to: "{{ _selftest_plan.speaker }}"
-  register: _selftest_built
-  failed_when: false
-  ignore_unreachable: true
-  ignore_errors: true
-  when: _selftest_plan.room is defined
-
 - name: Import the image
-  cairn.hci.selftest: {step: image, state: "{{ _selftest_run.state }}", answers: "{{ _selftest_built }}"}
+  cairn.hci.selftest: {step: image, state: "{{ _selftest_run.state }}", answers: "{{ hostvars[_selftest_plan.speaker]._selftest_built }}"}
   delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_run
 
@@ -22,6 +11,15 @@
 
 - name: Migrate a guest around the nodes
   cairn.hci.selftest: {step: migration, state: "{{ _selftest_run.state }}"}
+  delegate_to: "{{ _selftest_plan.speaker }}"
+  register: _selftest_run
+
+- name: Run a guest on each pool outside Ceph
+  cairn.hci.selftest:
+    step: pools
+    state: "{{ _selftest_run.state }}"
+    built: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_built'))) }}"
+    answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_copied'))) }}"
   delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_run
 

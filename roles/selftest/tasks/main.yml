@@ -35,6 +35,9 @@
 - name: Measure disks and links
   ansible.builtin.import_tasks: benchmark.yml
 
+- name: Make the disks of the guests
+  ansible.builtin.import_tasks: image.yml
+
 - name: Try what VMs need
   ansible.builtin.import_tasks: guests.yml
   run_once: true
@@ -45,7 +48,7 @@
   register: _selftest_run
   run_once: true
 
-- name: Remove the guests' files
+- name: Remove the guests' files and their disks outside Ceph
   cairn.hci.selftest_probe:
     step: tidy
     keep_image: "{{ _selftest_keep_image }}"

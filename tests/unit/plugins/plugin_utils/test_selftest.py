@@ -66,9 +66,20 @@ def test_what_is_known_before_a_guest_starts(running, change, check, code):
 
 
 def test_each_node_tries_its_own_pools(running):
-    assert planned(running, only=["pools"])[1] == {("pools", ""): "no_pools"}
+    assert planned(running, only=["pools"])[1] == {("pools", ""): "no_pools", ("pool_guests", ""): "no_pools"}
     running.hosts["node2"] |= {"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/nvme1n1"]}}}
     assert [own["pools"] for own in planned(running)[0]["probes"].values()] == [[], ["fast"], []]
+    assert planned(running, only=["bmc"], cut_power="node3")[0]["pools"] == {
+        "fast": {"nodes": ["node2"], "shared": False}
+    }
+
+
+def test_a_pool_without_a_guests_disk_fails_with_the_first_cause():
+    plan = {"disks": {"node1": {"nas": "a", "san": "b"}, "node2": {"fast": "c"}, "node3": {"slow": "d"}}}
+    built = {"node1": {"checksum": "1"}, "node2": {"msg": "No mirror."}, "node3": {"checksum": "1"}}
+    copied = {"node1": {"errors": {"nas": "", "san": "Full."}}, "node2": {"skipped": True}, "node3": {"msg": "Lost."}}
+    found = {one["subject"]: one["text"].split(": ")[1] for one in judge.judge_disks(plan, built, copied)}
+    assert (found, plan["filled"]) == ({"san": "Full.", "fast": "No mirror.", "slow": "Lost."}, ["nas"])
 
 
 def test_a_remote_node_asks_no_bmc_and_keeps_its_power(running):
