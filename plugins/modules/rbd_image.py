@@ -103,6 +103,13 @@ options:
     description: Seconds during which a removed image can't be deleted from the trash.
     type: int
     default: 0
+  requires: &requires
+    description:
+      - Create the image only if this node has that one, given as C(pool/name), and fail otherwise.
+      - An image that requires itself is never created. That keeps a node from getting an empty disk for a VM that has
+        migrated away with its local disks.
+    type: str
+    version_added: 1.2.0
   state: &state
     description: Whether the image should exist.
     type: str
@@ -131,6 +138,7 @@ options:
       metadata: *metadata
       trash: *trash
       trash_delay: *trash_delay
+      requires: *requires
       state: *state
   tmp_dir:
     description: Directory on the node for downloads.
@@ -216,6 +224,7 @@ OPTIONS = {
     "metadata": {"type": "dict"},
     "trash": {"type": "bool", "default": True},
     "trash_delay": {"type": "int", "default": 0},
+    "requires": {"type": "str"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 COMMON = {"tmp_dir": {"type": "path", "default": "/var/tmp"}, "import_timeout": {"type": "int", "default": 3600}}

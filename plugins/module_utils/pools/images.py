@@ -66,6 +66,8 @@ class Images(image.Images):
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Refuse what only Ceph can do."""
+        if (needed := wanted.get("requires")) and not (current or self.has(needed)):
+            raise Elsewhere(f"Image {needed} is not on this node; if its VM has just migrated, run this again.")
         if self.is_rbd(wanted):
             origin = split(wanted["parent"] or "")[0]
             if origin and not self.storage.can(origin).linked_clones:
@@ -76,16 +78,15 @@ class Images(image.Images):
             raise pool.unsupported(f"give {wanted['name']} the option {option}")
         if users := ", ".join((current or {}).get("users", ())):
             raise ResourceError(f"Image {path_of(wanted)} is in use by {users}: stop the VM, then run this again.")
-        is_described = wanted["state"] == "absent" or any(map(wanted.get, ("size", "parent", "source")))
-        if not (current or pool.can.shared or is_described):
-            raise Elsewhere(
-                f"Image {path_of(wanted)} is not on this node; if its VM has just migrated, run this again."
-            )
         changes = super().plan(current, wanted | {"flatten": True, "protected": None})
         if current and wanted["state"] == "present" and self.is_awaited(wanted):
             changes = [*changes, Change("acquired", False, True)]
         self.storage.refuse_stale([path_of(wanted)] if changes else [])
         return changes
+
+    def has(self, path: str) -> bool:
+        """Whether this node has a volume, and not just what a migration has left of it."""
+        return self.storage.exists(path) and not self.storage.stale([path])
 
     def apply_all(self, work: list[Work]) -> None:
         """RBD images come first, because the others may be copies of them. Those are made one by one."""

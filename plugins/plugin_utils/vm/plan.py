@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
@@ -165,12 +166,14 @@ class VmPlan:
         # The node that runs the VM activates a block device, in case it is plugged in again.
         blocks = [disk for disk in found if len(disk) == 2 and self.inventory.can(disk["pool"]).disk_type == "block"]
         there = [disk for disk in blocks if f"{disk['pool']}/{disk['name']}" in self.existing]
-        return [self.kept(disk) | note for disk in found if len(disk) > 2] + there + self.states(vm)
+        return self.anchored([disk | note for disk in found if len(disk) > 2] + there, found) + self.states(vm)
 
-    def kept(self, disk: Object) -> Object:
-        """A local disk that has its size is listed without it. If it migrates meanwhile, no empty one can be made."""
-        size = None if self.inventory.can(disk["pool"]).shared else self.existing.get(f"{disk['pool']}/{disk['name']}")
-        return given(**disk | {"size": None}) if size and size == parse_size(disk["size"]) else disk
+    def anchored(self, listed: list[Object], disks: list[Object]) -> list[Object]:
+        """Let local disks be made only beside those that their VM has. It may migrate with them during the run."""
+        local = [path_of(disk) for disk in disks if not self.inventory.can(disk["pool"]).shared]
+        there = [path for path in local if path in self.existing]
+        anchors = {path: path if path in there else there[0] for path in local if there}
+        return [disk | given(requires=anchors.get(path_of(disk))) for disk in listed]
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""
