@@ -15,6 +15,7 @@ description:
   - An image in the trash keeps its data and its snapshots, and takes its space, until it is deleted.
   - Waits for other operations on the VM that an image is named after, such as a rollback of C(web1) for
     C(web1.disk0).
+  - For a local pool, run it on the node that has the image. Any other node fails, even for V(absent).
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]
 options:
   name: &name

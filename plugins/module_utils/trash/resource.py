@@ -84,9 +84,9 @@ class Trash(ClaimsFirst, StorageResource):
         """Return the change of one image."""
         if is_served(wanted["pool"]):
             raise ResourceError(f"Image {path_of(wanted)} belongs to a storage client; use that client's own tools.")
-        found = self.found.get(self.identity(wanted), Found())
-        if not (self.storage.can(wanted["pool"]).shared or found.number or found.trash or wanted["state"] == ABSENT):
-            raise Elsewhere(f"Image {path_of(wanted)} is neither in this node's pool nor in its trash.")
+        # One node can't tell an image that is gone from one that another node has.
+        if not (self.storage.can(wanted["pool"]).shared or current):
+            raise Elsewhere(f"Image {self.identity(wanted)} is neither in this node's pool nor in its trash.")
         if self.identity(wanted) not in self.found:
             raise ResourceError(f"Image {path_of(wanted)}: there is no pool {wanted['pool']}; see 'ceph osd pool ls'.")
         now = datetime.now(UTC).isoformat(timespec="seconds")

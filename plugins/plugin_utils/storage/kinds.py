@@ -12,6 +12,7 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterator
 from fnmatch import fnmatchcase
+from itertools import combinations
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
@@ -141,11 +142,16 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
 def _check_overlap(node: Machine) -> Iterator[str]:
     """Check that no disk, LUN or share is in two pools."""
     owners: dict[str, str] = {}
+    shares = {name: settings for name, settings in node.pools.items() if settings["server"] and settings["path"]}
+    for (first, earlier), (name, settings) in combinations(shares.items(), 2):
+        if nfs.overlap(earlier, settings):
+            yield mistake(
+                f"{POOLS}.{name}",
+                f"{POOLS}.{name}: {nfs.source_of(settings)} overlaps the share of the pool {first}; give each pool a "
+                "folder that lies in no other.",
+            )
     for name, settings in node.pools.items():
-        share = (
-            [f"{settings['server']}:{settings['path'].rstrip('/')}"] if settings["server"] and settings["path"] else []
-        )
-        for one in (*(settings["devices"] or ()), *(settings["wwids"] or ()), *share):
+        for one in (*(settings["devices"] or ()), *(settings["wwids"] or ())):
             if one in owners:
                 yield mistake(
                     f"{POOLS}.{name}", f"{POOLS}.{name}: {one} is already in the pool {owners[one]}; list it once."

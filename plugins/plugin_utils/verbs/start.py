@@ -111,7 +111,8 @@ def _vms_at(run: Run, answering: dict[str, Object], speakers: list[str]) -> dict
         local = [pool for pool in (facts.get("pools") or {}).values() if not CAPABILITIES[pool["kind"]].shared]
         for volume in (volume for pool in local for volume in pool["volumes"] or ()):
             name, trashed, _time = volume.partition(TRASHED)
-            own[name] = node
+            # Another node may have a volume of the same name, but an ID means one in the trash.
+            own[name] = own.get(name, node) if run.text("id") and not trashed else node
             own |= {} if trashed else {name.removesuffix(HELD).rpartition(".")[0]: node}
     found: dict[str, list[str]] = {}
     # After an interrupted renaming, the disks have the new name.

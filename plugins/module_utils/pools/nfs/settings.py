@@ -9,6 +9,8 @@ Private to the collection.
 from __future__ import annotations
 
 import re
+from pathlib import PurePosixPath
+from posixpath import normpath
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -21,8 +23,9 @@ VERSIONS = ("4.1", "4.2")
 FIXED = ("hard", "actimeo=0", "lookupcache=none", "nosuid", "nodev", "noexec")
 # The options of nfs(5) that change neither locks, nor caches, nor what happens to a write.
 HARMLESS = (
-    *("clientaddr", "hard", "max_connect", "nconnect", "nfsvers", "noatime", "noresvport", "port", "proto"),
-    *("retrans", "rsize", "timeo", "trunkdiscovery", "vers", "wsize", "xprtsec"),
+    *("clientaddr", "max_connect", "nconnect", "nfsvers", "noresvport", "port", "proto", "resvport", "retrans"),
+    *("rsize", "tcp", "timeo", "trunkdiscovery", "vers", "wsize", "xprtsec"),
+    *("_netdev", "noatime", "nodiratime", "relatime", "rw", "sec=sys", *FIXED),
 )
 HARMFUL = {
     **dict.fromkeys(("soft", "softerr"), "would lose writes while the server is away"),
@@ -38,7 +41,9 @@ def _option_fault(option: str) -> str:
         return f"options: {option} {HARMFUL[key]}; remove it."
     if key in ("vers", "nfsvers") and value not in VERSIONS:
         return f"options: {option} is not supported; use NFS {' or '.join(VERSIONS)}."
-    return "" if key in HARMLESS else f"options: {option} is not supported; use only {', '.join(HARMLESS)}."
+    if key in HARMLESS or option in HARMLESS:
+        return ""
+    return f"options: {option} is not supported; use only {', '.join(HARMLESS)}."
 
 
 def faults(settings: Object) -> list[str]:
@@ -55,6 +60,12 @@ def source_of(settings: Object) -> str:
     """Return the share as mount(8) names it."""
     server = settings["server"]
     return f"{f'[{server}]' if ':' in server else server}:/{'/'.join(filter(None, settings['path'].split('/')))}"
+
+
+def overlap(one: Object, other: Object) -> bool:
+    """Whether two shares are the same, or one lies inside the other. Two names of one server aren't noticed."""
+    first, second = ([own["server"].lower(), *PurePosixPath(normpath(own["path"])).parts[1:]] for own in (one, other))
+    return all(mine == theirs for mine, theirs in zip(first, second, strict=False))
 
 
 def options_of(settings: Object) -> str:

@@ -91,7 +91,9 @@ REFUSED: list[tuple[Change, str]] = [
     (pool("nas", NAS | {"path": "vms"}), "storage_pools.nas.path: 'vms' must begin with /"),
     (pool("nas", NAS | {"server": "nas:/srv"}), "storage_pools.nas.server: 'nas:/srv' is not a name"),
     (pool("nas", NAS | {"options": ["soft"]}), "storage_pools.nas.options: soft "),
-    (pool("again", NAS | {"path": "/srv/vms/"}), "192.0.2.5:/srv/vms is already in the pool nas"),
+    (pool("again", NAS | {"path": "/srv/vms/"}), "overlaps the share of the pool"),
+    (pool("again", NAS | {"path": "/srv/vms/inner"}), "overlaps the share of the pool"),
+    (pool("again", NAS | {"path": "//srv"}), "overlaps the share of the pool"),
     (pool("again", SAN), "36001405abc is already in the pool san"),
     (pool("san", SAN | {"wipe": ["lun@c0ffee"]}), "storage_pools.san.wipe has no meaning for a pool of the kind san"),
     *(
@@ -261,12 +263,12 @@ def test_the_node_that_runs_a_vm_gets_its_san_disk_even_without_a_size(pooled: W
     assert images(pooled.plan(), steps.LOCAL_DISKS, "node2") == ["web1.disk0"]
 
 
-@pytest.mark.parametrize(("size", "planned"), [("20GiB", False), ("30GiB", True)])
-def test_a_local_disk_that_migrates_during_the_run_can_not_be_made_again(
-    pooled: World, size: str, planned: bool
-) -> None:
+@pytest.mark.parametrize("size", ["20GiB", "30GiB"])
+def test_a_node_that_a_vm_leaves_during_the_run_gets_no_empty_disk(pooled: World, size: str) -> None:
     both(disk("fast", size), volume("node2"), runs("node2"))(pooled)
-    assert ["size" in one for one in pooled.plan()["disks"] if one["name"] == "web1.disk0"] == [planned]
+    pooled.hosts["web1"]["vm_disks"].append({"size": "1GiB", "pool": "fast"})
+    found = {one["name"]: one.get("requires") for one in pooled.plan()["disks"] if one["pool"] == "fast"}
+    assert found == {"web1.disk0": "fast/web1.disk0", "web1.disk1": "fast/web1.disk0"}
 
 
 def test_a_node_without_a_monitor_uses_the_key_of_the_guests(pooled: World) -> None:

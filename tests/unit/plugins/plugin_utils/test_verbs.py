@@ -484,3 +484,12 @@ def test_a_playbook_runs_where_the_local_disks_are(named: Object, nodes: Object)
     hosts = {name: node_of(name, {"pools": {"fast": pool}} if name == "node3" else {}) for name in NODES}
     run = Run({"ansible_play_hosts": NODES, "groups": {"nodes": NODES}, "hostvars": hosts} | named)
     assert ask(run)["vms_at"] == nodes
+
+
+def test_an_id_means_the_node_that_has_the_volume_in_its_trash() -> None:
+    volumes = {"node2": "web1.disk1.cairn-trash-1", "node3": "web1.disk1"}
+    facts = {node: {"pools": {"fast": {"kind": "local", "volumes": {name: 1}}}} for node, name in volumes.items()}
+    hosts = {name: node_of(name, facts.get(name, {})) for name in NODES}
+    named = {"image": "web1.disk1", "id": "0123"}
+    run = Run({"ansible_play_hosts": NODES, "groups": {"nodes": NODES}, "hostvars": hosts} | named)
+    assert ask(run)["vms_at"] == {"node2": ["web1.disk1"]}

@@ -154,7 +154,11 @@ def test_a_volume_is_made_from_a_file_grows_and_goes_to_the_trash(node, tmp_path
     assert "can't be shrunk" in node.refusal(images.Images, item | {"size": "1M"})
     assert "nas is a pool on NFS, which can't" in node.refusal(images.Images, item | {"data_pool": "vms"})
     assert "doesn't have the pool far" in node.refusal(images.Images, item | {"pool": "far"})
-    assert "if its VM has just migrated" in node.refusal(images.Images, item | {"pool": "fast"})
+    left = item | {"pool": "fast", "size": "3M", "requires": "fast/web1.disk0"}
+    assert "if its VM has just migrated" in node.refusal(images.Images, left)
+    node.change(images.Images, left | {"requires": "nas/web1.disk0"})
+    node.change(images.Images, left | {"size": "4M"})
+    assert node.storage["fast"].sizes() == {"web1.disk0": 4 * MIB}
     node.change(images.Images, item | {"state": "absent"})
     assert [one["name"] for one in node.storage["nas"].bin.entries()] == ["web1.disk0"]
 
@@ -244,6 +248,16 @@ def test_an_old_copy_of_a_local_disk_is_not_taken_for_it(node, monkeypatch):
     monkeypatch.setattr(find, "stale_volumes", lambda: set(node.storage["fast"].volumes().values()))
     for kind, item in ((VmSnapshots, SNAPSHOT), (VmClones, clone("nas")), (DiskPlaces, moved("nas"))):
         assert "has a local disk that is not on" in node.refusal(kind, item)
+
+
+def test_only_the_node_that_has_a_local_volume_says_that_it_is_deleted(node):
+    pool, item = node.storage["fast"], VOLUME | {"state": "absent", "id": "0123"}
+    assert "neither in this node's pool nor in its trash" in node.refusal(trash.Trash, item)
+    pool.create("web2.disk0", MIB)
+    pool.trash("web2.disk0")
+    assert "neither in this node's pool nor in its trash" in node.refusal(trash.Trash, item)
+    assert node.run(trash.Trash, item | {"id": pool.bin.entries()[0]["id"]}, check=False)
+    assert pool.volumes() == {}
 
 
 RESTORE = {"name": "web2", "over": False, "disks": [{"name": "disk0", "pool": "fast"}]}

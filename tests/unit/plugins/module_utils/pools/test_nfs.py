@@ -105,6 +105,8 @@ def open_here(node, file):
         ({"options": ["vers=3"]}, "use NFS 4.1 or 4.2"),
         ({"options": ["nfsvers=4.0"]}, "use NFS 4.1 or 4.2"),
         ({"options": ["lookupcache=all"]}, "is not supported"),
+        ({"options": ["sec=krb5"]}, "is not supported"),
+        ({"options": ["actimeo=3"]}, "is not supported"),
         ({"options": ["nconnect=4,soft"]}, "is not a mount option"),
         ({"server": "nas:/vms"}, "server: 'nas:/vms' is not a name or an address"),
         ({"server": None}, "server: None"),
@@ -120,6 +122,15 @@ def test_what_is_not_safe_is_refused(set_up, node, given, fault):
 def test_the_names_of_share_and_unit():
     assert settings.source_of({"server": "2001:db8::5", "path": "/a//b/"}) == "[2001:db8::5]:/a/b"
     assert settings.faults({"server": "2001:db8::5", "path": "/", "options": ["vers=4.1", "nconnect=4"]}) == []
+    assert settings.faults(NAS | {"options": ["rw", "_netdev", "sec=sys", "hard", "actimeo=0"]}) == []
+
+
+@pytest.mark.parametrize(
+    ("server", "path", "overlaps"),
+    [("NAS", "/srv/x/../vms/a", True), ("nas", "/", True), ("nas", "/srv/vms2", False), ("other", "/srv/vms", False)],
+)
+def test_a_share_inside_another_is_noticed(server, path, overlaps):
+    assert settings.overlap({"server": "nas", "path": "/srv/vms"}, {"server": server, "path": path}) == overlaps
     assert settings.unit_of("/var/lib/a-b_c") == r"var-lib-a\x2db_c.mount"
 
 
