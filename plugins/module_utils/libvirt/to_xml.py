@@ -266,6 +266,12 @@ def put_source(disk: ET.Element, item: Object) -> None:
         child(auth, "secret", type="ceph", uuid=item["ceph_secret_uuid"])
 
 
+def put_io(disk: ET.Element, item: Object) -> None:
+    """Choose how QEMU reaches a disk that is new in its pool. Outside Ceph, native AIO needs no threads."""
+    if item.get("image"):
+        put_attribute(disk, "driver", "io", "native" if item.get("place") else "")
+
+
 def new_disk(devices: ET.Element) -> ET.Element:
     """Add a disk without a source. On an I/O error, the guest pauses until it is resumed."""
     disk = ET.SubElement(devices, "disk", {"device": "disk"})
@@ -276,7 +282,10 @@ def new_disk(devices: ET.Element) -> ET.Element:
 def put_disk(devices: ET.Element, disk: ET.Element, item: Object) -> None:
     """Make a `<disk>` match an item of `disks`."""
     put_target(devices, disk, item.get("bus"))
+    is_new = not same_source(item, source_of(disk))
     put_source(disk, item)
+    if is_new:
+        put_io(disk, item)
     put(disk, disk_to_dict(disk), item, DISK_SETTERS)
     if disk_to_dict(disk)["name"] != item["name"]:
         child(disk, "alias", name=DISK_ALIAS + item["name"])

@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import DISK_ALIAS, disks_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_io, put_source
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, split
@@ -104,6 +104,7 @@ class DiskMove:
         root = ET.fromstring(self.vm.text)
         element = next(element for disk, element in disks_of(root) if source_place(disk) == self.old)
         put_source(element, self.disk)
+        put_io(element, self.disk)
         driver = child(element, "driver", name="qemu", type=self.can.format)
         if self.disk["place"] and driver.get("cache") not in DIRECT:
             driver.set("cache", "none")
