@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Normaliser
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_disk
 from ansible_collections.cairn.hci.plugins.module_utils.pools import images, places, storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
@@ -127,9 +127,12 @@ def test_a_disk_that_leaves_ceph_has_no_key_and_no_cache(kind, form, key):
     ((now, disk),) = disks_of(ET.fromstring(f"<domain><devices>{text}</devices></domain>"))
     common = {"pools": {"p": CAPABILITIES[kind]}, "ceph_user": "a", "ceph_secret_uuid": "0"}
     item = Normaliser({"name": "web1"}, None, None, common).placed({"name": "d", "pool": "p", "image": "b"}, now, "d")
-    put_source(disk, item)
+    put_disk(ET.Element("devices"), disk, item)
     assert (item["format"], item["cache"], disk.find("auth")) == (form, "none", None)
     assert disk.find("source").attrib == {key: places.place_of(CAPABILITIES[kind], "p/b")}
+    assert disk.find("driver").get("io") == "native"
+    put_disk(ET.Element("devices"), disk, {"name": "d", "pool": "vms", "image": "b", "cache": "writeback"})
+    assert disk.find("driver").get("io") is None
 
 
 @pytest.mark.parametrize("kind", KINDS.values())
@@ -186,8 +189,9 @@ def test_a_vm_is_rolled_back_and_keeps_its_snapshot_from_a_move(node):
 def test_a_disk_moves_and_its_old_volume_is_in_the_trash(node):
     node.define("lun")
     node.change(DiskPlaces, moved("nas"))
-    ((disk, _element),) = disks_of(ET.fromstring(node.storage.store("vms").entries("cairn.vms")["web1"]))
+    ((disk, element),) = disks_of(ET.fromstring(node.storage.store("vms").entries("cairn.vms")["web1"]))
     assert (disk["pool"], disk["format"], disk["cache"]) == ("nas", "qcow2", "none")
+    assert element.find("driver").get("io") == "native"
     assert (node.content("nas/web1.disk0"), len(node.storage["lun"].bin.entries())) == (OLD, 1)
 
 
