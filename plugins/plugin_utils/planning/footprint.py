@@ -31,7 +31,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_na
 
 # The variables that decide what a VM takes of the nodes, of Ceph's pools, and of the pools of addresses.
 SHARE = (
-    *("vm_state", "vm_memory", "vm_vcpus", "vm_hugepages", "vm_ha", "vm_node", "vm_nodes"),
+    *("vm_state", "vm_memory", "vm_vcpus", "vm_hugepages", "vm_ha", "vm_node", "vm_nodes", "vm_pair"),
     *("vm_disks", "vm_image", "vm_from", "vm_backup", "vm_nics"),
 )
 LABELS = ("vm_apart", "vm_together", "vm_affinity_strict", "vm_apart_by")

@@ -11,7 +11,7 @@ argument_specs:
         description:
           - "The pools by name, such as C({nas: {kind: nfs, server: 192.0.2.5, path: /srv/vms}})."
           - A name has at most 24 small letters, digits, hyphens and underscores, begins with a letter, and is not that of a pool in Ceph.
-          - A local pool is on the nodes that declare it, each with its own devices. All others must be the same on all nodes but the witnesses.
+          - A local or mirrored pool is on the nodes that declare it, each with its own devices. All others must be the same on all nodes but the witnesses.
   storage_pools:
     short_description: The options of a pool
     description: What each entry of C(storage_pools) may have.
@@ -19,16 +19,16 @@ argument_specs:
       kind:
         type: str
         required: true
-        choices: [local, nfs, san]
-        description: Thin LVM on the node's own disks, files on an NFS share, or shared LVM on LUNs.
+        choices: [local, mirrored, nfs, san]
+        description: Thin LVM on the node's own disks, the same with a second copy of each VM on another node, files on an NFS share, or shared LVM on LUNs.
       devices:
         type: list
         elements: str
-        description: The disks of a local pool, as paths or patterns in C(/dev/disk/by-id). They must be empty, or be listed in C(wipe).
+        description: The disks of a local or mirrored pool, as paths or patterns in C(/dev/disk/by-id). They must be empty, or be listed in C(wipe).
       wipe:
         type: list
         elements: str
-        description: Contents of the disks of a local pool that may be erased. The error about a disk that isn't empty contains the value to enter.
+        description: Contents of the disks in C(devices) that may be erased. The error about a disk that isn't empty contains the value to enter.
       server:
         type: str
         description: The name or address of the NFS server.

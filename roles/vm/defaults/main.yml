@@ -23,6 +23,7 @@ vm_power: running
 vm_ha: true
 vm_priority: 0
 vm_nodes: []
+vm_pair: []
 vm_prefer: []
 vm_apart: []
 vm_apart_by: node

@@ -266,6 +266,13 @@ argument_specs:
         elements: str
         default: []
         description: The nodes that may run the VM. By default, these are all nodes that have its networks.
+      vm_pair:
+        type: list
+        elements: str
+        default: []
+        description:
+          - The two nodes that have the VM's disks in a mirrored pool. It runs only on these, and a new VM starts on the first.
+          - By default, a pair is chosen once, by free memory and disk space. To change it later, run C(playbooks/vm/pair.yml).
       vm_prefer:
         type: list
         elements: str
