@@ -23,6 +23,7 @@ class Capabilities:
     disk_type: Literal["network", "file", "block"]  # of a disk in libvirt
     format: Literal["raw", "qcow2"] = "raw"
     shared: bool = False  # all nodes reach a volume, so its VM can fail over, and migrates without a copy
+    paired: bool = False  # two nodes have a copy each, so its VM fails over and migrates between them, without a copy
     thin: bool = False  # a volume takes only the room of its data
     snapshots: bool = False
     linked_clones: bool = False  # a clone shares the data of its origin; otherwise it is a copy
@@ -30,6 +31,11 @@ class Capabilities:
     changed_blocks: bool = False  # it knows what has changed between two snapshots
     fences: bool = False  # the fence's mark stops a node's writes; otherwise that takes a BMC or a watchdog
     mirroring: bool = False  # to a second cluster
+
+    @property
+    def local(self) -> bool:
+        """Whether only one node has a volume, so that a migration must copy it, and its VM can't fail over."""
+        return not (self.shared or self.paired)
 
     def cache_fault(self, pool: str, cache: str | None) -> str:
         """Return why a disk in such a pool can't have a cache mode; empty if it can."""
@@ -57,6 +63,7 @@ CAPABILITIES = {
     ),
     "directory": Capabilities("a pool in a directory", "file", "qcow2", thin=True, snapshots=True),
     "local": Capabilities("a local pool", "block", thin=True, snapshots=True),
+    "mirrored": Capabilities("a mirrored pool", "block", paired=True),
     "nfs": Capabilities("a pool on NFS", "file", "qcow2", shared=True, thin=True, snapshots=True),
     "san": Capabilities("a pool on a SAN", "block", shared=True),
 }

@@ -12,7 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Any
@@ -63,6 +63,15 @@ class Status:
     size: int
     free: int
     degraded: str = ""  # what it lacks although it works, such as a path
+
+
+@dataclass(frozen=True)
+class Copies:
+    """The two nodes that have a volume, the one that had it last, and those whose copies have all writes."""
+
+    pair: tuple[str, ...]
+    owner: str
+    current: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -219,6 +228,25 @@ class Pool(ABC):
     def release(self, name: str) -> None:
         """Give a volume up after its VM has ended here. Both can be repeated."""
         return
+
+    def hand_over(self, name: str, node: str) -> bool:
+        """Give a volume to the node on which a migration is about to resume its VM. Return False if it can't have it.
+
+        Any node can call it, also again.
+        """
+        return True
+
+    def assign(self, vm: str, pair: Sequence[str]) -> None:
+        """With the capability `paired`: choose the nodes for the volumes of a VM that has none yet, its owner first."""
+        raise self.unsupported(f"give {vm} a pair of nodes")
+
+    def pairs(self) -> dict[str, Copies]:
+        """With that capability: the nodes of each VM. Those that are `current` have all writes to all its volumes."""
+        return {}
+
+    def copies(self) -> dict[str, Copies]:
+        """With that capability: the nodes of each volume, in the whole cluster."""
+        return {}
 
     def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
         """Return the notes whose keys begin with `prefix`. A kind may do that without opening the volume."""
