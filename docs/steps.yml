@@ -39,6 +39,7 @@ module:
   - tiny_guest
   - verification
   - verb
+  - vm_pair
   - vm_steps
   - work_info
   - xapi_vm

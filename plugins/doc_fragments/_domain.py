@@ -485,6 +485,12 @@ class ModuleDocFragment:
       - The VM then only starts there, and doesn't fail over. A live migration takes the disks along.
       - For a running VM, the node on which it runs counts instead.
     type: str
+  pair: &pair
+    description:
+      - The two nodes that have the VM's disks, if any of them is in a mirrored pool. The VM only runs on these.
+      - A new VM starts on the first. From then on, the constraint follows the pool's records, and not this option.
+    type: list
+    elements: str
   prefer: &prefer
     description: Nodes on which the VM should start if possible, the most preferred first.
     type: list
@@ -527,6 +533,7 @@ class ModuleDocFragment:
         """
       nodes: *nodes
       disks_on: *disks_on
+      pair: *pair
       prefer: *prefer
       priority: *priority
       apart: *apart

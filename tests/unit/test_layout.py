@@ -90,7 +90,7 @@ MAY_USE_CEPH = (
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("assignment", "images", "places", "storage"):
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 

@@ -92,6 +92,7 @@ RETURNED: Object = {
 PLACEMENT: Object = {
     "nodes": {"type": "list", "elements": "str"},
     "disks_on": {"type": "str"},
+    "pair": {"type": "list", "elements": "str"},
     **{
         name: {"type": "list", "elements": "str", "default": []}
         for name in ("prefer", "apart", "together", "start_after")

@@ -32,6 +32,8 @@ def contents(pool: Pool) -> Object:
             stale = stale_volumes()
             own = {name for name, identity in pool.volumes().items() if identity not in stale}
             sizes = {name: size for name, size in sizes.items() if name in own}
+    if pool.can.paired:
+        found["pairs"] = {vm: asdict(copies) for vm, copies in pool.pairs().items()}
     return found | {"volumes": sizes}
 
 

@@ -36,8 +36,11 @@ CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-pow
 # Prefixes of the IDs of constraints that last only while a node is drained or a VM moves; see moves.py.
 MOVE_CONSTRAINTS = ("drained-", "moved-", "asked-")
 VM_CONSTRAINTS = tuple(
-    f"cairn-{kind}-" for kind in ("nodes", "disks", "prefer", "apart", "domain", "together", "order", "cpu", "place")
+    f"cairn-{kind}-"
+    for kind in ("nodes", "disks", "pair", "prefer", "apart", "domain", "together", "order", "cpu", "place")
 )
+# Likewise for those that follow the copies of a VM in a mirrored pool, and not the inventory; see pairs.py.
+COPY_CONSTRAINTS = ("cairn-stale-", "cairn-owner-")
 
 
 def resource_id(vm: str) -> str:
@@ -129,7 +132,7 @@ def merge(cib: Element, wanted: Wanted, ours: Iterable[str]) -> Element:
     lost = set(ours) - {element.get("id", "") for _section, element in wanted}
     # The CIB is invalid with a location for a resource that is gone, such as the record of a drain.
     dangling = [one.get("id", "") for one in configuration.iterfind("constraints/*") if one.get("rsc") in lost]
-    lost.update(identity for identity in dangling if identity.startswith(MOVE_CONSTRAINTS))
+    lost.update(identity for identity in dangling if identity.startswith((*MOVE_CONSTRAINTS, *COPY_CONSTRAINTS)))
     for section in configuration:
         if section.tag != "nodes":
             for element in [child for child in section if child.get("id") in lost]:

@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
     STICKINESS,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import STOP_MARGIN, TOGETHER, stopped_last
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.moves import pin
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.moves import limit, pin
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 
@@ -70,12 +70,9 @@ def locations(spec: Object) -> Iterator[Element]:
     """Yield constraints for the only nodes that may run a VM, and for those that it prefers."""
     name = spec["name"]
     if spec["nodes"] is not None:
-        found = Element("rsc_location", id=ident("nodes", name), rsc=resource_id(name))
-        rule = SubElement(found, "rule", {"id": ident("nodes.rule", name), "score": f"-{ALWAYS}", "boolean-op": "and"})
-        for number, node in enumerate(sorted(spec["nodes"]), 1):
-            attributes = {"attribute": "#uname", "operation": "ne", "value": node}
-            SubElement(rule, "expression", {"id": ident(f"nodes.{number}", name), **attributes})
-        yield found
+        yield limit("nodes", name, spec["nodes"])
+    if spec.get("pair"):
+        yield limit("pair", name, spec["pair"])
     if spec.get("disks_on"):
         yield pin(name, spec["disks_on"])
     for number, node in enumerate(spec["prefer"]):

@@ -13,6 +13,7 @@ from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     ALWAYS,
+    COPY_CONSTRAINTS,
     MOVE_CONSTRAINTS,
     VM,
     ident,
@@ -24,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster im
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 DRAINED, MOVED, ASKED = MOVE_CONSTRAINTS
+STALE, OWNER = COPY_CONSTRAINTS
 # More than the stickiness and vm_prefer, less than vm_apart and vm_together. Nothing outweighs a forbidden node.
 PULL = STICKINESS + STICKINESS // 2
 
@@ -99,10 +101,42 @@ def why_unusable(node: Object) -> str:
     return "drained" if node.get("standby") else "in maintenance mode" if node.get("maintenance") else "to be fenced"
 
 
+def limit(kind: str, vm: str, nodes: Iterable[str]) -> Element:
+    """Return a constraint that keeps a VM off all other nodes."""
+    found = Element("rsc_location", id=ident(kind, vm), rsc=resource_id(vm))
+    rule = SubElement(found, "rule", {"id": ident(f"{kind}.rule", vm), "score": f"-{ALWAYS}", "boolean-op": "and"})
+    for number, node in enumerate(sorted(nodes), 1):
+        attributes = {"attribute": "#uname", "operation": "ne", "value": node}
+        SubElement(rule, "expression", {"id": ident(f"{kind}.{number}", vm), **attributes})
+    return found
+
+
+def limits(cib: Element, kind: str) -> dict[str, set[str]]:
+    """Return the nodes in each such constraint, by VM."""
+    return {
+        vm_of(one.get("rsc", "")) or "": {expression.get("value", "") for expression in one.iter("expression")}
+        for one in cib.iterfind("configuration/constraints/rsc_location")
+        if one.get("id", "").startswith(ident(kind, ""))
+    }
+
+
+def pairs(cib: Element) -> dict[str, set[str]]:
+    """Return the VMs with disks in a mirrored pool, each with the two nodes that have a copy."""
+    return limits(cib, "pair")
+
+
+def stale_copies(cib: Element) -> dict[str, str]:
+    """Return the VMs whose second copy is not current, each with the node that has it."""
+    return {vm: node for _identity, vm, node in pulls(cib, STALE)}
+
+
 def allowed_nodes(cib: Element, vm: str) -> set[str] | None:
-    """Return the only nodes that may run a VM (vm_nodes, and those that have its networks and pools); None for all."""
-    path = f"configuration/constraints/rsc_location[@id='{ident('nodes', vm)}']/rule/expression"
-    return {one.get("value", "") for one in cib.iterfind(path)} or None
+    """Return the only nodes that may run a VM, by vm_nodes, its networks, its pools and its copies; None for all."""
+    own = {one.get("id"): one for one in cib.iterfind(f"configuration/constraints/*[@rsc='{resource_id(vm)}']")}
+    rules = (own[name] for name in (ident("nodes", vm), ident("pair", vm)) if name in own)
+    allowed = [nodes for rule in rules if (nodes := {one.get("value", "") for one in rule.iter("expression")})]
+    stale = {own[STALE + vm].get("node", "")} if STALE + vm in own else set()
+    return set.intersection(*allowed) - stale if allowed else None
 
 
 def pin(vm: str, node: str) -> Element:
@@ -191,6 +225,11 @@ def why_not(cib: Element, running: Mapping[str, Object], vm: str, nodes: Iterabl
     """Explain why none of these nodes, which can take VMs, can take this one."""
     there, allowed = list(nodes), allowed_nodes(cib, vm)
     possible = [node for node in there if allowed is None or node in allowed]
+    if not possible and (pair := pairs(cib).get(vm)):
+        if (stale := stale_copies(cib).get(vm)) in there:
+            return f"its copy on {stale} is not current; wait until that has caught up, see playbooks/status.yml"
+        if pair.isdisjoint(there):
+            return f"only {' and '.join(sorted(pair))} have copies of its disks; see playbooks/vm/pair.yml"
     if not possible:
         only = ", ".join(sorted(allowed or ()))
         return f"only {only} may run it (because of vm_nodes, its networks or its pools)"

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Set
 from dataclasses import replace
+from types import MappingProxyType
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode, choose_nodes
@@ -29,8 +30,17 @@ def hints(chosen: Mapping[str, ChosenNode]) -> Wanted:
     return [("constraints", moves.pull(ident("place", name), name, one.node, HINT)) for name, one in chosen.items()]
 
 
-def place_new(cib: Element, shown: Element, loads: Mapping[str, NodeLoad], names: Set[str]) -> dict[str, ChosenNode]:
-    """Return the nodes of new VMs, which `cib` already has. `loads` has the nodes that can take VMs."""
+def place_new(
+    cib: Element,
+    shown: Element,
+    loads: Mapping[str, NodeLoad],
+    names: Set[str],
+    first: Mapping[str, str] = MappingProxyType({}),
+) -> dict[str, ChosenNode]:
+    """Return the nodes of new VMs, which `cib` already has. `loads` has the nodes that can take VMs.
+
+    A VM with a pair starts on the `first` node of that, for which the room after a failure was planned.
+    """
     at = {name: node for name, node in balance.where_running(shown).items() if node in loads}
     everyone = at | dict.fromkeys(names, NOWHERE)
     groups = list(balance.vm_groups(cib, everyone, {**loads, NOWHERE: NodeLoad(0, {})}))
@@ -42,6 +52,7 @@ def place_new(cib: Element, shown: Element, loads: Mapping[str, NodeLoad], names
     for group in groups:
         if group.node == NOWHERE:
             among = frozenset(filter(group.runs_on, joins[group.names[0]] or loads))
+            among = among.intersection(first[name] for name in group.names if name in first) or among
             preferred = sum((Counter(scores[name]) for name in group.names), Counter[str]())
             new[replace(group, load=busy * group.vcpus, among=among)] = preferred
     found = choose_nodes(list(balance.node_sizes(cib, at, loads)), running, new)

@@ -398,8 +398,11 @@ class Vms(Domains):
     def elements(self, cib: ET.Element, turned: Mapping[str, str | None] = MappingProxyType({})) -> Wanted:
         """Return the elements that a CIB should have for the listed VMs. Only those that are `turned` change power."""
         now, listed = powers(cib), {item["name"] for item in self.wanted} - self.spared
+        # The pair may have changed since the plan was made, and pairs.py keeps the CIB up to date.
+        pairs = moves.pairs(cib)
         specs = [
             self.whole(item | {"power": None if name in self.spared else turned.get(name)}, now.get(name))
+            | {"pair": item.get("pair") and pairs.get(name, item["pair"])}
             for item in self.wanted
             if item["state"] != "absent" and self.exists(name := item["name"], now)
         ]
@@ -490,8 +493,9 @@ class Vms(Domains):
         nodes = [name for name, node in cli.nodes(shown).items() if name in self.remote and moves.takes_vms(node)]
         if not (names and nodes):
             return []
+        first = {item["name"]: item["pair"][0] for item in self.wanted if item.get("pair")}
         try:
-            chosen = placement.place_new(cib, shown, measure_load(nodes, MEASURE), names)
+            chosen = placement.place_new(cib, shown, measure_load(nodes, MEASURE), names, first)
         except ResourceError as error:
             warn(f"Pacemaker places the new VMs, because the load is unknown: {error}")
             return []

@@ -288,6 +288,8 @@ class VmParts(ProtectedParts):
     disks_in_use: list[Object]  # those of them whose VM still runs
     seeds_absent: list[Object]  # options of cloud_init_seed for VMs that are removed
     holders: dict[str, str]  # the node that works on the disks of a VM, if only one can reach them
+    pairs: dict[str, list[str]]  # the two nodes of each VM with disks in a mirrored pool, its holder first
+    new_pairs: list[Object]  # options of vm_pair for those that have no volumes in such a pool yet
     out_of_reach: list[str]  # VMs that are left alone, because a pool that may have their disks is silent
     storage_vms: dict[str, StorageVmPlan]  # by name
     vms: dict[str, VmSummary]  # all VMs by name, also absent ones

@@ -162,7 +162,7 @@ def build(
 ) -> Plan:
     """The plan."""
     nodes, mons = node_plans(inventory, devices), monitors(inventory)
-    vm_plan = VmPlan(inventory, where.placed, among, where.holders)
+    vm_plan = VmPlan(inventory, where.placed, among, where.holders, where.pairs)
     everyone: dict[str, Mapping[str, Any]] = {
         name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()
     }

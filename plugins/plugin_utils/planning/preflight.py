@@ -43,6 +43,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, 
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import Pairs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
@@ -190,9 +191,10 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
     kinds.check_devices(inventory, devices, problems)
     holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
+    pairs = Pairs(inventory.with_others(), holders, problems)
     if not problems:
-        kinds.check_room(inventory, holders.nodes, problems.warn if other_work else problems.add)
-    room = Room(inventory.with_others(), holders.among, devices, holders.tied)
+        kinds.check_room(inventory, holders.nodes, pairs.nodes, problems.warn if other_work else problems.add)
+    room = Room(inventory.with_others(), holders.among, devices, holders.tied.keys() | pairs.single)
     where = room.settle(problems)
     if where is None or problems:
         return None
@@ -203,8 +205,8 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         inventory,
         ceph,
         devices,
-        replace(where, holders=holders.nodes),
-        room.among | room.holding(holders.tied),
+        replace(where, holders=holders.nodes, pairs=pairs.nodes),
+        room.among | room.holding(holders.tied | pairs.able),
     )
 
 

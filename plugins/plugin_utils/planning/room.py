@@ -51,13 +51,14 @@ PAGE = "docs/handbook/vms/sizes.md"
 class Placement:
     """The node of each VM that is bound to one, the other VMs, and the room that is left for those.
 
-    `holders` has the nodes that have the local disks of VMs.
+    `holders` has the nodes that have the local disks of VMs, and `pairs` the two with mirrored ones.
     """
 
     placed: dict[str, str]
     free: list[VmNeeds]
     left: list[NodeRoom]
     holders: dict[str, str] = field(default_factory=dict)
+    pairs: dict[str, list[str]] = field(default_factory=dict)
 
 
 def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:

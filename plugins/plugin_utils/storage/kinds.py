@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import setting
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
@@ -31,11 +32,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, 
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 
 # The options that each kind needs, and those that it may have.
 OPTIONS = {
     "local": (("devices",), ("wipe",)),
+    "mirrored": (("devices",), ("wipe",)),
     "nfs": (("server", "path"), ("options",)),
     "san": (("wwids",), ("iscsi",)),
 }
@@ -79,9 +81,23 @@ def _elsewhere(inventory: Inventory) -> dict[str, Object]:
     return {name: {"kind": settings["kind"], "elsewhere": True} for name, settings in every}
 
 
+def _having(inventory: Inventory, pool: str) -> list[Machine]:
+    """The nodes that have a pool."""
+    return [node for node in inventory.nodes.values() if pool in node.pools]
+
+
+def _peers(inventory: Inventory, pool: str) -> dict[str, str]:
+    """The storage addresses of the nodes that have a pool. A member that is left out may have it, and may return."""
+    found = {node.name: str(storage_interface(node).ip) for node in _having(inventory, pool)}
+    return dict(sorted((found | {name: one["storage_ip"] for name, one in inventory.absent.items()}).items()))
+
+
 def plan(node: Machine, inventory: Inventory) -> dict[str, Object]:
     """The settings of the pools for the programs of a node."""
-    return inventory.once(_elsewhere) | {name: _public(settings) for name, settings in node.pools.items()}
+    own = {name: _public(settings) for name, settings in node.pools.items()}
+    for name in (name for name in own if inventory.can(name).paired):
+        own[name]["peers"] = inventory.once(_peers, name)
+    return inventory.once(_elsewhere) | own
 
 
 def _check_forms(where: str, options: Object) -> Iterator[str]:
@@ -166,7 +182,7 @@ def _check_dropped(node: Machine) -> Iterator[str]:
 
 def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that a node is really off before its VMs start elsewhere. Ceph's blocklist doesn't stop other writes."""
-    exposed = [name for name in node.pools if inventory.can(name).shared and not inventory.can(name).fences]
+    exposed = [name for name in node.pools if not (inventory.can(name).local or inventory.can(name).fences)]
     if not (exposed and inventory.cluster("ha_enabled")):
         return
     pool = exposed[0]
@@ -177,6 +193,18 @@ def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
         yield mistake("ha_storage_fencing", f"{text}; set ha_storage_fencing: with, and ha_bmc or ha_watchdog.")
 
 
+def _check_paired(node: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check that a node can keep copies, and that there is another one for them."""
+    for name in (name for name in node.pools if inventory.can(name).paired):
+        where, title = f"{POOLS}.{name}", inventory.can(name).title
+        if (node.facts or {}).get("version") == "12":
+            yield mistake(where, f"{where}: {title} needs Debian 13; upgrade with playbooks/upgrade.yml first.")
+        if node.get("ha_sleep"):
+            yield mistake("ha_sleep", f"ha_sleep: {name} is {title}, whose copies must keep up; remove ha_sleep.")
+        if not (inventory.absent or inventory.leaving) and len(inventory.once(_having, name)) < 2:
+            yield mistake(where, f"{where}: {title} needs two nodes; declare it on another, or use the kind local.")
+
+
 def check(inventory: Inventory, problems: Problems) -> None:
     """Check storage_pools."""
     for node in inventory.nodes.values():
@@ -185,6 +213,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
             if error := node.pool_reports.get(name, {}).get("error"):
                 problems.warn(node.name, error)
         problems.extend(node.name, (*_check_overlap(node), *_check_dropped(node), *_check_fencing(node, inventory)))
+        problems.extend(node.name, _check_paired(node, inventory))
     problems.extend("", _check_alike(inventory))
 
 
@@ -211,7 +240,7 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
         wishes = (
             ("vm_snapshots", any(backup.rules(vm).values()) and not can.snapshots, "has no snapshots"),
             ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
-            ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and not can.shared, "allows no failover"),
+            ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
         for variable, _refused, lack in (wish for wish in wishes if wish[1]):
             yield mistake(
@@ -229,11 +258,31 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
             yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")
 
 
+def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check vm_pair, and the other disks of a VM that has a pair."""
+    pair, paired = vm.get("vm_pair"), paired_pools(vm, inventory)
+    if pair and not paired:
+        yield mistake("vm_pair", "vm_pair: none of its disks is in a mirrored pool; remove it, or use vm_nodes.")
+    elif pair and not len(pair) == len(set(pair)) == 2:
+        yield mistake("vm_pair", f"vm_pair has {some(pair)}; name two different nodes.")
+    for name in (name for name in pair if name not in inventory.nodes and name not in inventory.absent):
+        yield mistake("vm_pair", f"vm_pair: {inventory.lacks(name)}")
+    if paired and (local := local_pools(vm, inventory)):
+        yield mistake(
+            "vm_disks",
+            f"vm_disks: a disk in the local pool {min(local)} would keep it from failing over to its second copy; "
+            f"put that disk into {min(paired)}, too.",
+        )
+
+
 def check_vms(inventory: Inventory, problems: Problems) -> None:
     """Check the VMs against their pools, and say which lose their failover, or are left alone."""
+    bad = problems.hosts()
+    for vm in (vm for vm in inventory.present() if vm.name not in bad):
+        problems.extend(vm.name, _check_pair(vm, inventory))
     if not inventory.storage_pools:
         return
-    bad, together = problems.hosts(), [bond for bond in affinities(inventory) if not bond.apart]
+    together = [bond for bond in affinities(inventory) if not bond.apart]
     for vm in (vm for vm in inventory.ordinary_vms() if vm.name not in bad):
         problems.extend(vm.name, _check_vm(vm, inventory))
         tying = local_pools(vm, inventory)
@@ -253,8 +302,10 @@ def check_vms(inventory: Inventory, problems: Problems) -> None:
             )
 
 
-def check_room(inventory: Inventory, holders: dict[str, str], report: Callable[[str, str], None]) -> None:
-    """Report new and larger disks that a pool can't take. `holders` has the node of each VM with local disks."""
+def check_room(
+    inventory: Inventory, holders: dict[str, str], pairs: dict[str, list[str]], report: Callable[[str, str], None]
+) -> None:
+    """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
     waiting = inventory.once(vm_options.out_of_reach)
     for pool, added in growth(inventory).items() if inventory.storage_pools else ():
         can = inventory.can(pool)
@@ -262,7 +313,9 @@ def check_room(inventory: Inventory, holders: dict[str, str], report: Callable[[
         rooms = {name: room for name, room in rooms.items() if room.get("size")}
         by_node: dict[str | None, Counter[str]] = {}
         for vm in added.keys() - waiting.keys():
-            by_node.setdefault(next(iter(rooms), None) if can.shared else holders.get(vm), Counter())[vm] = added[vm]
+            one = next(iter(rooms), None) if can.shared else holders.get(vm)
+            for node in pairs.get(vm, ()) if can.paired else [one]:
+                by_node.setdefault(node, Counter())[vm] = added[vm]
         for node, own in by_node.items():
             if (room := rooms.get(node or "")) and room["free"] < (
                 LEAST_FREE * room["size"] if can.thin else own.total()

@@ -28,7 +28,13 @@ LABELS = ("vm_together", "vm_apart")
 def local_pools(vm: Machine, inventory: Inventory) -> set[str]:
     """The pools that will tie a VM to a node."""
     disks = vm_options.vm_disks(vm, inventory) if inventory.storage_pools else ()
-    return {disk["pool"] for disk in disks if not inventory.can(disk["pool"]).shared}
+    return {disk["pool"] for disk in disks if inventory.can(disk["pool"]).local}
+
+
+def paired_pools(vm: Machine, inventory: Inventory) -> set[str]:
+    """The pools that will tie a VM to two nodes; see storage/pairs.py."""
+    disks = vm_options.vm_disks(vm, inventory) if inventory.storage_pools else ()
+    return {disk["pool"] for disk in disks if inventory.can(disk["pool"]).paired}
 
 
 def _having(inventory: Inventory, pools: frozenset[str]) -> frozenset[str]:
@@ -37,12 +43,21 @@ def _having(inventory: Inventory, pools: frozenset[str]) -> frozenset[str]:
 
 
 def _with_volumes(inventory: Inventory) -> dict[str, list[str]]:
-    """The nodes whose own pools have disks of each VM. An interrupted migration leaves them on two."""
+    """The nodes whose own pools have disks of each VM. An interrupted migration leaves them on two.
+
+    Of a pair, it is the node that runs the VM, or else the last one to have run it, if that is there and current.
+    """
     found: dict[str, dict[str, None]] = {}
     for path, nodes in inventory.volume_nodes.items():
         pool, _slash, name = path.partition("/")
-        if not inventory.can(pool).shared:
+        if inventory.can(pool).local:
             found.setdefault(name.rpartition(".")[0], {}).update(dict.fromkeys(nodes))
+    homes = vm_options.homes(inventory)
+    for vm, copies in inventory.once(vm_options.settled_pairs).items():
+        running = [node for node, one in homes.get(vm, {}).items() if one["active"] and not one.get("paused")]
+        order = [*running, *sorted(copies.current, key=lambda node: node != copies.owner), *copies.pair]
+        if node := next((node for node in order if node in copies.pair and node in inventory.nodes), None):
+            found.setdefault(vm, {node: None})
     return {vm: list(nodes) for vm, nodes in found.items()}
 
 
@@ -98,7 +113,8 @@ class Holders:
             return [user], "it is"
         # Its disks move into a local pool. If it is off, vm_node can still send it elsewhere.
         stays = home and (there[home[0]]["active"] or not vm.get("vm_node"))
-        return (home[:1], "it is") if stays and local_pools(vm, self.inventory) else None
+        tying = local_pools(vm, self.inventory) or paired_pools(vm, self.inventory)
+        return (home[:1], "it is") if stays and tying else None
 
     def user(self, vm: str, wanted: Iterable[str] = ()) -> str | None:
         """The node that runs a VM with a disk on a block device, now or in one of the `wanted` pools."""
@@ -142,16 +158,14 @@ class Holders:
                 "storage_pools; add the pool there, or choose other nodes.",
             )
             return
+        self.hold(vm, min(able, key=lambda name: (*self.wishes(vm, name), -self.memory[name])))
+
+    def wishes(self, vm: Machine, node: str) -> tuple[int, ...]:
+        """Order the nodes by the labels of a VM, and then by vm_prefer."""
         preferred = vm.get("vm_prefer") or []
-
-        def rank(name: str) -> tuple[object, ...]:
-            together, apart = (
-                sum(self.labels[one] for one in self.places(vm, name) if one[0] == kind) for kind in LABELS
-            )
-            wish = preferred.index(name) if name in preferred else len(preferred)
-            return -together, apart, bool(nodes[name].get("ha_sleep")), wish, -self.memory[name]
-
-        self.hold(vm, min(able, key=rank))
+        together, apart = (sum(self.labels[one] for one in self.places(vm, node) if one[0] == kind) for kind in LABELS)
+        wish = preferred.index(node) if node in preferred else len(preferred)
+        return -together, apart, bool(self.inventory.nodes[node].get("ha_sleep")), wish
 
     def places(self, vm: Machine, node: str) -> Iterator[tuple[str, str, str]]:
         """Each label of a VM, with what the VM would occupy on a node."""
@@ -166,6 +180,10 @@ class Holders:
         if vm.name in self.among and (pools := local_pools(vm, self.inventory)):
             self.tied[vm.name] = self.among[vm.name] & self.inventory.once(_having, frozenset(pools))
             self.among[vm.name] = frozenset([node])
-            self.labels.update(self.places(vm, node))
-            if not self.homes[vm.name].get(node, {}).get("active"):
-                self.memory[node] -= parse_size(vm.get("vm_memory"))
+            self.occupy(vm, node)
+
+    def occupy(self, vm: Machine, node: str) -> None:
+        """Note the labels and the memory that a VM takes on its node."""
+        self.labels.update(self.places(vm, node))
+        if not self.homes[vm.name].get(node, {}).get("active"):
+            self.memory[node] -= parse_size(vm.get("vm_memory"))

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import FOLLOWS_HOST
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, overhead, own_tap
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
@@ -286,7 +287,7 @@ def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
     for pool, can in inventory.storage_pools.items():
         reports = {name: node.pool_reports[pool] for name, node in inventory.nodes.items() if pool in node.pool_reports}
         silent = [name for name, report in reports.items() if report["volumes"] is None]
-        if silent and (not can.shared or len(silent) == len(reports)):
+        if silent and (can.local or len(silent) == len(reports)):
             found[pool] = silent
     return found
 
@@ -298,13 +299,38 @@ def _unready(inventory: Inventory, pool: str) -> list[str]:
     return unready if len(unready) < len(nodes) else []
 
 
+def _unheard(inventory: Inventory, pool: str, nodes: Iterable[str]) -> list[str]:
+    """Those of these nodes that don't tell their volumes in a pool."""
+    reports = {name: inventory.nodes[name].pool_reports if name in inventory.nodes else {} for name in nodes}
+    return [name for name, own in reports.items() if own.get(pool, {}).get("volumes") is None]
+
+
+def _paired(inventory: Inventory) -> dict[str, tuple[str, Copies]]:
+    """The pool and the pair of each VM that has volumes there, or may have. Another one can still get any pair."""
+    having = {path.rpartition(".")[0] for path in inventory.volume_nodes}
+    found = {}
+    for pool in (pool for pool, can in inventory.storage_pools.items() if can.paired):
+        told = (node.pool_reports.get(pool, {}).get("pairs") for node in inventory.nodes.values())
+        for vm, one in next(filter(None, told), {}).items():
+            copies = Copies(tuple(one["pair"]), one["owner"], tuple(one["current"]))
+            if f"{pool}/{vm}" in having or len(_unheard(inventory, pool, copies.current)) == len(copies.current):
+                found[vm] = (pool, copies)
+    return found
+
+
+def settled_pairs(inventory: Inventory) -> dict[str, Copies]:
+    """The pair of each VM that has volumes in a mirrored pool."""
+    return {vm: copies for vm, (_pool, copies) in inventory.once(_paired).items()}
+
+
 def out_of_reach(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     silent = {
         pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
     }
-    local = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
-    if not (silent or local) or not inventory.answered():
+    own = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
+    local, paired = {pool for pool in own if inventory.can(pool).local}, inventory.once(_paired)
+    if not (silent or own) or not inventory.answered():
         return {}
     missing = sorted({*inventory.absent, *inventory.leaving})
     doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
@@ -318,11 +344,15 @@ def out_of_reach(inventory: Inventory) -> dict[str, str]:
         named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
         if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
             found[vm.name] = doubts[named[0] if named else min(doubts)]
+        elif (
+            lacking and vm.name in paired and (away := _unheard(inventory, paired[vm.name][0], paired[vm.name][1].pair))
+        ):
+            found[vm.name] = f"the pool {paired[vm.name][0]} doesn't answer on {some(away)}, where it has a copy"
         elif vm.name in defined and (pool := next(filter(unready.get, lacking), None)):
             found[vm.name] = (
                 f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
             )
-        elif vm.name in defined and len(lacking) == len(disks) and local.intersection(lacking) and not _from_backup(vm):
+        elif vm.name in defined and len(lacking) == len(disks) and own.intersection(lacking) and not _from_backup(vm):
             found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
     return found
 

@@ -26,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 SNAPSHOT = "base"
@@ -74,13 +74,19 @@ class VmPlan:
     """The part of the plan about VMs."""
 
     def __init__(
-        self, inventory: Inventory, placed: dict[str, str], among: dict[str, frozenset[str]], holders: dict[str, str]
+        self,
+        inventory: Inventory,
+        placed: dict[str, str],
+        among: dict[str, frozenset[str]],
+        holders: dict[str, str],
+        pairs: dict[str, list[str]],
     ) -> None:
         """`placed` has the node of each VM that is bound to one, `among` the nodes that can run each VM.
 
-        `holders` has the node that works on the disks of a VM, if only one can.
+        `holders` has the node that works on the disks of a VM, if only one can, and `pairs` the two that have copies.
         """
         self.holders = {vm: node for vm, node in holders.items() if vm in inventory.vms}
+        self.pairs = {vm: pair for vm, pair in pairs.items() if vm in inventory.vms}
         self.inventory = inventory
         self.placed = placed
         self.among = among
@@ -118,6 +124,8 @@ class VmPlan:
             "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
             "seeds_absent": [self.lost_seed(vm) for vm in lost if self.has_seed(vm)],
             "holders": self.holders,
+            "pairs": self.pairs,
+            "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
             "out_of_reach": sorted(self.inventory.once(vm_options.out_of_reach)),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
@@ -177,6 +185,13 @@ class VmPlan:
         disks = vm_options.vm_disks(vm, self.inventory)
         new = not any(vm_options.disk_exists(vm, disk, self.inventory) for disk in disks)
         return guest.state_images(vm, self.inventory, self.pool, self.existing.keys(), new)
+
+    def new_pairs(self, vm: Machine) -> list[Object]:
+        """The pair of a VM for each mirrored pool that has none of its disks yet."""
+        disks = vm_options.vm_disks(vm, self.inventory) if vm.name in self.pairs else ()
+        having = {disk["pool"] for disk in disks if f"{disk['pool']}/{vm.name}.{disk['name']}" in self.existing}
+        pools = sorted(paired_pools(vm, self.inventory) - having)
+        return [{"name": vm.name, "pool": pool, "nodes": self.pairs[vm.name]} for pool in pools]
 
     def moves(self, vm: Machine) -> list[Object]:
         """A VM with disks that are elsewhere: in another pool, or perhaps in files of the node that has its domain."""
@@ -342,6 +357,7 @@ class VmPlan:
             **{name: vm.get(f"vm_{name}") for name in (*plain, "guest_shutdown")},
             "nodes": self.able(vm),
             **({"disks_on": self.holders[vm.name]} if local_pools(vm, self.inventory) else {}),
+            **given(pair=self.pairs.get(vm.name)),
             "state": "present",
         }
 
@@ -419,11 +435,11 @@ class VmPlan:
 
     def summary(self, vm: Machine) -> VmSummary:
         """What the status, the role verify and conditions in roles need to know about a VM."""
-        there = self.homes[vm.name]
+        there, nodes = self.homes[vm.name], self.in_order[self.among[vm.name]] if vm.name in self.among else []
         return {
             "node": self.placed.get(vm.name),
             "ha": protected(vm, self.inventory),
-            "nodes": self.in_order[self.among[vm.name]] if vm.name in self.among else [],
+            "nodes": [node for node in nodes if node in self.pairs[vm.name]] if vm.name in self.pairs else nodes,
             "state": vm.get("vm_state"),
             "power": vm.get("vm_power"),
             "memory": vm.get("vm_memory"),

@@ -22,7 +22,7 @@ DISKS, LOCAL_DISKS, CLUSTER, NODE, REMOVE, LOCAL_REMOVE = STAGES
 # These run on each node, and the others on the speaker. The local ones are for the VMs whose disks a node holds.
 ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 # The parts of the plan that list VMs, and those that list their images.
-OF_VMS = ("restores", "moves", "clones")
+OF_VMS = ("new_pairs", "restores", "moves", "clones")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
 SHARING = ("apart", "together")
 
@@ -74,6 +74,7 @@ class Steps:
         disks = self._held("disks", holder)
         # In check mode, the speaker has not really imported the base images from which a holder's disks come.
         images = plan["images"] if not holder or (self.check_mode and disks) else []
+        yield "vm_pair", {"pairs": self._held("new_pairs", holder)}
         yield "restored_vm", {"vms": self._held("restores", holder), **login}
         yield "vm_disk", {"vms": self._held("moves", holder), **where, **self._access()}
         yield "vm_clone", {"clones": self._held("clones", holder), **where}

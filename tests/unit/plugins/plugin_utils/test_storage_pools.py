@@ -85,7 +85,7 @@ REFUSED: list[tuple[Change, str]] = [
     (pool("Fast Pool", NAS | {"path": "/b"}), "storage_pools.Fast Pool: use at most 24 small letters"),
     (pool("data-vg", NAS | {"path": "/b"}), "storage_pools.data-vg: Debian's own volume groups"),
     (pool("vms", NAS | {"path": "/b"}), "storage_pools.vms: Ceph has a pool of this name"),
-    (pool("nas", NAS | {"kind": "smb"}), "storage_pools.nas.kind is 'smb'; choose one of local, nfs, san"),
+    (pool("nas", NAS | {"kind": "smb"}), "storage_pools.nas.kind is 'smb'; choose one of local, mirrored, nfs, san"),
     (pool("nas", {"server": "nas"}), "storage_pools.nas.kind is missing"),
     (pool("nas", {"kind": "nfs", "server": "nas"}), "storage_pools.nas.path is missing"),
     (pool("nas", NAS | {"path": "vms"}), "storage_pools.nas.path: 'vms' must begin with /"),

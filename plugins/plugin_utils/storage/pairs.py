@@ -1,0 +1,158 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The two nodes of each VM with disks in a mirrored pool. Pure.
+
+A pair is chosen once, for a VM without volumes. From then on the pool's records say which it is.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders, paired_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import settled_pairs
+
+CHANGE = "playbooks/vm/pair.yml"
+
+
+class Pairs:
+    """`nodes` has the pair of each VM: first the node that works on its disks, on which a new VM also starts.
+
+    It narrows what the `holders` allow to the pairs. `able` has the nodes that could be in each VM's pair, and `single`
+    the VMs whose second node is not in the cluster now.
+    """
+
+    def __init__(self, inventory: Inventory, holders: Holders, problems: Problems) -> None:
+        """Find or choose the pairs, those of the largest new VMs first."""
+        self.inventory, self.holders = inventory, holders
+        self.nodes: dict[str, list[str]] = {}
+        self.able: dict[str, frozenset[str]] = {}
+        self.single: set[str] = set()
+        if not any(can.paired for can in inventory.storage_pools.values()):
+            return
+        # The memory that a node would take over from each other node, and the bytes that this run adds to its pools.
+        self.takes = defaultdict[str, Counter[str]](Counter)
+        self.added = defaultdict[str, Counter[str]](Counter)
+        self.growth, self.labels = growth(inventory), Counter[tuple[str, str, str]]()
+        vms = [vm for vm in inventory.ordinary_vms() if vm.name in holders.among and paired_pools(vm, inventory)]
+        settled = inventory.once(settled_pairs)
+        for vm in (vm for vm in vms if vm.name in settled):
+            problems.extend(vm.name, self.keep(vm, settled[vm.name].pair))
+            if vm.name in self.single:
+                problems.warn(vm.name, f"it has no copy on a second node now; give it another with {CHANGE}.")
+        new = [vm for vm in vms if vm.name not in settled]
+        for vm in sorted(new, key=lambda vm: (not vm.get("vm_pair"), -parse_size(vm.get("vm_memory")), vm.name)):
+            problems.extend(vm.name, self.choose(vm))
+
+    def candidates(self, vm: Machine) -> list[str]:
+        """The nodes that have the networks and the pools of a VM, in their order."""
+        pools, among = paired_pools(vm, self.inventory), self.holders.among[vm.name]
+        return [name for name, node in self.inventory.nodes.items() if name in among and pools <= node.pools.keys()]
+
+    def keep(self, vm: Machine, pair: Sequence[str]) -> Iterator[str]:
+        """Note the pair that a VM has, or say why its variables don't allow that."""
+        both, wanted, able = " and ".join(pair), vm.get("vm_pair"), self.candidates(vm)
+        first = vm.get("vm_node") or self.holders.nodes.get(vm.name, pair[0])
+        if wanted and set(wanted) != set(pair):
+            yield mistake("vm_pair", f"vm_pair: its copies are on {both}; name these, or move one with {CHANGE} first.")
+        elif first not in pair:
+            variable = "vm_node" if vm.get("vm_node") else "vm_disks"
+            yield mistake(variable, f"{variable}: its copies are on {both}, not on {first}; see {CHANGE}.")
+        elif out := [name for name in pair if name in self.inventory.nodes and name not in able]:
+            yield mistake(
+                "vm_nodes",
+                f"its copies are on {both}, but vm_nodes, its networks or its pools rule out {out[0]}; allow that "
+                f"node, or move the copy with {CHANGE} first.",
+            )
+        elif first in able:
+            self.take(vm, first, next(name for name in pair if name != first), able)
+        else:
+            # Both nodes are missing, so the VM is left alone, and needs no room.
+            self.nodes[vm.name] = list(pair)
+            del self.holders.among[vm.name]
+
+    def choose(self, vm: Machine) -> Iterator[str]:
+        """Give a VM its pair. One that exists, or is a clone, keeps the node on which its data is."""
+        able, wanted, pools = self.candidates(vm), vm.get("vm_pair"), paired_pools(vm, self.inventory)
+        first = self.holders.nodes.get(vm.name) or vm.get("vm_node")
+        nodes = wanted or [name for name in able if not any(self.report(name, pool).get("error") for pool in pools)]
+        lacks = f"its networks and {' and '.join(sorted(pools))}"
+        if out := [name for name in wanted if name not in able]:
+            yield mistake("vm_pair", f"vm_pair: {out[0]} is not among its nodes with {lacks} ({some(able) or 'none'}).")
+        elif first and first not in nodes:
+            variable, remedy = ("vm_pair", "name it") if wanted else ("vm_disks", "give it the pool")
+            yield mistake(
+                variable, f"{variable}: its disks must be made on {first}, which can't have a copy; {remedy} there."
+            )
+        elif len(nodes) < 2:
+            yield mistake(
+                "vm_disks",
+                f"vm_disks: it needs two nodes with {lacks}, but has {some(nodes) or 'none'}; add the pool to "
+                "storage_pools of another node, or allow more in vm_nodes.",
+            )
+        else:
+            first = first or (wanted[0] if wanted else min(nodes, key=lambda name: self.rank_first(vm, name)))
+            others = (name for name in nodes if name != first)
+            self.take(vm, first, min(others, key=lambda name: self.rank_second(vm, first, name)), able)
+
+    def report(self, node: str, pool: str) -> Object:
+        """What a node says of a pool; nothing if it has yet to set it up."""
+        return self.inventory.nodes[node].pool_reports.get(pool, {})
+
+    def disk_used(self, vm: Machine, node: str) -> float:
+        """The share of a node's fullest pool that would be taken with a copy of this VM."""
+        rooms = {pool: self.report(node, pool) for pool in paired_pools(vm, self.inventory)}
+        added = {pool: self.added[pool][node] + self.growth[pool][vm.name] for pool in rooms}
+        return max(
+            (1 - (one["free"] - added[pool]) / one["size"] for pool, one in rooms.items() if one.get("size")), default=0
+        )
+
+    def memory_used(self, vm: Machine, node: str, taken_over: int) -> float:
+        """The share of a node's memory that would be taken with this VM and those of a lost node."""
+        free = self.holders.memory[node] - taken_over - parse_size(vm.get("vm_memory"))
+        return float(1 - free / (self.inventory.nodes[node].facts or {})["memory"])
+
+    def rank_first(self, vm: Machine, node: str) -> tuple[object, ...]:
+        """Order the nodes on which a VM could start: by its wishes, then by how full they would be."""
+        memory, disk = self.memory_used(vm, node, max(self.takes[node].values(), default=0)), self.disk_used(vm, node)
+        return disk > 1, *self.holders.wishes(vm, node), memory > 1, self.memory_used(vm, node, 0) + disk
+
+    def rank_second(self, vm: Machine, first: str, node: str) -> tuple[object, ...]:
+        """Order the nodes for its second copy. They spread, so that all nodes share the VMs of a lost one."""
+        memory, disk = self.memory_used(vm, node, self.takes[node][first]), self.disk_used(vm, node)
+        domain, own = (self.inventory.nodes[name].get("ha_failure_domain") or name for name in (node, first))
+        together = sum(self.labels[one] for one in self.holders.places(vm, node) if one[0] == "vm_together")
+        return (
+            disk > 1,
+            -together,
+            domain == own,
+            *self.holders.wishes(vm, node),
+            memory > 1,
+            memory - self.memory_used(vm, node, 0) + disk,
+        )
+
+    def take(self, vm: Machine, first: str, second: str, able: list[str]) -> None:
+        """Note the pair of a VM, and what it takes of both nodes."""
+        there = frozenset(self.inventory.nodes.keys() & {first, second})
+        self.nodes[vm.name], self.able[vm.name] = [first, second], frozenset(able)
+        self.holders.nodes[vm.name] = first
+        self.holders.among[vm.name] = there if protected(vm, self.inventory) else frozenset([first])
+        self.holders.occupy(vm, first)
+        self.takes[second][first] += parse_size(vm.get("vm_memory"))
+        for pool in paired_pools(vm, self.inventory):
+            self.added[pool].update(dict.fromkeys(there, self.growth[pool][vm.name]))
+        if second in there:
+            self.labels.update(self.holders.places(vm, second))
+        else:
+            self.single.add(vm.name)
