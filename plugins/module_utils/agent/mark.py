@@ -12,7 +12,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Protocol
 
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_mark import Blocklist, load
+from ansible_collections.cairn.hci.plugins.module_utils.agent.etcd_mark import Keys
 
 
 class Marks(Protocol):
@@ -51,9 +53,10 @@ class Marks(Protocol):
 
 def marks(seconds: int, *, persistent: bool = False) -> Marks:
     """Return a connection that is not open yet. A `persistent` one doesn't slow down while nobody answers."""
-    return Blocklist(seconds, persistent=persistent)
+    return Keys(seconds) if etcd.in_use() else Blocklist(seconds, persistent=persistent)
 
 
 def prepare() -> None:
     """Load the code that the first connection needs."""
-    load()
+    if not etcd.in_use():
+        load()

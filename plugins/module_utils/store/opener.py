@@ -12,11 +12,12 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
 
-from ansible_collections.cairn.hci.plugins.module_utils import basics
+from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import connection as ceph
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import ENCRYPTED, CephConnection
+from ansible_collections.cairn.hci.plugins.module_utils.store.etcd import EtcdConnection, settings
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store, StoreSilent
 
 TIMEOUT_SECONDS = 10
@@ -24,8 +25,15 @@ TIMEOUT_SECONDS = 10
 CONNECTION = ceph.CONNECTION
 
 
+def has_ceph() -> bool:
+    """Whether the store is in Ceph, and not in etcd. That is also assumed of a machine that is in no cluster yet."""
+    return not etcd.in_use()
+
+
 def connection(options: Object, *, encrypted: bool = False) -> Connection:
-    """Return a connection that is not open yet. One that carries secrets must be `encrypted`."""
+    """Return a connection that is not open yet. One that carries secrets must be `encrypted`; with etcd, all are."""
+    if not has_ceph():
+        return EtcdConnection(options["timeout"])
     cluster = ceph.Cluster(options)
     cluster.settings |= ENCRYPTED if encrypted else {}
     return CephConnection(cluster)
@@ -38,12 +46,12 @@ def options_here(seconds: int) -> Object:
 
 def is_admin() -> bool:
     """Whether this node may read secrets and change the cluster."""
-    return ceph.is_admin()
+    return ceph.is_admin() or not has_ceph()
 
 
 def noted_home() -> str:
     """Return the pool of the VMs as it is noted before there is high availability; empty if it is not."""
-    return read_text(ceph.NOTED_POOL).strip()
+    return read_text(ceph.NOTED_POOL).strip() if has_ceph() else settings()["home"]
 
 
 def home_pool() -> str:
