@@ -9,12 +9,13 @@
 - {name: Set up the network, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: network}, tags: network}
 - {name: Adopt a Ceph that comes from ceph-ansible, ansible.builtin.import_playbook: steps/adoption.yml}
 - {name: Change the network of a running cluster, ansible.builtin.import_playbook: steps/network.yml}
-- {name: Set up Ceph, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ceph}, tags: ceph}
+- {name: Set up Ceph, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ceph}, tags: ceph, when: cairn_plan.ceph is not none}
+- {name: Set up etcd, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: etcd}, tags: etcd, when: cairn_plan.ceph is none}
 - {name: Set up libvirt, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: libvirt}, tags: libvirt}
 - {name: Set up OVN, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ovn}, tags: ovn}
 - {name: Run the storage VMs, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: storage_vm}, tags: storage_vm}
 - {name: Set up the OSDs in storage VMs, ansible.builtin.import_playbook: steps/storage.yml}
-- {name: Create the pools, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ceph/pools}, tags: ceph}
+- {name: Create the pools, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ceph/pools}, tags: ceph, when: cairn_plan.ceph is not none}
 - {name: Set up the pools outside Ceph, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: pools}, tags: pools}
 - {name: Set up Pacemaker, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: ha}, tags: ha, when: cairn_plan.ha is not none}
 - {name: Set up the backups that VMs can start from, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: backup}, tags: [backup, vm]}

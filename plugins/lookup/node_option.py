@@ -50,6 +50,7 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
@@ -64,15 +65,20 @@ class LookupModule(LookupBase):
 
         @cache
         def reader(host: str) -> node_options.Read:
-            own = HostVariables(variables["hostvars"], host)
-            return lambda name: checked(name, own.written, own.value, {"strict": False})
+            own = cache(lambda: HostVariables(variables["hostvars"], host))
+            return lambda name: checked(name, own().written, own().value, {"strict": False})
 
         def ring() -> list[str]:
             return [str(name) for name in variables["groups"].get("nodes", []) if name not in leaving]
 
+        def ceph() -> bool:
+            return declares_ceph([reader(host) for host in (node, *ring())])
+
         options: dict[str, Callable[[], Any]] = {
-            "packages": lambda: node_options.packages(reader(node), monitored=self.is_monitored(variables)),
-            "release_packages": lambda: node_options.base_lists()["base_release_packages"],
+            "packages": lambda: node_options.packages(
+                reader(node), monitored=self.is_monitored(variables), ceph=ceph()
+            ),
+            "release_packages": lambda: node_options.release_packages(ceph=ceph()),
             "repositories": lambda: list(filter(None, [reader(node)("ceph_repository")])),
             "osd_devices": lambda: node_options.osd_devices(reader(node)),
             "osd_db_devices": lambda: reader(node)("ceph_osd_db_devices"),

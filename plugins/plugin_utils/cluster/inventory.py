@@ -21,10 +21,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import INVALID, 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan, MirrorSites
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph, in_ceph, in_etcd, store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
+    DEFAULT_POOL,
+    POOLS,
+    Problems,
+    nearest,
+    some,
+)
 
 # Variables that must have the same value on all nodes.
 CLUSTER_WIDE = (
@@ -38,6 +45,7 @@ CLUSTER_WIDE = (
     "ceph_out_after",
     "ceph_overcommit",
     "ceph_traffic_encrypted",
+    DEFAULT_POOL,
     "network_overlays",
     "network_isolated",
     "network_routers",
@@ -90,6 +98,7 @@ CLUSTER_WIDE = (
     "preflight_allow_few_nodes",
     "preflight_max_clock_skew",
 )
+HOME = "vms"
 MOST_HOSTS = {"nodes": 256, "vms": 20_000}
 T = TypeVar("T")
 NODE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*", re.IGNORECASE)
@@ -226,6 +235,16 @@ class Inventory:
         return bool(self.cluster("ha_survive") == "domain")
 
     @cached_property
+    def declares_ceph(self) -> bool:
+        """Whether the inventory asks for Ceph."""
+        return declares_ceph([node.get for node in self.nodes.values()])
+
+    @property
+    def has_ceph(self) -> bool:
+        """Whether the cluster has Ceph, or will get it. Otherwise, its records are in etcd. What exists decides."""
+        return self.once(_has_ceph)
+
+    @cached_property
     def witnesses(self) -> list[str]:
         """The nodes that only vote."""
         return [name for name, node in self.nodes.items() if node.get("ha_witness")]
@@ -338,16 +357,25 @@ class Inventory:
         ]
 
 
+def _has_ceph(inventory: Inventory) -> bool:
+    found = [node.facts for node in inventory.nodes.values() if node.facts]
+    return any(map(in_ceph, found)) or (inventory.declares_ceph and not any(map(in_etcd, found)))
+
+
 def answers(inventory: Inventory) -> list[Object]:
     """The nodes' facts, those of the running cluster first because their files are the newest."""
     found = [node.facts for node in inventory.nodes.values() if node.facts]
-    return sorted(found, key=lambda facts: not (facts["ha"].get("running") or facts["ceph"]["mon_running"]))
+    return sorted(found, key=lambda facts: not (facts["ha"].get("running") or store_of(facts).running))
 
 
 def cluster_exists(inventory: Inventory) -> bool:
     """Whether there is a cluster. Nodes that were only prepared for one can still change."""
-    reports = (node.facts["ceph"] for node in inventory.nodes.values() if node.facts)
-    return any(report["mon_store"] or report.get("external") for report in reports)
+    return any(holds_cluster(node.facts) for node in inventory.nodes.values() if node.facts)
+
+
+def holds_cluster(facts: Object) -> bool:
+    """Whether a node has the data of a monitor or of etcd, or uses an external Ceph."""
+    return bool(store_of(facts).voter or facts["ceph"].get("external"))
 
 
 def known(inventory: Inventory, kind: str) -> Object:
@@ -363,11 +391,6 @@ def is_remote(node: Machine) -> bool:
     return "pacemaker_remote.service" in (node.ha.get("services") or ())
 
 
-def monitor_names(report: Object) -> list[str]:
-    """The monitors that a node knows; with an external cluster, the nodes that stand in for them."""
-    return list(report["external"]["speakers"] if report.get("external") else report.get("mon_names", []))
-
-
 def monitors(inventory: Inventory) -> list[str]:
     """The nodes with a monitor: ceph_monitors, or the existing ones and the first other nodes, up to three or five.
 
@@ -376,11 +399,13 @@ def monitors(inventory: Inventory) -> list[str]:
     which tolerates no more failures than one less, another one goes, too.
 
     New ones go to the failure domains with the fewest. Existing ones only move if ha_survive requires it.
+
+    Without Ceph, these nodes are the members of etcd.
     """
     if chosen := inventory.cluster("ceph_monitors"):
         return [name for name in chosen if name not in inventory.absent]
-    reports = [(node.facts or {}).get("ceph") or {} for node in inventory.nodes.values()]
-    there = {name for report in reports for name in (report.get("mon_store"), *monitor_names(report))}
+    reports = [store_of(node.facts) for node in inventory.nodes.values() if node.facts]
+    there = {name for report in reports for name in (report.voter, *report.voters)}
     there |= {name for name, one in inventory.absent.items() if one["monitor"]}
     away = len(there & inventory.absent.keys())
     size = 5 if len(inventory.nodes) + away > 4 else 3 if len(inventory.nodes) + len(inventory.absent) > 2 else 1
@@ -408,6 +433,21 @@ def _place_monitors(inventory: Inventory, there: list[str], count: int) -> list[
     return next((one for one in choices if len(one) % 2 and not indispensable(one, domains)), usual)
 
 
+def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str:
+    """The node that acts for the cluster.
+
+    In check mode, a new monitor knows nothing. VMs get the machine type of its QEMU, which all nodes must have.
+    """
+    return min(
+        mons,
+        key=lambda name: (
+            name in new,
+            name in inventory.witnesses,
+            (inventory.nodes[name].facts or {}).get("version", "13"),
+        ),
+    )
+
+
 def forget_doubles(inventory: Inventory) -> None:
     """Drop the facts of a node with the address of another one: they are the other node's."""
     addresses = set()
@@ -419,14 +459,21 @@ def forget_doubles(inventory: Inventory) -> None:
 
 
 def pools(inventory: Inventory) -> list[str]:
-    """The pools that should exist."""
-    declared = inventory.cluster("ceph_pools") or {"vms": {}}
+    """The pools that should exist in Ceph."""
+    declared = (inventory.cluster("ceph_pools") or {HOME: {}}) if inventory.has_ceph else {}
     return [name for name, options in declared.items() if options.get("state") != "absent"]
 
 
 def first_pool(inventory: Inventory) -> str:
-    """The pool for the VMs' disks."""
-    return next(iter(pools(inventory)), "vms")
+    """The home of the records. With Ceph, it is also the pool for the VMs' disks."""
+    return next(iter(pools(inventory)), HOME)
+
+
+def default_pool(inventory: Inventory) -> str:
+    """The pool of a disk that names none."""
+    if inventory.has_ceph:
+        return first_pool(inventory)
+    return str(inventory.cluster(DEFAULT_POOL) or next(iter(inventory.storage_pools), HOME))
 
 
 def attempt(problems: Problems, host: str, check: Callable[..., T], *arguments: Any) -> T | None:
@@ -574,6 +621,7 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
             yield mistake(where, f"{where}.size is missing; set it, or create the disk from an image.")
         if disk.get("pool") and disk["pool"] not in there:
             lists = f"ceph_pools or {POOLS}" if inventory.storage_pools else "ceph_pools"
+            lists = lists if inventory.has_ceph else POOLS
             yield mistake(where, f"{where}.pool: {disk['pool']} is not in {lists}; {nearest(disk['pool'], there)}")
 
 

@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import KernelPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 # A single word both for the kernel and for the shell syntax of GRUB's defaults.
@@ -26,7 +27,7 @@ def why_not_rebooted(facts: Object) -> str | None:
     active = [domain["name"] for domain in facts["domains"] if domain["active"]]
     if active:
         return f"it runs {some(active)}"
-    if facts["ceph"]["mon_running"] or facts["ceph"]["osds"] or facts["ha"].get("running") or facts["ha"].get("remote"):
+    if store_of(facts).running or facts["ceph"]["osds"] or facts["ha"].get("running") or facts["ha"].get("remote"):
         return "it is part of a running cluster"
     return None
 

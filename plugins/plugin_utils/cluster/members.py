@@ -21,10 +21,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     answers,
     attempt,
     cluster_exists,
+    holds_cluster,
     known,
-    monitor_names,
     or_none,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
@@ -43,17 +44,15 @@ def absent(inventory: Inventory) -> dict[str, Object]:
         known(inventory, kind) for kind in ("hosts", "nodes", "links", "settings", "peers")
     )
     reports = [facts["ceph"] for facts in answers(inventory)]
+    stores = [store_of(facts) for facts in answers(inventory)]
     written = {one.strip("[]") for report in reports if report["ours"] for one in report["monitors"]}
     # If all monitors are stopped, none reports the others.
-    monitors = {name for report in reports for name in monitor_names(report)} or {
+    monitors = {name for store in stores for name in store.voters} or {
         name for name, own in hosts.items() if own in written
     }
-    quorum = {name for report in reports for name in report.get("mon_quorum", [])}
+    quorum = {name for store in stores for name in store.quorum}
     members = ids.keys() | settings.keys() or {
-        name
-        for facts in answers(inventory)
-        if facts["ceph"]["mon_store"] or facts["ceph"].get("external")
-        for name in facts.get("hosts") or {}
+        name for facts in answers(inventory) if holds_cluster(facts) for name in facts.get("hosts") or {}
     }
     names = (members | monitors) - inventory.nodes.keys() - inventory.leaving
     found = {}
@@ -78,7 +77,7 @@ def in_use(node: Machine, peers: Object) -> bool:
     """Whether a node is part of the running cluster, so that the others notice when its links go down."""
     ha, ceph = node.ha, (node.facts or {})["ceph"]
     stores = (ceph["ours"] or ceph.get("adopting")) and ceph["osds"]
-    works = ha.get("running") or ha.get("remote") or ceph["mon_running"] or stores
+    works = ha.get("running") or ha.get("remote") or store_of(node.facts or {}).running or stores
     return bool(works) or left_out(node, peers)
 
 
@@ -142,15 +141,14 @@ def check(inventory: Inventory, problems: Problems) -> None:
                 f"{name} is a running node of this cluster, but missing from the inventory; add it to the group nodes "
                 "again (in AWX: enable the host), and remove it with playbooks/remove_node.yml if it should leave.",
             )
-    reports = [facts["ceph"] for facts in answers(inventory)]
-    report = next((one for one in reports if one.get("mon_quorum")), None)
-    if report:
-        attempt(problems, "", check_quorum, inventory.leaving, report["mon_names"], report["mon_quorum"])
+    store = next((one for one in map(store_of, answers(inventory)) if one.quorum), None)
+    if store:
+        attempt(problems, "", check_quorum, inventory.leaving, store.voters, store.quorum)
     if inventory.limited:
         check_new(inventory, problems)
     if there:
         peers = known(inventory, "peers")
-        online = [name for name, peer in peers.items() if peer["online"]] if peers else (report or {}).get("mon_quorum")
+        online = [name for name, peer in peers.items() if peer["online"]] if peers else store and store.quorum
         for node in inventory.nodes.values():
             attempt(problems, node.name, _check_name, node)
             attempt(problems, node.name, _check_double, node, online)
@@ -173,7 +171,7 @@ def known_as(node: Machine) -> str | None:
 def _neighbours(node: Machine) -> dict[str, str]:
     """The cluster's nodes as this member knows them; empty if the node has left its cluster."""
     facts = node.facts
-    return (facts.get("hosts") or {}) if facts and facts["ceph"]["ours"] else {}
+    return (facts.get("hosts") or {}) if facts and store_of(facts).ours else {}
 
 
 def _check_name(node: Machine) -> None:
@@ -188,7 +186,7 @@ def _check_name(node: Machine) -> None:
 def _check_double(node: Machine, online: list[str] | None) -> None:
     """Raise ResourceError if a new server would join under the name of one that still runs."""
     facts = node.facts
-    old = facts and (facts["ceph"]["ours"] or facts["ceph"].get("adopting") or member(node, {}))
+    old = facts and (store_of(facts).ours or facts["ceph"].get("adopting") or member(node, {}))
     if facts and node.name in (online or []) and not old:
         raise ResourceError(
             f"{node.reached} is a new server, but the old one still runs in the cluster; correct ansible_host, or "

@@ -83,6 +83,16 @@ class CephPlan(CephCluster, CephSettings):
     """Ceph."""
 
 
+class EtcdCluster(TypedDict):
+    """The etcd that the nodes of a cluster without Ceph belong to or will form."""
+
+    fsid: str  # the ID of the cluster
+    exists: bool  # a member has data
+    seed: str  # a node with the newest certificate authority of etcd; the speaker, if that is one
+    new_members: list[str]  # the nodes that become members
+    old_members: list[str]  # the nodes that stop being members
+
+
 class AdoptionPlan(TypedDict):
     """The adoption of a Ceph that ceph-ansible has installed, or will install."""
 
@@ -95,9 +105,10 @@ class AdoptionPlan(TypedDict):
 
 
 class StorageParts(TypedDict):
-    """The parts of the plan that are about Ceph and its networks."""
+    """The parts of the plan that are about Ceph or etcd, and their networks."""
 
-    ceph: CephPlan  # the cluster and its settings
+    ceph: CephPlan | None  # the cluster and its settings; None without Ceph
+    etcd: EtcdCluster | None  # None with Ceph
     adoption: AdoptionPlan  # what is taken over from ceph-ansible
     disk_notes: list[str]  # sentences about the nodes' disks
     storage_cidr: str  # the storage network
@@ -296,7 +307,7 @@ class VmParts(ProtectedParts):
 class Plan(StorageParts, VmParts):
     """The variable cairn_plan."""
 
-    fsid: str  # the ID of the Ceph cluster
+    fsid: str  # the ID of the cluster; with Ceph, it is Ceph's
     secret_uuid: str  # of libvirt's secret with the guests' key
     domain_notes: list[str]  # sentences about failure domains whose loss the cluster wouldn't survive
     nodes: dict[str, NodePlan]  # the nodes of the inventory
@@ -304,11 +315,11 @@ class Plan(StorageParts, VmParts):
     in_memory: list[str]  # the nodes that are not installed yet
     expected_checks: list[str]  # Ceph's health checks that fail because of what the inventory says
     addresses: dict[str, dict[str, str]]  # `address` and `storage_ip` of each member, also of absent ones
-    monitors: list[dict[str, str]]  # `name` and `address` of each node with a monitor
+    monitors: list[dict[str, str]]  # `name` and `address` of each node with a monitor, or each member of etcd
     speaker: str  # the node that acts for the cluster
     monitor_addresses: list[str]  # also those of absent members
     certificates: list[Object]  # options of tls_certificate for the nodes and the manager
-    vm_pool: str  # the pool for the VMs' disks
+    vm_pool: str  # the home of the records; with Ceph, also the pool for the VMs' disks
     ssh_keys: list[str]  # the public keys of the controller
     ha: HaPlan | None  # None without ha_enabled
     backup: BackupPlan | None  # None if the nodes need no program for backups or snapshots

@@ -29,6 +29,7 @@ PREFIXES = (
 )
 # Other roles have variables with this name or a similar one, so inventories may, too.
 POOLS = "storage_pools"
+DEFAULT_POOL = "storage_default_pool"
 SIZES = {
     "vm_memory",
     "vm_memory_max",
@@ -336,7 +337,7 @@ class Schema:
             return None
         ours = name.startswith(PREFIXES)
         matcher = difflib.SequenceMatcher(None, b=name)
-        for option in (one for one in (*self.options, *RENAMED) if one != POOLS):
+        for option in (one for one in (*self.options, *RENAMED) if one not in (POOLS, DEFAULT_POOL)):
             matcher.set_seq1(option)
             if (ours and slip(name, option)) or (matcher.quick_ratio() > SLIP and matcher.ratio() > SLIP):
                 return new_name(option)

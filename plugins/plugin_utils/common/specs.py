@@ -16,12 +16,12 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Schema
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Schema
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 SPECS = "meta/argument_specs.yml"
 # The variables that are not named after their role.
-ROLE_OF = {POOLS: "pools"}
+ROLE_OF = {POOLS: "pools", DEFAULT_POOL: "pools"}
 
 
 def _complete(found: Schema) -> Schema:

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     answers,
     cluster_exists,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import AdoptionPlan, CephCluster
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import AdoptionPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 # The stages in the nodes' marks. A cluster that ceph-ansible installs for us ends as `own`: it has no other clients.
@@ -112,14 +112,14 @@ def _disks(node: Machine, osds: list[Object], fsid: str) -> Object:
     return {"data": data, "db": [one["path"] for one in db.select(facts["osd_db_devices"], fsid) if data]}
 
 
-def plan(inventory: Inventory, ceph: CephCluster, devices: dict[str, list[Object]]) -> AdoptionPlan:
+def plan(inventory: Inventory, fsid: str, devices: dict[str, list[Object]]) -> AdoptionPlan:
     """The `nodes` to adopt, which are `new` or `in_use`, and the `checkout` that runs first, with its `disks`."""
     folder, marks = checkout(inventory), _marks(inventory)
     nodes = [] if folder else adoptees(inventory)
     new = [name for name in nodes if marks.get(name, {}).get("stage") in NEW]
     return {
         "checkout": str(folder or ""),
-        "disks": {name: _disks(node, devices[name], ceph["fsid"]) for name, node in inventory.nodes.items() if folder},
+        "disks": {name: _disks(node, devices[name], fsid) for name, node in inventory.nodes.items() if folder},
         "nodes": nodes,
         "new": new,
         "in_use": [name for name in nodes if name not in new],

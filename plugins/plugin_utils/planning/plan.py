@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
     addresses,
+    etcd,
     kernel_options,
     manager,
     members,
@@ -24,12 +25,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import decide, decide_external
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
+    choose_speaker,
     first_pool,
     known,
     monitors,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
     CephCluster,
+    EtcdCluster,
     HaPlan,
     NodePlan,
     Plan,
@@ -49,8 +52,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
 
 
-def cluster(inventory: Inventory, new_fsid: str) -> CephCluster:
-    """The Ceph cluster that the nodes belong to or will form. Raise ResourceError if they belong to different ones."""
+def cluster(inventory: Inventory, new_fsid: str) -> CephCluster | EtcdCluster:
+    """The cluster that the nodes belong to or will form. Raise ResourceError if they belong to different ones."""
+    if not inventory.has_ceph:
+        return etcd.decide(inventory, new_fsid)
     if inventory.cluster("ceph_external"):
         return decide_external(inventory)
     reports = {node.name: (node.facts or {}).get("ceph") for node in inventory.nodes.values()}
@@ -119,21 +124,6 @@ def plan_ha(inventory: Inventory, nodes: dict[str, NodePlan], where: Placement) 
     )
 
 
-def choose_speaker(inventory: Inventory, mons: list[str], new: list[str]) -> str:
-    """The node that acts for the cluster.
-
-    In check mode, a new monitor knows nothing. VMs get the machine type of its QEMU, which all nodes must have.
-    """
-    return min(
-        mons,
-        key=lambda name: (
-            name in new,
-            name in inventory.witnesses,
-            (inventory.nodes[name].facts or {}).get("version", "13"),
-        ),
-    )
-
-
 def _certificates(nodes: dict[str, NodePlan]) -> list[Object]:
     """The certificates of the nodes."""
     return [
@@ -142,12 +132,13 @@ def _certificates(nodes: dict[str, NodePlan]) -> list[Object]:
     ]
 
 
-def _storage(inventory: Inventory, ceph: CephCluster, devices: dict[str, list[Object]]) -> StorageParts:
-    """The parts of the plan that are about Ceph and its networks."""
+def _storage(inventory: Inventory, store: CephCluster | EtcdCluster, devices: dict[str, list[Object]]) -> StorageParts:
+    """The parts of the plan that are about Ceph or etcd, and their networks."""
     return {
-        "ceph": {**ceph, **PoolPlan(inventory, devices).parts()},
-        "adoption": adoption.plan(inventory, ceph, devices),
-        "disk_notes": disks.disk_notes(inventory, ceph["fsid"]),
+        "ceph": {**store, **PoolPlan(inventory, devices).parts()} if "new_monitors" in store else None,
+        "etcd": store if "new_members" in store else None,
+        "adoption": adoption.plan(inventory, store["fsid"], devices),
+        "disk_notes": disks.disk_notes(inventory, store["fsid"]),
         "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
         "cluster_cidr": settings.cluster_cidr(inventory),
     }
@@ -155,7 +146,7 @@ def _storage(inventory: Inventory, ceph: CephCluster, devices: dict[str, list[Ob
 
 def build(
     inventory: Inventory,
-    ceph: CephCluster,
+    store: CephCluster | EtcdCluster,
     devices: dict[str, list[Object]],
     where: Placement,
     among: dict[str, frozenset[str]],
@@ -167,9 +158,9 @@ def build(
         name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()
     }
     return {
-        "fsid": ceph["fsid"],
-        "secret_uuid": str(uuid.uuid5(uuid.UUID(ceph["fsid"]), "client.libvirt")),
-        **_storage(inventory, ceph, devices),
+        "fsid": store["fsid"],
+        "secret_uuid": str(uuid.uuid5(uuid.UUID(store["fsid"]), "client.libvirt")),
+        **_storage(inventory, store, devices),
         "domain_notes": domain_notes(inventory),
         "nodes": nodes,
         "absent": inventory.absent,
@@ -177,7 +168,9 @@ def build(
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
-        "speaker": choose_speaker(inventory, mons, ceph["new_monitors"]),
+        "speaker": choose_speaker(
+            inventory, mons, store["new_members"] if "new_members" in store else store["new_monitors"]
+        ),
         "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "certificates": _certificates(nodes) + manager.certificates(inventory),
         "vm_pool": first_pool(inventory),

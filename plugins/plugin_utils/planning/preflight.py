@@ -19,7 +19,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import sile
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import wake_first
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import kernel_options, manager, members, networks, nodes
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
+    etcd,
+    kernel_options,
+    manager,
+    members,
+    networks,
+    nodes,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import check_external, check_strangers
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
@@ -54,7 +61,7 @@ Answers: TypeAlias = Mapping[str, Mapping[str, Any] | None]
 Fetch: TypeAlias = Callable[[list[str]], Mapping[str, str]]
 # They need nodes whose own variables are right.
 CLUSTER_CHECKS = (
-    *(check_external, adoption.check, networks.check, settings.check),
+    *(check_external, etcd.check, adoption.check, networks.check, settings.check),
     *(dns.check, members.check, kernel_options.check, kinds.check),
 )
 
@@ -140,7 +147,7 @@ def read(inventory: Inventory, answers: Answers, options: Options, problems: Pro
 
 def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fetch | None = None) -> Plan | None:
     """Check everything that the available data allows. Return the plan if all nodes answered, and there is no error."""
-    if check_strangers(inventory, problems):
+    if check_strangers(inventory, problems) or etcd.check_store(inventory, problems):
         return None
     reader.show_warnings(inherited.check(inventory, problems))
     bad = problems.hosts()
@@ -179,14 +186,14 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
 
 def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Options, problems: Problems) -> Plan | None:
     """The plan, or None after an error. `among` contains the nodes that can run each VM."""
-    ceph = attempt(problems, "", cluster, inventory, str(uuid.uuid4()))
-    if ceph is None:
+    store = attempt(problems, "", cluster, inventory, str(uuid.uuid4()))
+    if store is None:
         return None
     # A cluster that doesn't exist yet has no OSDs, even if labels on disks contain its ID.
-    devices = plan_osds(inventory, ceph["fsid"] if ceph["exists"] else None, problems)
+    devices = plan_osds(inventory, store["fsid"] if store["exists"] else None, problems)
     # A disk without room must not keep anybody from repairing or adding storage.
     other_work = inventory.leaving or options.repairing or options.upgrading
-    if not problems:
+    if not problems and inventory.has_ceph:
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
     kinds.check_devices(inventory, devices, problems)
     holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
@@ -201,7 +208,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         "",
         build,
         inventory,
-        ceph,
+        store,
         devices,
         replace(where, holders=holders.nodes),
         room.among | room.holding(holders.tied),

@@ -185,7 +185,8 @@ class Room:
 
     def advised_reserves(self) -> dict[str, int]:
         """What each node should keep from VMs, besides its huge pages."""
-        mons = [] if self.inventory.cluster("ceph_external") else monitors(self.inventory)
+        own_ceph = self.inventory.has_ceph and not self.inventory.cluster("ceph_external")
+        mons = monitors(self.inventory) if own_ceph else []
         restic = restic_memory(self.inventory)
         return {
             name: advised_reserve(node.vars, self.osds[name], (node.facts or {})["memory"], monitor=name in mons)

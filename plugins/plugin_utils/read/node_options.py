@@ -25,7 +25,7 @@ def base_lists() -> Object:
     return parsed((ROLES / "base/vars/main.yml").read_text(encoding="utf-8"))
 
 
-def packages(read: Read, *, monitored: bool) -> list[str]:
+def packages(read: Read, *, monitored: bool, ceph: bool = True) -> list[str]:
     """The packages that a node needs, whatever its release."""
     base, ha, repository, isolated = (
         base_lists(),
@@ -35,7 +35,8 @@ def packages(read: Read, *, monitored: bool) -> list[str]:
     )
     pools = (read("storage_pools") or {}).values()
     parts = (
-        (True, base["base_required_packages"]),
+        (True, _usable(base["base_required_packages"], ceph=ceph)),
+        (not ceph, base["base_etcd_packages"]),
         (True, read("base_packages")),
         (ha, base["base_ha_packages"]),
         (repository, base["base_backup_packages"]),
@@ -51,6 +52,16 @@ def packages(read: Read, *, monitored: bool) -> list[str]:
         (monitored and ha, base["base_ha_monitoring_packages"]),
     )
     return [name for needed, names in parts if needed for name in names]
+
+
+def release_packages(*, ceph: bool) -> dict[str, list[str]]:
+    """The packages that a node needs in each release of Debian."""
+    return {release: _usable(names, ceph=ceph) for release, names in base_lists()["base_release_packages"].items()}
+
+
+def _usable(names: list[str], *, ceph: bool) -> list[str]:
+    """The packages of a list, but those of Ceph only in a cluster that has it."""
+    return [name for name in names if ceph or name not in base_lists()["base_ceph_packages"]]
 
 
 def osd_devices(read: Read) -> list[str]:

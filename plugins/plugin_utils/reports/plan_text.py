@@ -11,7 +11,6 @@ from __future__ import annotations
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
     AdoptionPlan,
-    CephPlan,
     HaPlan,
     NodePlan,
     Plan,
@@ -37,11 +36,28 @@ def osd_column(node: NodePlan) -> str:
     return f"{', '.join(shown) or '-'}{where}"
 
 
-def monitor_column(name: str, monitors: set[str], ceph: CephPlan) -> str:
-    """What happens to the monitor of a node."""
-    if name not in monitors or "external" in ceph:
-        return "removed" if name in ceph["old_monitors"] else "-"
-    return "new" if name in ceph["new_monitors"] else "exists"
+def voter_column(name: str, plan: Plan) -> str:
+    """What happens to the monitor of a node, or to its member of etcd."""
+    ceph, etcd = plan["ceph"], plan["etcd"]
+    new, old = (ceph["new_monitors"], ceph["old_monitors"]) if ceph else ([], [])
+    new, old = (etcd["new_members"], etcd["old_members"]) if etcd else (new, old)
+    if all(name != one["name"] for one in plan["monitors"]) or "external" in (ceph or {}):
+        return "removed" if name in old else "-"
+    return "new" if name in new else "exists"
+
+
+def store_lines(plan: Plan) -> list[str]:
+    """Which cluster it is."""
+    ceph, exists = plan["ceph"], any(store["exists"] for store in (plan["ceph"], plan["etcd"]) if store)
+    state = "external" if "external" in (ceph or {}) else "exists" if exists else "new"
+    name = f"Ceph cluster {plan['fsid']}" if ceph else f"Cluster {plan['fsid']} without Ceph"
+    # Later, the storage network can't change.
+    return [f"{name} ({state}), storage network {plan['storage_cidr']}", *([] if exists else single_link(plan["ha"]))]
+
+
+def pool_column(node: NodePlan) -> str:
+    """The pools of a node."""
+    return ", ".join(f"{name} ({one['kind']})" for name, one in node["pools"].items() if "elsewhere" not in one) or "-"
 
 
 def fate(vm: VmSummary) -> str:
@@ -92,25 +108,21 @@ def adoption_line(adoption: AdoptionPlan) -> list[str]:
 
 def plan_lines(plan: Plan) -> list[str]:
     """A table of the nodes, and one of the VMs."""
-    monitors = {monitor["name"] for monitor in plan["monitors"]}
-    ceph = plan["ceph"]
-    state = "external" if "external" in ceph else "exists" if ceph["exists"] else "new"
-    found = [f"Ceph cluster {plan['fsid']} ({state}), storage network {plan['storage_cidr']}"]
-    # Later, the storage network can't change.
-    found += [] if ceph["exists"] else single_link(plan["ha"])
+    ceph, found = plan["ceph"], store_lines(plan)
     if plan["unused_groups"]:
         found.append(f"network_security_groups: no VM has {some(plan['unused_groups'])}.")
-    found += [*adoption_line(plan["adoption"]), *ceph.get("notes", []), *plan["disk_notes"], *plan["domain_notes"], ""]
+    found += [*adoption_line(plan["adoption"]), *(ceph.get("notes", []) if ceph else ())]
+    found += [*plan["disk_notes"], *plan["domain_notes"], ""]
     found += table(
-        ("NODE", "ADDRESS", "STORAGE", "MONITOR", "GUESTS", "OSDS"),
+        ("NODE", "ADDRESS", "STORAGE", "MONITOR" if ceph else "ETCD", "GUESTS", "OSDS" if ceph else "POOLS"),
         [
             (
                 name,
                 node["address"],
                 node["storage_ip"],
-                monitor_column(name, monitors, ceph),
+                voter_column(name, plan),
                 "witness" if node["witness"] else node["domain_type"],
-                osd_column(node),
+                osd_column(node) if ceph else pool_column(node),
             )
             for name, node in plan["nodes"].items()
         ],

@@ -26,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Machine,
     attempt,
     check_once,
-    first_pool,
+    default_pool,
     or_none,
     pools,
 )
@@ -260,7 +260,7 @@ def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
             | {
                 "name": disk.get("name") or f"disk{number}",
                 "image": disk.get("image") or (vm.get("vm_image") if number == 0 else None),
-                "pool": disk.get("pool") or first_pool(inventory),
+                "pool": disk.get("pool") or default_pool(inventory),
             }
             for number, disk in enumerate(written_disks(vm))
         ]
@@ -423,7 +423,8 @@ def check_pools(inventory: Inventory, problems: Problems) -> None:
                     "force: true to destroy them.",
                 ),
             )
-    if not pools(inventory) and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
+    homeless = inventory.has_ceph and not pools(inventory)
+    if homeless and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
         problems.add(
             "", mistake("ceph_pools", "ceph_pools has no pool for the disks of VMs; add one, such as vms: {}.")
         )

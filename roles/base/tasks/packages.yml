@@ -5,6 +5,12 @@
     tasks_from: units
   when: cairn_plan.ha is not none and inventory_hostname in cairn_plan.nodes
 
+- name: Prevent etcd from starting too early
+  ansible.builtin.include_role:
+    name: cairn.hci.etcd
+    tasks_from: units
+  when: cairn_plan.ceph is none and inventory_hostname in cairn_plan.nodes
+
 - name: Prevent the exporters from answering everybody
   ansible.builtin.include_role:
     name: cairn.hci.monitoring

@@ -27,6 +27,10 @@ base_required_packages:
   - python3-pycdlib
   - python3-yaml
 
+# A cluster without Ceph leaves out these of the lists here, and has the others instead.
+base_ceph_packages: [ceph-common, ceph-mgr, ceph-mon, ceph-osd, ceph-volume, python3-rados, python3-rbd, qemu-block-extra]
+base_etcd_packages: [etcd-server]
+
 # The packages that a storage VM needs.
 base_osd_packages: [ceph-osd, chrony, lvm2, python3-apt, python3-rados]
 base_osd_release_packages:

@@ -7,7 +7,7 @@
   run_once: true
   no_log: true
   register: _libvirt_key
-  when: not cairn_external
+  when: cairn_plan.ceph is not none and not cairn_external
 
 - name: Install the library
   ansible.builtin.include_role:
@@ -24,7 +24,7 @@
 
 - name: Configure libvirt
   cairn.hci.config_file:
-    files: "{{ libvirt_files | map('combine', {'unit': 'libvirtd.service'}) }}"
+    files: "{{ (libvirt_files + (libvirt_ceph_files if cairn_plan.ceph is not none else [])) | map('combine', {'unit': 'libvirtd.service'}) }}"
   # With pipelining, no key is written to a file on the controller.
   vars:
     ansible_pipelining: true
@@ -66,4 +66,6 @@
     value: "{{ libvirt_key_value }}"
   vars:
     ansible_pipelining: true
-  when: cairn_node.libvirt_secrets[cairn_plan.secret_uuid] | default('') != libvirt_key_value | hash('sha256')
+  when:
+    - cairn_plan.ceph is not none
+    - cairn_node.libvirt_secrets[cairn_plan.secret_uuid] | default('') != libvirt_key_value | hash('sha256')

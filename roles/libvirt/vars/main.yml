@@ -18,6 +18,7 @@ libvirt_files:
     content: "{{ 'agent.guests' | cairn.hci.launcher }}"
   - path: /etc/tmpfiles.d/cairn-guests.conf
     content: "{{ lookup('ansible.builtin.file', 'tmpfiles.conf') }}\n"
+libvirt_ceph_files:
   - path: /etc/ceph/ceph.{{ cairn_guest_client }}.keyring
     secret: "[{{ cairn_guest_client }}]\n\tkey = {{ libvirt_key_value }}\n"
 

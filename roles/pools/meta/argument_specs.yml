@@ -12,6 +12,9 @@ argument_specs:
           - "The pools by name, such as C({nas: {kind: nfs, server: 192.0.2.5, path: /srv/vms}})."
           - A name has at most 24 small letters, digits, hyphens and underscores, begins with a letter, and is not that of a pool in Ceph.
           - A local pool is on the nodes that declare it, each with its own devices. All others must be the same on all nodes but the witnesses.
+      storage_default_pool:
+        type: str
+        description: The pool of the disks that name none, in a cluster without Ceph. It is only needed if there are several pools.
   storage_pools:
     short_description: The options of a pool
     description: What each entry of C(storage_pools) may have.

@@ -8,7 +8,7 @@
 
 - name: Connect to the LUNs
   cairn.hci.san_access:
-    cluster: "{{ cairn_plan.ceph.fsid }}"
+    cluster: "{{ cairn_plan.fsid }}"
     pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'wwids', 'iscsi']) | map('items2dict') | list }}"
 
 - name: Keep udev out of the volumes on the SAN
@@ -23,13 +23,13 @@
   block:
     - name: Create the pools on the SAN
       cairn.hci.san_pool:
-        cluster: "{{ cairn_plan.ceph.fsid }}"
+        cluster: "{{ cairn_plan.fsid }}"
         pools: "{{ _pools_san }}"
       when: pools_creator
 
     - name: Check that the other nodes see them
       cairn.hci.san_pool:
-        cluster: "{{ cairn_plan.ceph.fsid }}"
+        cluster: "{{ cairn_plan.fsid }}"
         pools: "{{ _pools_san }}"
         create: false
       when: not pools_creator

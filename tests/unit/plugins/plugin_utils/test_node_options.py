@@ -45,6 +45,15 @@ def test_packages_follow_the_features(written: dict[str, Any], more: list[str]) 
     assert option("packages", {"ha_enabled": "false"} | written) == BASE["base_required_packages"] + more
 
 
+def test_without_ceph_a_node_gets_etcd_and_no_package_of_ceph() -> None:
+    pools = {"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/sdb"]}}}
+    found = {*option("packages", pools), *option("release_packages", pools)["trixie"]}
+    assert {"etcd-server", "lvm2", "fence-agents-redfish"} <= found
+    assert [name for name in found if "ceph" in name or "rados" in name or "rbd" in name] == []
+    beside = option("packages", pools | {"ceph_osd_filter": {"size_min": "1TiB"}})
+    assert ("ceph-osd" in beside, "etcd-server" in beside) == (True, False)
+
+
 def test_a_manager_brings_exporters_unless_they_are_turned_off() -> None:
     assert "prometheus-hacluster-exporter" in option("packages", {}, ("console",))
     assert "prometheus-node-exporter" not in option("packages", {"monitoring_exporters": False}, ("console",))

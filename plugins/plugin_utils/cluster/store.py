@@ -1,0 +1,62 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a cluster keeps its records in Ceph or in etcd, and what a node has of either, in the same words. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS
+
+# Each of these variables of a node asks for Ceph. A storage VM gets the disks that the first two choose.
+ASK_FOR_CEPH = ("ceph_osd_devices", "ceph_osd_filter", "ceph_external", "ceph_ansible")
+
+
+class StoreFacts(NamedTuple):
+    """What a node reports of the store. Its voters are Ceph's monitors, or the members of etcd."""
+
+    fsid: str | None  # the cluster that its files name
+    ours: bool  # our roles have written those files
+    voter: str | None  # its name as a voter, if it has the data of one
+    running: bool  # that voter runs
+    voters: list[str]  # all that it knows; with an external Ceph, the nodes that stand in for them
+    quorum: list[str]  # those that make a majority now
+
+
+def in_etcd(facts: Object) -> bool:
+    """Whether a node was set up for a cluster without Ceph."""
+    report = facts.get("etcd") or {}
+    return bool(report.get("fsid") or report.get("member"))
+
+
+def in_ceph(facts: Object) -> bool:
+    """Whether a node serves or uses the Ceph of its cluster."""
+    return any(facts["ceph"].get(sign) for sign in ("ours", "marked", "adopting", "mon_store", "external"))
+
+
+def store_of(facts: Object) -> StoreFacts:
+    """What a node has of its cluster's store."""
+    if in_etcd(facts):
+        etcd = facts["etcd"]
+        return StoreFacts(etcd["fsid"], True, etcd["member"], etcd["running"], etcd["members"], etcd["quorum"])
+    ceph = facts["ceph"]
+    voters = ceph["external"]["speakers"] if ceph.get("external") else ceph.get("mon_names", [])
+    return StoreFacts(
+        ceph["fsid"], ceph["ours"], ceph["mon_store"], ceph["mon_running"], list(voters), ceph.get("mon_quorum", [])
+    )
+
+
+def declares_ceph(nodes: Sequence[Callable[[str], Any]]) -> bool:
+    """Whether an inventory asks for Ceph, or has no other pools. Each of `nodes` returns a variable of one node."""
+    return any(is_set(read(name)) for read in nodes for name in ASK_FOR_CEPH) or not any(read(POOLS) for read in nodes)
+
+
+def is_set(value: Any) -> bool:
+    """Whether a variable has a value. A checked dictionary has all its options, also the unset ones."""
+    return any(one is not None for one in value.values()) if isinstance(value, dict) else bool(value)
