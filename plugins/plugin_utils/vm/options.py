@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Machine,
     attempt,
     check_once,
-    first_pool,
+    default_pool,
     or_none,
     pools,
 )
@@ -261,7 +261,7 @@ def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
             | {
                 "name": disk.get("name") or f"disk{number}",
                 "image": disk.get("image") or (vm.get("vm_image") if number == 0 else None),
-                "pool": disk.get("pool") or first_pool(inventory),
+                "pool": disk.get("pool") or default_pool(inventory),
             }
             for number, disk in enumerate(written_disks(vm))
         ]
@@ -323,13 +323,22 @@ def settled_pairs(inventory: Inventory) -> dict[str, Copies]:
     return {vm: copies for vm, (_pool, copies) in inventory.once(_paired).items()}
 
 
+def _unheard_pair(inventory: Inventory, vm: str) -> str:
+    """Why the disks of a VM with a pair are not all known; empty if they are."""
+    if vm not in (paired := inventory.once(_paired)):
+        return ""
+    pool, copies = paired[vm]
+    away = _unheard(inventory, pool, copies.pair)
+    return f"the pool {pool} doesn't answer on {some(away)}, where it has a copy" if away else ""
+
+
 def out_of_reach(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     silent = {
         pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
     }
     own = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
-    local, paired = {pool for pool in own if inventory.can(pool).local}, inventory.once(_paired)
+    local = {pool for pool in own if inventory.can(pool).local}
     if not (silent or own) or not inventory.answered():
         return {}
     missing = sorted({*inventory.absent, *inventory.leaving})
@@ -344,10 +353,8 @@ def out_of_reach(inventory: Inventory) -> dict[str, str]:
         named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
         if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
             found[vm.name] = doubts[named[0] if named else min(doubts)]
-        elif (
-            lacking and vm.name in paired and (away := _unheard(inventory, paired[vm.name][0], paired[vm.name][1].pair))
-        ):
-            found[vm.name] = f"the pool {paired[vm.name][0]} doesn't answer on {some(away)}, where it has a copy"
+        elif lacking and (reason := _unheard_pair(inventory, vm.name)):
+            found[vm.name] = reason
         elif vm.name in defined and (pool := next(filter(unready.get, lacking), None)):
             found[vm.name] = (
                 f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
@@ -453,7 +460,8 @@ def check_pools(inventory: Inventory, problems: Problems) -> None:
                     "force: true to destroy them.",
                 ),
             )
-    if not pools(inventory) and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
+    homeless = inventory.has_ceph and not pools(inventory)
+    if homeless and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
         problems.add(
             "", mistake("ceph_pools", "ceph_pools has no pool for the disks of VMs; add one, such as vms: {}.")
         )

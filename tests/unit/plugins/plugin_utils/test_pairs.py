@@ -140,7 +140,7 @@ def test_a_vm_outside_pacemaker_is_defined_on_the_first_node(twins: World) -> No
 def test_the_nodes_know_each_other(twins: World) -> None:
     lacks("node2")(twins)
     pools = {name: node["pools"]["twin"] for name, node in twins.plan()["nodes"].items()}
-    assert pools["node1"] == TWIN | {"peers": {"node1": "10.10.0.11", "node3": "10.10.0.13"}}
+    assert pools["node1"] == TWIN | {"peers": {"node1": "10.10.0.1", "node3": "10.10.0.3"}}
     assert pools["node2"] == {"kind": "mirrored", "elsewhere": True}
 
 
@@ -197,3 +197,16 @@ def test_there_must_be_room_on_the_second_node(twins: World) -> None:
     assert "If node1 fails, the other nodes have no room for" in twins.errors()[0]
     twins.hosts["db1"]["vm_pair"] = ["node3", "node2"]
     assert twins.plan()["holders"] == {"web1": "node1", "db1": "node3"}
+
+
+@pytest.mark.parametrize("witness", [False, True])
+def test_stock_servers_get_their_pairs_in_the_first_run(cluster: World, witness: bool) -> None:
+    del cluster.nodes["ceph_osd_devices"]
+    cluster.nodes["storage_pools"] = {"twin": TWIN}
+    cluster.hosts["node3"]["ha_witness"] = witness
+    for facts in cluster.facts.values():
+        facts["osd_devices"] = []
+    plan = cluster.plan()
+    assert plan["ceph"] is None
+    assert plan["pairs"] == {"web1": ["node1", "node2"], "db1": ["node2", "node1" if witness else "node3"]}
+    assert [one["name"] for one in plan["new_pairs"]] == ["web1", "db1"]
