@@ -45,6 +45,7 @@ class Pairs:
         self.takes = defaultdict[str, Counter[str]](Counter)
         self.added = defaultdict[str, Counter[str]](Counter)
         self.growth, self.labels = growth(inventory), Counter[tuple[str, str, str]]()
+        self.all_new = {pool: added.total() for pool, added in self.growth.items()}
         vms = [vm for vm in inventory.ordinary_vms() if vm.name in holders.among and paired_pools(vm, inventory)]
         settled = inventory.once(settled_pairs)
         for vm in (vm for vm in vms if vm.name in settled):
@@ -112,11 +113,13 @@ class Pairs:
 
     def disk_used(self, vm: Machine, node: str) -> float:
         """The share of a node's fullest pool that would be taken with a copy of this VM."""
-        rooms = {pool: self.report(node, pool) for pool in paired_pools(vm, self.inventory)}
-        added = {pool: self.added[pool][node] + self.growth[pool][vm.name] for pool in rooms}
-        return max(
-            (1 - (one["free"] - added[pool]) / one["size"] for pool, one in rooms.items() if one.get("size")), default=0
-        )
+        shares = []
+        for pool in paired_pools(vm, self.inventory):
+            # One that is not set up yet is taken to have just the room for all new disks.
+            room = self.report(node, pool)
+            size, free = (room["size"], room["free"]) if room.get("size") else [self.all_new.get(pool) or 1] * 2
+            shares.append(1 - (free - self.added[pool][node] - self.growth[pool][vm.name]) / size)
+        return float(max(shares))
 
     def memory_used(self, vm: Machine, node: str, taken_over: int) -> float:
         """The share of a node's memory that would be taken with this VM and those of a lost node."""

@@ -208,5 +208,5 @@ def test_stock_servers_get_their_pairs_in_the_first_run(cluster: World, witness:
         facts["osd_devices"] = []
     plan = cluster.plan()
     assert plan["ceph"] is None
-    assert plan["pairs"] == {"web1": ["node1", "node2"], "db1": ["node2", "node1" if witness else "node3"]}
+    assert plan["pairs"] == {"web1": ["node1", "node2"], "db1": ["node2" if witness else "node3", "node1"]}
     assert [one["name"] for one in plan["new_pairs"]] == ["web1", "db1"]
