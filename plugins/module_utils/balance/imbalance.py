@@ -101,6 +101,10 @@ class Imbalance:
             part.update()
         return sum(sqrt(part.variance) for part in self.parts)
 
+    def percentages(self, node: str) -> dict[str, float]:
+        """Return how much of each thing a node uses."""
+        return {"memory": self.memory.used[node], "vcpus": self.vcpus.used[node], "load": self.load.used[node]}
+
     def move(self, group: VmGroup, source: str, target: str) -> None:
         """Move VMs from one node to another."""
         self._add(group, source, -1)

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from xml.etree.ElementTree import Element
 
+from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import MirroredPools, Pair, PairedGroup, PairImbalance, PairPlanner, balancing_pairs
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
     Failover,
     VmGroup,
@@ -24,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import b
 from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, Wanted, ident, merge, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN, SURVIVE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -151,16 +152,15 @@ def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> 
     return {lost: running - survivors(cib, lost).keys() if lost in tight else set() for lost in losses}
 
 
-def usage_summary(nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
+def usage_summary(imbalance: Imbalance, nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
     """Return how full the nodes are."""
-    imbalance, counts = Imbalance(nodes, groups), Counter(group.node for group in groups for _name in group.names)
-    parts = {"memory": imbalance.memory, "vcpus": imbalance.vcpus, "load": imbalance.load}
+    counts = Counter(group.node for group in groups for _name in group.names)
     return {
         "imbalance": round(imbalance.value, 1),
         "nodes": {
             node.name: {
                 "vms": counts[node.name],
-                **{what: round(part.used[node.name]) for what, part in parts.items()},
+                **{what: round(used) for what, used in imbalance.percentages(node.name).items()},
                 "stranded": sorted(stranded[node.name]),
             }
             for node in nodes
@@ -178,6 +178,8 @@ class Negotiation:
     def __init__(self, cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> None:
         """Find out which failovers work now."""
         self.cib, self.nodes, self.groups = cib, nodes, groups
+        # The CIB after the migrations that were agreed on.
+        self.after = cib
         self.stranded = stranded_vms(cib, nodes, groups)
         # A domain that the others lack the memory to replace is only reported.
         domains, planned_for = domains_to_survive(nodes), failures(nodes, groups)
@@ -195,6 +197,7 @@ class Negotiation:
                 stranded = stranded_vms(after, self.nodes, moved_groups(groups, planned))
                 worse = next((lost for lost in self.losses if len(stranded[lost]) > len(self.stranded[lost])), None)
                 if worse is None:
+                    self.after = after
                     return planned, stranded
                 # The likeliest cause is the largest migration to a node on which these VMs would have restarted.
                 refuges = {node for name, node in survivors(self.cib, worse).items() if name in stranded[worse]}
@@ -205,14 +208,15 @@ class Negotiation:
             groups = [replace(group, avoid=group.avoid | bans.get(group, set())) for group in groups]
         raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")
 
-    def propose(self, planned: Mapping[VmGroup, str]) -> tuple[dict[VmGroup, set[str]], Element]:
+    def propose(self, planned: Mapping[VmGroup, str], ready: Wanted | None = None) -> tuple[dict[VmGroup, set[str]], Element]:
         """Return the nodes to which Pacemaker would not migrate these VMs, and the CIB afterwards.
 
-        Raise ResourceError if it would, but not leave all other VMs alone.
+        The elements that are `ready` by then are added. Raise ResourceError if it would migrate them, but not leave
+        all other VMs alone.
         """
         targets = {name: node for group, node in planned.items() for name in group.names}
         pulls = [moves.pull(moves.MOVED + name, name, node) for name, node in targets.items()]
-        by_resource, after = cli.transition(merge(self.cib, [("constraints", one) for one in pulls], ()))
+        by_resource, after = cli.transition(merge(self.cib, [*(ready or ()), *(("constraints", one) for one in pulls)], ()))
         actions = {name: action for resource, action in by_resource.items() if (name := vm_of(resource))}
         bans = {}
         for group, node in planned.items():
@@ -223,6 +227,77 @@ class Negotiation:
         if not bans and (others := sorted(actions.keys() - targets.keys())):
             raise ResourceError(f"Pacemaker would also start, stop or move {', '.join(others)}; {ADVICE}.")
         return bans, merge(after, [], [one.get("id", "") for one in pulls])
+
+
+class PairNegotiation(Negotiation):
+    """The same for the VMs with a pair of nodes, whose second copies may move, too. All others stay."""
+
+    def __init__(self, cib: Element, nodes: list[NodeSize], groups: list[VmGroup], pools: MirroredPools) -> None:
+        """Find out which VMs have a pair, and where they could get a copy."""
+        super().__init__(cib, nodes, groups)
+        self.pools, self.paired = pools, list(paired_groups(cib, nodes, groups, pools))
+
+    def planner(self, paired: list[PairedGroup]) -> PairPlanner:
+        """Return a plan without a change."""
+        return PairPlanner(self.nodes, self.groups, paired, self.pools.spaces)
+
+    def agree_on_pairs(self, tolerance: float, most: int | None) -> tuple[dict[PairedGroup, Pair], dict[str, set[str]]]:
+        """Return the VMs that get another pair or change sides, and the result of `stranded_vms` after that."""
+        paired = self.paired
+        for _attempt in range(ATTEMPTS):
+            pairs = balancing_pairs(self.planner(paired), tolerance, most)
+            if not pairs:
+                return {}, self.stranded
+            ready = [("constraints", moves.limit("pair", vm, pairs[one])) for one in pairs for vm in one.group.names]
+            bans, after = self.propose(migrations(pairs), ready)
+            if not bans:
+                stranded = stranded_vms(after, self.nodes, paired_anew(self.groups, pairs))
+                # If there is too little room already, it may be missing for other VMs afterwards.
+                if sum(len(stranded[lost]) - len(self.stranded[lost]) for lost in self.losses) <= 0:
+                    return pairs, stranded
+                most = len(pairs) // 2
+            paired = [
+                replace(one, group=replace(one.group, avoid=one.group.avoid | bans.get(one.group, set())))
+                for one in paired
+            ]
+        raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")
+
+    def imbalance(self, pairs: Mapping[PairedGroup, Pair]) -> Imbalance:
+        """Return the imbalance with these pairs."""
+        found = PairImbalance(self.nodes, self.groups, self.paired, self.pools.spaces)
+        for one, pair in pairs.items():
+            found.shift(one, one.pair, pair)
+        found.rate(0)
+        return found
+
+
+def paired_groups(
+    cib: Element, nodes: list[NodeSize], groups: list[VmGroup], pools: MirroredPools
+) -> Iterator[PairedGroup]:
+    """Yield the VMs that have a pair. They keep it while a copy is stale, its node is out of service, or they must stay."""
+    pairs, stale, limits = moves.pairs(cib), moves.stale_copies(cib), moves.limits(cib, "nodes")
+    there = frozenset(node.name for node in nodes)
+    for group in groups:
+        seconds = {node for name in group.names for node in pairs.get(name, ()) if node != group.node}
+        if seconds:
+            alike = len(seconds) == 1 and all(name in pairs and name not in stale for name in group.names)
+            free = alike and seconds <= there and not there <= group.avoid
+            able = there.intersection(*(limits[name] for name in group.names if name in limits))
+            yield pools.paired(group, min(seconds), able if free else ())
+
+
+def migrations(pairs: Mapping[PairedGroup, Pair]) -> dict[VmGroup, str]:
+    """Return the VMs that must migrate to be on these pairs."""
+    return {one.group: pair.first for one, pair in pairs.items() if pair.first != one.group.node}
+
+
+def paired_anew(groups: list[VmGroup], pairs: Mapping[PairedGroup, Pair]) -> list[VmGroup]:
+    """Return the VMs after they have got these pairs."""
+    new = {one.group.names: pair for one, pair in pairs.items()}
+    return [
+        replace(group, node=new[group.names].first, among=frozenset(new[group.names])) if group.names in new else group
+        for group in groups
+    ]
 
 
 def batches(planned: Mapping[VmGroup, str]) -> list[list[Object]]:
@@ -264,11 +339,39 @@ def plan_balance(params: Object, targets: set[str] | None = None) -> Object:
     ]
     if targets is not None:
         groups = [replace(group, avoid=group.avoid | frozenset(loads.keys() - targets)) for group in groups]
+    if moves.pairs(cib).keys() & at.keys():
+        return plan_with_pairs(cib, nodes, groups, params)
     negotiation = Negotiation(cib, nodes, groups)
     planned, stranded = negotiation.agree(params["tolerance"], params["most"])
+    after = moved_groups(groups, planned)
     return {
         "batches": batches(planned),
         "sources": {name: group.node for group in planned for name in group.names},
-        "before": usage_summary(nodes, groups, negotiation.stranded),
-        "after": usage_summary(nodes, moved_groups(groups, planned), stranded),
+        "before": usage_summary(Imbalance(nodes, groups), nodes, groups, negotiation.stranded),
+        "after": usage_summary(Imbalance(nodes, after), nodes, after, stranded),
+    }
+
+
+def plan_with_pairs(cib: Element, nodes: list[NodeSize], groups: list[VmGroup], params: Object) -> Object:
+    """Return the same with the `copies` to move first. The other VMs are planned before, as they move more easily."""
+    pools, having, tolerance = MirroredPools(params.get("pools") or {}), moves.pairs(cib).keys(), params["tolerance"]
+    everywhere = frozenset(node.name for node in nodes)
+    held = [group if having.isdisjoint(group.names) else replace(group, avoid=everywhere) for group in groups]
+    others = Negotiation(cib, nodes, held)
+    planned, _stranded = others.agree(tolerance, params["most"])
+    most = None if params["most"] is None else params["most"] - sum(len(group.names) for group in planned)
+    negotiation = PairNegotiation(others.after, nodes, moved_groups(groups, planned), pools)
+    pairs, stranded = negotiation.agree_on_pairs(tolerance, most)
+    before = PairImbalance(nodes, groups, negotiation.paired, pools.spaces)
+    return {
+        "copies": [
+            {"name": name, "pair": [one.group.node, node], "from": one.second}
+            for one, pair in pairs.items()
+            for node in set(pair).difference(one.pair)
+            for name in one.group.names
+        ],
+        "batches": batches(planned) + batches(migrations(pairs)),
+        "sources": {name: group.node for group in (*planned, *migrations(pairs)) for name in group.names},
+        "before": usage_summary(before, nodes, groups, others.stranded),
+        "after": usage_summary(negotiation.imbalance(pairs), nodes, paired_anew(negotiation.groups, pairs), stranded),
     }
