@@ -320,7 +320,7 @@ bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=b
 
 bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
 
-bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal; needs no lab
+bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab
 
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools

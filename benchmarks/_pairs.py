@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import Nod
 
 # Nodes, VMs and the number of clusters of each kind.
 COMPARED = ((3, 30, 3), (4, 60, 3), (8, 160, 1))
+TIMED = ((5, 60), (16, 320), (32, 1000))
 KINDS = ("returned", "grown", "drifted")
 # How many clusters hcheck judges, and how full their memory is: some are just short of room, and some just have it.
 CHECKED, FULL = 300, (0.4, 0.75)
@@ -122,13 +123,12 @@ def htool(found: Cluster, *command: str) -> str:
         return subprocess.run(words, check=True, capture_output=True, text=True).stdout
 
 
-def hbal(found: Cluster, *options: str) -> tuple[float, int, int]:
-    """Return hbal's score at the end, in percentage points, and the numbers of its migrations and copies."""
+def hbal(found: Cluster, *options: str) -> tuple[float, int]:
+    """Return hbal's score at the end, in percentage points, and the number of its migrations and copies."""
     text = htool(found, "hbal", *options)
     steps = re.findall(r"^ +\d+\. \S+ +\S+ +=> \S+ +([\d.]+) a=(.*)", text, re.MULTILINE)
     score = steps[-1][0] if steps else re.findall(r"Initial score: ([\d.]+)", text)[0]
-    actions = [action for _score, own in steps for action in own.split()]
-    return 100 * float(score), actions.count("f"), len(actions) - actions.count("f")
+    return 100 * float(score), sum(len(actions.split()) for _score, actions in steps)
 
 
 def hcheck(found: Cluster) -> int:
@@ -141,18 +141,17 @@ def compare(bench: Bench, name: str, clusters: list[Cluster]) -> int:
     """Add the figures for clusters of one size; return the number of those where hbal is better."""
     rows = []
     for found in clusters:
-        theirs, migrations, copies = hbal(found)
-        planner, start = PairPlanner(found.nodes, found.groups, found.paired, found.spaces), time.process_time()
-        moves = balancing_pairs(planner, tolerance=0, most=max(migrations, copies))
-        seconds = time.process_time() - start
-        own = sum(set(pair) != set(one.pair) for one, pair in moves.items())
-        rows.append((theirs, hbal(found.after(moves), "--max-length=0")[0], copies, own, seconds))
-        print(rows[-1], migrations, sum(pair.first != one.pair.first for one, pair in moves.items()), flush=True)
-    scores, own_scores, counts, own_counts, _seconds = map(list, zip(*rows, strict=True))
+        theirs, steps = hbal(found)
+        planner = PairPlanner(found.nodes, found.groups, found.paired, found.spaces)
+        moves = balancing_pairs(planner, tolerance=0, most=steps)
+        own = sum(len(one.way(pair)) + ({*pair} != {*one.pair}) for one, pair in moves.items())
+        rows.append((theirs, hbal(found.after(moves), "--max-length=0")[0], steps, own))
+        print(rows[-1])
+    scores, own_scores, counts, own_counts = map(list, zip(*rows, strict=True))
     against = bench.add(f"{name}: imbalance after hbal", scores, "points", of=sum)
-    bench.add(f"{name}: ours", own_scores, "points", of=sum, against=against)
-    against = bench.add(f"{name}: copies that hbal moves", counts, "", of=sum)
-    bench.add(f"{name}: copies that we move", own_counts, "", of=sum, against=against)
+    bench.add(f"{name}: ours with no more steps", own_scores, "points", of=sum, against=against)
+    against = bench.add(f"{name}: migrations and copies of hbal", counts, "", of=sum)
+    bench.add(f"{name}: our migrations and copies", own_counts, "", of=sum, against=against)
     return sum(ours > theirs + 1e-5 for theirs, ours, *_rest in rows)
 
 
@@ -173,6 +172,17 @@ def disagreements(bench: Bench) -> int:
     return wrong
 
 
+def seconds(count: int, vms: int) -> tuple[float, str]:
+    """Return the processor time of the plan for a cluster that has grown, and what it gains."""
+    found, start = cluster(count, vms, "grown", 0), time.process_time()
+    moves = balancing_pairs(PairPlanner(found.nodes, found.groups, found.paired, found.spaces))
+    taken = time.process_time() - start
+    before, after = (
+        PairImbalance(one.nodes, one.groups, one.paired, one.spaces) for one in (found, found.after(moves))
+    )
+    return taken, f"{len(moves)} VMs change, imbalance from {before.value:.1f} to {after.value:.1f}"
+
+
 def run(bench: Bench) -> int:
     """Add all figures; return the number of clusters where hbal is better, or hcheck disagrees."""
     worse = 0
@@ -180,4 +190,9 @@ def run(bench: Bench) -> int:
         clusters = [cluster(count, vms, kind, seed) for kind in KINDS for seed in range(seeds)]
         worse += compare(bench, f"{len(clusters)} clusters of {count} nodes, {vms} VMs with pairs", clusters)
     bench.add("clusters with pairs where hbal is better", [worse], "", target="0")
+    for count, vms in TIMED:
+        taken, note = seconds(count, vms)
+        bench.add(
+            f"plan to balance {vms:,} VMs with pairs on {count} nodes (a larger node is new)", [taken], "s", note=note
+        )
     return worse + disagreements(bench)

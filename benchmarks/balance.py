@@ -15,6 +15,7 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
+import _pairs
 from _bench import Bench
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
@@ -118,7 +119,7 @@ def calls(nodes: list[NodeSize], groups: list[VmGroup]) -> float:
 
 
 def main() -> None:
-    """Run the benchmark; fail if hbal is ever better, or a plan takes too long. Its seconds are processor time."""
+    """Run the benchmark; fail if hbal is ever better, hcheck disagrees, or a plan takes too much processor time."""
     bench, worse, slowest = Bench("balance"), [], 0.0
     for count, vms, seeds in COMPARED:
         clusters = [cluster(count, vms, kind, seed) for kind in KINDS for seed in range(seeds)]
@@ -139,10 +140,11 @@ def main() -> None:
             bench.add(metric, [seconds], "s", target=f"{SECONDS} s", note=note)
     work = [calls(*cluster(count, vms, kind, 0)) for count, vms in LARGE for kind in KINDS]
     bench.add("most function calls for a plan", work, "million", of=max)
+    with_pairs = _pairs.run(bench)
     bench.finish()
     total = len(KINDS) * sum(seeds for _count, _vms, seeds in COMPARED)
     print(f"hbal is better on {sum(worse)} of {total} clusters; up to {vms} VMs on {count} nodes in {slowest:.1f} s")
-    sys.exit(any(worse) or slowest > SECONDS)
+    sys.exit(any(worse) or with_pairs > 0 or slowest > SECONDS)
 
 
 if __name__ == "__main__":

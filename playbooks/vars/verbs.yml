@@ -329,6 +329,7 @@ verbs:
     questions:
       - {name: apply, title: Migrate the VMs, type: bool, default: false, help: "Otherwise, the plan is only shown."}
       - {name: most, title: Maximum number of migrations, type: integer, help: There is no limit by default.}
+      - {name: move_copies, title: Also move copies in mirrored pools, type: bool, default: true, advanced: true}
       - {name: tolerance, title: Imbalance to leave alone, type: integer, default: 5, help: In percentage points., advanced: true}
       - {name: measure_seconds, title: Seconds to measure the load, type: integer, default: 10, advanced: true}
       - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}

@@ -100,17 +100,25 @@ def balance_table(balance: Object) -> list[str]:
         now, then = before["nodes"][node][what], after["nodes"][node][what]
         return f"{now}{unit}" if now == then else f"{now} -> {then}{unit}"
 
-    rows = [
-        (node, cell(node, "vms", ""), *(cell(node, one) for one in ("memory", "vcpus", "load")))
-        for node in after["nodes"]
+    parts = [
+        one for one in ("memory", "reserve", "vcpus", "load", "disk") if one in next(iter(after["nodes"].values()))
     ]
-    lines = table(("NODE", "VMS", "MEMORY", "VCPUS", "LOAD"), rows)
-    if migrations:
-        lines += table(
-            ("VM", "FROM", "TO"), [(one["name"], balance["sources"][one["name"]], one["to"]) for one in migrations]
-        )
+    rows = [(node, cell(node, "vms", ""), *(cell(node, one) for one in parts)) for node in after["nodes"]]
+    lines = table(("NODE", "VMS", *map(str.upper, parts)), rows)
+    steps = [(one["name"], balance["sources"][one["name"]], one["to"]) for one in migrations]
+    gain = f"the imbalance from {before['imbalance']} to {after['imbalance']} points."
+    if copies := {one["name"]: one["pair"] for one in balance.get("copies", ())}:
+        later = [
+            (one["name"], copies[one["name"]][0], one["to"]) for batch in balance["later_batches"] for one in batch
+        ]
+        moved = [(vm, balance["former"][vm], pair[1]) for vm, pair in copies.items()]
+        kinds = (("migrate", steps), ("copy", moved), ("migrate", later))
+        lines += table(("STEP", "VM", "FROM", "TO"), [(kind, *step) for kind, own in kinds for step in own])
+        lines.append(f"These steps lower {gain} While a copy moves, its VM has only one.")
+    elif migrations:
+        lines += table(("VM", "FROM", "TO"), steps)
         count = "One migration lowers" if len(migrations) == 1 else f"{len(migrations)} migrations lower"
-        lines.append(f"{count} the imbalance from {before['imbalance']} to {after['imbalance']} points.")
+        lines.append(f"{count} {gain}")
     else:
         lines.append(f"No migration is worthwhile; the imbalance is {before['imbalance']} points.")
     losses = after["nodes"] | {f"all of {domain}": one for domain, one in after["domains"].items()}

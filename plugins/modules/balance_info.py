@@ -15,6 +15,8 @@ description:
   - Measures the load of the running VMs, and plans few live migrations that even out memory, vcpus and load among the
     nodes, and memory among the failure domains. It changes nothing.
   - The plan keeps all rules for where VMs run, and leaves room for each failover that has room now.
+  - A VM in a mirrored pool only migrates to its second node. With O(pools), the plan also moves copies, and evens out
+    disk space and the memory that each node keeps free for a failover.
   - Pacemaker is asked whether it would carry out exactly these migrations.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
@@ -25,12 +27,21 @@ options:
     type: float
     default: 5
   most:
-    description: Maximum number of migrations. By default, there is no limit.
+    description: Maximum number of migrations; a copy that moves counts as one. By default, there is no limit.
     type: int
   seconds:
     description: For how long to measure the load, up to an hour. With V(0), only the sizes of the VMs count.
     type: int
     default: 10
+  pools:
+    description: The C(pools) that M(cairn.hci.node_info) returns, by node. Without them, each VM keeps its pair.
+    type: dict
+    version_added: 1.2.0
+  named_pairs:
+    description: The VMs that keep their pair anyway, because the inventory names it.
+    type: list
+    elements: str
+    version_added: 1.2.0
   timeout:
     description: Seconds to wait for Pacemaker to have a quorum.
     type: int
@@ -58,6 +69,9 @@ balance:
     - C(before) and C(after) have the imbalance, and the usage of each node in percent. C(stranded) are the VMs for
       which the others have no room if that node fails. With C(ha_survive=domain), C(domains) lists them for each
       failure domain of several nodes.
+    - If a running VM has a pair, there is more. After the C(batches), the C(copies) move, each from its node in
+      C(former) to the second node of its C(pair). Then come the C(later_batches). The usage also has the C(reserve)
+      for a failover, and with O(pools) the C(disk).
   returned: success
   type: dict
   sample:
@@ -72,12 +86,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.balance import plan_balance
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-OPTIONS = {
+NUMBERS = {
     "tolerance": {"type": "float", "default": 5},
     "most": {"type": "int"},
     "seconds": {"type": "int", "default": 10},
     "timeout": {"type": "int", "default": 30},
 }
+OPTIONS = NUMBERS | {"pools": {"type": "dict"}, "named_pairs": {"type": "list", "elements": "str"}}
 # The playbook holds the cluster's lock meanwhile.
 LONGEST = 3600
 
@@ -85,7 +100,7 @@ LONGEST = 3600
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True)
-    for name in OPTIONS:
+    for name in NUMBERS:
         if (module.params[name] or 0) < 0:
             module.fail_json(msg=f"{name} is {module.params[name]:g}, but can't be negative.")
     if module.params["seconds"] > LONGEST:

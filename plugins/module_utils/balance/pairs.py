@@ -6,8 +6,9 @@
 Such a VM migrates only to its second node, and fails over only to that one. So each node must keep free what its
 busiest partner would leave to it, and to get to a third node, a VM first needs a copy there.
 
-A plan replaces at most the second node of each VM. As in planner.py, no step depends on that of another VM: a node only
-takes what it could take if nothing left it.
+A plan replaces at most one node of each VM, in up to three steps: it migrates to the node that it keeps, gets a copy
+on the new one, and migrates there. As in planner.py, no step depends on that of another VM: a node only takes what it
+could take if nothing left it.
 
 Private to the collection.
 """
@@ -33,7 +34,7 @@ NO_ROOM, LACKING = 100, 10
 # A copy takes as long as many migrations, and its VM has only one meanwhile. It must gain so many times as much.
 COPY_PRICE = 4
 # How often each possible step is tried on average, and the most tries in all.
-TRIES, MOST_TRIES = 150, 60_000
+TRIES, MOST_TRIES = 400, 80_000
 # The loss that the search accepts at its start and at its end, in terms of what one step changes on average.
 HOT, COLD = 0.1, 0.0005
 
@@ -59,8 +60,9 @@ Spaces = Mapping[str, Mapping[str, Space]]
 class MirroredPools:
     """What the nodes report of their mirrored pools: the `spaces`, and the bytes of each VM's `disks` by pool."""
 
-    def __init__(self, reports: Mapping[str, Mapping[str, Any] | None]) -> None:
-        """Take the fact `pools` of each node. One whose pool doesn't answer has no space, so it gets no copy."""
+    def __init__(self, reports: Mapping[str, Mapping[str, Any] | None], fixed: Iterable[str] = ()) -> None:
+        """Take the fact `pools` of each node; one whose pool doesn't answer gets no copy. `fixed` VMs keep theirs."""
+        self.fixed = frozenset(fixed)
         self.spaces: dict[str, dict[str, Space]] = {}
         self.disks = defaultdict[str, Counter[str]](Counter)
         volumes: dict[tuple[str, str], int] = {}
@@ -73,10 +75,10 @@ class MirroredPools:
             self.disks[name.rpartition(".")[0]][pool] += size
 
     def paired(self, group: VmGroup, second: str, able: Iterable[str]) -> PairedGroup:
-        """Return VMs with their disks. Of the nodes that are `able` to run them, those with their pools can get a copy."""
+        """Return VMs with their disks. The nodes that are `able` to run them and have their pools can get a copy."""
         disks = sum((self.disks[name] for name in group.names), Counter[str]())
-        known = all(self.disks[name] for name in group.names)
-        nodes = frozenset(able if known else ()).intersection(*(self.spaces[pool] for pool in disks))
+        free = all(self.disks[name] and name not in self.fixed for name in group.names)
+        nodes = frozenset(able if free else ()).intersection(*(self.spaces[pool] for pool in disks))
         return PairedGroup(group, second, tuple(sorted(disks.items())), nodes)
 
 
@@ -93,6 +95,11 @@ class PairedGroup:
     def pair(self) -> Pair:
         """Both nodes."""
         return Pair(self.group.node, self.second)
+
+    def way(self, pair: Pair) -> list[str]:
+        """Return the nodes to which the VMs migrate, one after the other, to be on a pair."""
+        kept = [] if self.group.node in pair or pair.first == self.second else [self.second]
+        return kept + ([] if pair.first == self.group.node else [pair.first])
 
 
 class PairImbalance(Imbalance):
@@ -199,8 +206,8 @@ class PairPlanner:
 
     def book(self, one: PairedGroup, pair: Pair, sign: int) -> None:
         """Take the room that VMs need to get to a pair, or return it."""
-        if pair.first != one.group.node:
-            self.run(one.group, pair.first, sign)
+        for node in one.way(pair):
+            self.run(one.group, node, sign)
             self.migrations += sign * len(one.group.names)
         for node in pair:
             if node not in one.pair:
@@ -222,34 +229,38 @@ class PairPlanner:
         one, pair = self.paired[number], self.pairs[number]
         if any(self.free[pool][node] < 0 for node in pair if node not in one.pair for pool, _size in one.disks):
             return False
-        if pair.first == one.group.node:
-            return True
-        there, home = self.nodes[pair.first], self.nodes[one.group.node]
-        places = (label.place(there) for label in one.group.apart if label.place(there) != label.place(home))
-        return min(self.memory[pair.first], self.vcpus[pair.first]) >= 0 and all(self.taken[at] < 2 for at in places)
+        return all(self.holds(one.group, node) for node in one.way(pair))
 
-    def seconds(self, one: PairedGroup) -> list[str]:
-        """Return the nodes that could get the second copies of a group. They stay in another failure domain."""
-        home = self.nodes[one.group.node].domain
-        apart = one.second not in self.nodes or self.nodes[one.second].domain != home
+    def holds(self, group: VmGroup, node: str) -> bool:
+        """Whether a node has the room that VMs have taken there, and no other VM that they must run apart from."""
+        there, home = self.nodes[node], self.nodes[group.node]
+        places = (label.place(there) for label in group.apart if label.place(there) != label.place(home))
+        return min(self.memory[node], self.vcpus[node]) >= 0 and all(self.taken[place] < 2 for place in places)
+
+    def partners(self, one: PairedGroup, kept: str) -> list[str]:
+        """Return the nodes that could get a copy. If the two are in different failure domains, they stay so."""
+        own = self.nodes[kept].domain
+        together = all(name in self.nodes and self.nodes[name].domain == own for name in one.pair)
         able = (node for name, node in self.nodes.items() if name in one.able and name not in one.pair)
-        return [node.name for node in able if not (apart and node.domain == home)]
+        return [node.name for node in able if together or node.domain != own]
 
     def choices(self, one: PairedGroup) -> Iterator[Pair]:
-        """Yield the pairs that a group may have afterwards."""
-        group = one.group
+        """Yield the pairs that a group may have afterwards, first the one that it has."""
+        group, keepers = one.group, [one.group.node]
         yield one.pair
         if one.second in self.nodes and group.runs_on(one.second) and one.second not in group.avoid:
             yield Pair(one.second, group.node)
-        for node in self.seconds(one):
-            yield Pair(group.node, node)
-            if node not in group.avoid:
-                yield Pair(node, group.node)
+            keepers.append(one.second)
+        for kept in keepers:
+            for node in self.partners(one, kept):
+                yield Pair(kept, node)
+                if node not in group.avoid:
+                    yield Pair(node, kept)
 
     def replace_second(self, number: int) -> str | None:
         """Plan the best other node for the second copies of a group, and return it; None if none has room."""
         one, rated = self.paired[number], {}
-        apart = self.seconds(one)
+        apart = self.partners(one, one.group.node)
         for node in sorted(one.able.intersection(self.nodes).difference(one.pair)):
             self.change(number, Pair(one.group.node, node))
             if self.fits(number):
@@ -259,7 +270,7 @@ class PairPlanner:
         return best
 
     def search(self, tolerance: float, most: float) -> list[Pair]:
-        """Return the best pairs that simulated annealing finds with at most so many migrations, and as many copies.
+        """Return the best pairs that simulated annealing finds with at most so many migrations and copies in all.
 
         One step seldom helps by itself here: a node's reserve only shrinks when all its busiest partners give way.
         """
@@ -278,10 +289,10 @@ class PairPlanner:
         for attempt in range(tries):
             number = dice.choice(numbers)
             undo = [(number, self.change(number, dice.choice(choices[number])))]
-            if max(self.migrations, self.copies) > most:
+            if self.migrations + self.copies > most:
                 other = dice.choice([one for one in numbers if self.pairs[one] != choices[one][0]])
                 undo.insert(0, (other, self.change(other, choices[other][0])))
-            then = cost() if self.fits(number) and max(self.migrations, self.copies) <= most else inf
+            then = cost() if self.fits(number) and self.migrations + self.copies <= most else inf
             heat = step * HOT * (COLD / HOT) ** (attempt / tries)
             if then <= now or dice.random() < exp((now - then) / heat):
                 now = then

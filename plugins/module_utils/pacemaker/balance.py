@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from xml.etree.ElementTree import Element
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import MirroredPools, Pair, PairedGroup, PairImbalance, PairPlanner, balancing_pairs
 from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
     Failover,
     VmGroup,
@@ -21,11 +20,19 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
     failures,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import (
+    MirroredPools,
+    Pair,
+    PairedGroup,
+    PairImbalance,
+    PairPlanner,
+    balancing_pairs,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, Wanted, ident, merge, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN, SURVIVE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -152,7 +159,9 @@ def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> 
     return {lost: running - survivors(cib, lost).keys() if lost in tight else set() for lost in losses}
 
 
-def usage_summary(imbalance: Imbalance, nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]) -> Object:
+def usage_summary(
+    imbalance: Imbalance, nodes: list[NodeSize], groups: list[VmGroup], stranded: Mapping[str, set[str]]
+) -> Object:
     """Return how full the nodes are."""
     counts = Counter(group.node for group in groups for _name in group.names)
     return {
@@ -192,7 +201,7 @@ class Negotiation:
             planned = balancing_moves(self.nodes, groups, tolerance, most)
             if not planned:
                 return {}, self.stranded
-            bans, after = self.propose(planned)
+            bans, after = self.propose(planned, self.cib)
             if not bans:
                 stranded = stranded_vms(after, self.nodes, moved_groups(groups, planned))
                 worse = next((lost for lost in self.losses if len(stranded[lost]) > len(self.stranded[lost])), None)
@@ -208,15 +217,14 @@ class Negotiation:
             groups = [replace(group, avoid=group.avoid | bans.get(group, set())) for group in groups]
         raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")
 
-    def propose(self, planned: Mapping[VmGroup, str], ready: Wanted | None = None) -> tuple[dict[VmGroup, set[str]], Element]:
+    def propose(self, planned: Mapping[VmGroup, str], cib: Element) -> tuple[dict[VmGroup, set[str]], Element]:
         """Return the nodes to which Pacemaker would not migrate these VMs, and the CIB afterwards.
 
-        The elements that are `ready` by then are added. Raise ResourceError if it would migrate them, but not leave
-        all other VMs alone.
+        Raise ResourceError if it would, but not leave all other VMs alone.
         """
         targets = {name: node for group, node in planned.items() for name in group.names}
         pulls = [moves.pull(moves.MOVED + name, name, node) for name, node in targets.items()]
-        by_resource, after = cli.transition(merge(self.cib, [*(ready or ()), *(("constraints", one) for one in pulls)], ()))
+        by_resource, after = cli.transition(merge(cib, [("constraints", one) for one in pulls], ()))
         actions = {name: action for resource, action in by_resource.items() if (name := vm_of(resource))}
         bans = {}
         for group, node in planned.items():
@@ -248,8 +256,7 @@ class PairNegotiation(Negotiation):
             pairs = balancing_pairs(self.planner(paired), tolerance, most)
             if not pairs:
                 return {}, self.stranded
-            ready = [("constraints", moves.limit("pair", vm, pairs[one])) for one in pairs for vm in one.group.names]
-            bans, after = self.propose(migrations(pairs), ready)
+            bans, after = self.rehearse(pairs)
             if not bans:
                 stranded = stranded_vms(after, self.nodes, paired_anew(self.groups, pairs))
                 # If there is too little room already, it may be missing for other VMs afterwards.
@@ -261,6 +268,14 @@ class PairNegotiation(Negotiation):
                 for one in paired
             ]
         raise ResourceError(f"Pacemaker has rejected {ATTEMPTS} plans; {ADVICE}.")
+
+    def rehearse(self, pairs: Mapping[PairedGroup, Pair]) -> tuple[dict[VmGroup, set[str]], Element]:
+        """Propose the migrations within the present pairs, and then those to the new copies."""
+        bans, after = self.propose(migrations(pairs, to_new=False), self.cib)
+        if bans:
+            return bans, after
+        new = [("constraints", moves.limit("pair", vm, pairs[one])) for one in pairs for vm in one.group.names]
+        return self.propose(migrations(pairs, to_new=True), merge(after, new, ()))
 
     def imbalance(self, pairs: Mapping[PairedGroup, Pair]) -> Imbalance:
         """Return the imbalance with these pairs."""
@@ -274,7 +289,7 @@ class PairNegotiation(Negotiation):
 def paired_groups(
     cib: Element, nodes: list[NodeSize], groups: list[VmGroup], pools: MirroredPools
 ) -> Iterator[PairedGroup]:
-    """Yield the VMs that have a pair. They keep it while a copy is stale, its node is out of service, or they must stay."""
+    """Yield the VMs that have a pair. They keep it while a copy is stale or out of service, or they must stay."""
     pairs, stale, limits = moves.pairs(cib), moves.stale_copies(cib), moves.limits(cib, "nodes")
     there = frozenset(node.name for node in nodes)
     for group in groups:
@@ -286,9 +301,9 @@ def paired_groups(
             yield pools.paired(group, min(seconds), able if free else ())
 
 
-def migrations(pairs: Mapping[PairedGroup, Pair]) -> dict[VmGroup, str]:
-    """Return the VMs that must migrate to be on these pairs."""
-    return {one.group: pair.first for one, pair in pairs.items() if pair.first != one.group.node}
+def migrations(pairs: Mapping[PairedGroup, Pair], *, to_new: bool) -> dict[VmGroup, str]:
+    """Return the migrations that lead to these pairs: those to a new copy, or those to the present second one."""
+    return {one.group: node for one, pair in pairs.items() for node in one.way(pair) if (node != one.second) == to_new}
 
 
 def paired_anew(groups: list[VmGroup], pairs: Mapping[PairedGroup, Pair]) -> list[VmGroup]:
@@ -353,8 +368,9 @@ def plan_balance(params: Object, targets: set[str] | None = None) -> Object:
 
 
 def plan_with_pairs(cib: Element, nodes: list[NodeSize], groups: list[VmGroup], params: Object) -> Object:
-    """Return the same with the `copies` to move first. The other VMs are planned before, as they move more easily."""
-    pools, having, tolerance = MirroredPools(params.get("pools") or {}), moves.pairs(cib).keys(), params["tolerance"]
+    """Return the same with the copies to move. The other VMs are planned first, because they move more easily."""
+    pools = MirroredPools(params.get("pools") or {}, params.get("named_pairs") or ())
+    having, tolerance = moves.pairs(cib).keys(), params["tolerance"]
     everywhere = frozenset(node.name for node in nodes)
     held = [group if having.isdisjoint(group.names) else replace(group, avoid=everywhere) for group in groups]
     others = Negotiation(cib, nodes, held)
@@ -363,15 +379,16 @@ def plan_with_pairs(cib: Element, nodes: list[NodeSize], groups: list[VmGroup], 
     negotiation = PairNegotiation(others.after, nodes, moved_groups(groups, planned), pools)
     pairs, stranded = negotiation.agree_on_pairs(tolerance, most)
     before = PairImbalance(nodes, groups, negotiation.paired, pools.spaces)
+    first = migrations(pairs, to_new=False)
+    anew = {name: (one.pair, pair) for one, pair in pairs.items() if {*pair} != {*one.pair} for name in one.group.names}
     return {
+        "batches": batches(planned) + batches(first),
+        "sources": {name: group.node for group in (*planned, *first) for name in group.names},
         "copies": [
-            {"name": name, "pair": [one.group.node, node], "from": one.second}
-            for one, pair in pairs.items()
-            for node in set(pair).difference(one.pair)
-            for name in one.group.names
+            {"name": name, "pair": [*({*new} & {*old}), *({*new} - {*old})]} for name, (old, new) in anew.items()
         ],
-        "batches": batches(planned) + batches(migrations(pairs)),
-        "sources": {name: group.node for group in (*planned, *migrations(pairs)) for name in group.names},
+        "former": {name: min({*old} - {*new}) for name, (old, new) in anew.items()},
+        "later_batches": batches(migrations(pairs, to_new=True)),
         "before": usage_summary(before, nodes, groups, others.stranded),
         "after": usage_summary(negotiation.imbalance(pairs), nodes, paired_anew(negotiation.groups, pairs), stranded),
     }
