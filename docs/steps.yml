@@ -34,6 +34,7 @@ module:
   - server_info
   - site_run
   - status
+  - storage_info
   - support_archive
   - support_info
   - tiny_guest

@@ -37,7 +37,7 @@
       cairn.hci.benchmark:
         probes: "{{ dict(_asked.answering | zip(_asked.answering | map('extract', hostvars, ['benchmark_probe', 'endpoints']))) }}"
         token: "{{ benchmark_token }}"
-        storage: "{{ only | default('') != 'network' }}"
+        storage: "{{ only | default('') != 'network' and ansible_facts.cairn_node.has_ceph }}"
         nodes: "{{ [] if lookup('cairn.hci.checked', 'ceph_external', strict=false) else _asked.answering }}"
         factor: "{{ omit if factor | default('') == '' else factor }}"
         accept: "{{ accept | default([], true) }}"

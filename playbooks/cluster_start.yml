@@ -26,20 +26,31 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   tasks:
+    # Without a majority, its start doesn't end.
+    - name: Start etcd
+      ansible.builtin.systemd_service:
+        name: etcd.service
+        state: started
+        no_block: true
+      when: not ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.etcd.member is not none
+
     # Ceph's units start only three times in 30 minutes, however well they run.
     - name: Let Ceph's services start again
       ansible.builtin.command: systemctl reset-failed ceph-*
       changed_when: false
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Start the monitors
       ansible.builtin.systemd_service:
         name: ceph-mon.target
         state: started
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Start the Ceph managers
       ansible.builtin.systemd_service:
         name: ceph-mgr.target
         state: started
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Start the storage VM
       ansible.builtin.systemd_service:
@@ -51,11 +62,24 @@
       ansible.builtin.systemd_service:
         name: ceph-osd.target
         state: started
+      when: ansible_facts.cairn_node.has_ceph
 
 - name: Wait for the storage
   hosts: "{{ query('cairn.hci.decided', '_asked.monitor') }}"
   gather_facts: false
   tasks:
+    - name: Wait for a majority of etcd
+      cairn.hci.storage_info:
+      register: start_etcd
+      until: start_etcd.storage.answers | default(false)
+      retries: 60
+      delay: 5
+      when: not ansible_facts.cairn_node.has_ceph
+
+    - name: End the play if there is no Ceph
+      ansible.builtin.meta: end_play
+      when: not ansible_facts.cairn_node.has_ceph
+
     - name: Wait for the OSDs of the nodes that answer
       ansible.builtin.import_tasks: rolling/await_osds.yml
       vars:

@@ -67,6 +67,7 @@
     - name: Set OSD flags so that no data moves
       cairn.hci.ceph_flag:
         flags: [{name: noout}, {name: norebalance}, {name: nobackfill}, {name: norecover}]
+      when: ansible_facts.cairn_node.has_ceph
 
 - name: Stop the cluster's services
   hosts: "{{ query('cairn.hci.decided', '_asked.stopping') }}"
@@ -115,16 +116,19 @@
       ansible.builtin.systemd_service:
         name: ceph-osd.target
         state: stopped
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Stop the Ceph managers
       ansible.builtin.systemd_service:
         name: ceph-mgr.target
         state: stopped
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Stop the monitors
       ansible.builtin.systemd_service:
         name: ceph-mon.target
         state: stopped
+      when: ansible_facts.cairn_node.has_ceph
 
     # In two seconds, so that the connection can end first.
     - name: Power off the node

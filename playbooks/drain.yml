@@ -37,6 +37,7 @@
     - name: Set noout for the node
       cairn.hci.ceph_flag:
         flags: "{{ drain_names | cairn.hci.named({'name': 'noout'}, 'node') }}"
+      when: ansible_facts.cairn_node.has_ceph
 
 - name: Stop the storage VM
   hosts: "{{ query('cairn.hci.decided', '_asked.given_with_storage_vm') }}"

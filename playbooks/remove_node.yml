@@ -58,7 +58,12 @@
       cairn.hci.ceph_host:
         hosts: "{{ node_names | cairn.hci.named }}"
       # Check mode has not removed the OSDs.
-      when: not ansible_check_mode and ansible_facts.cairn_node.ceph.external is none
+      when: not ansible_check_mode and ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+
+    - name: Remove the node from etcd
+      cairn.hci.etcd_member:
+        members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
+      when: not ansible_facts.cairn_node.has_ceph
 
     - name: Remove the node's certificate
       cairn.hci.tls_certificate:
@@ -107,9 +112,11 @@
   roles:
     - cairn.hci.base
     - cairn.hci.network
-    - cairn.hci.ceph
+    - {role: cairn.hci.ceph, when: cairn_plan.ceph is not none}
+    - {role: cairn.hci.etcd, when: cairn_plan.ceph is none}
     - cairn.hci.libvirt
     - cairn.hci.ovn
+    - {role: cairn.hci.pools, when: storage_pools | default(none) is mapping}
     - {role: cairn.hci.ha, when: cairn_plan.ha is not none}
 
 - name: Remove the node from Pacemaker

@@ -42,9 +42,9 @@
   hosts: "{{ query('cairn.hci.decided', '_replace.speaker') }}"
   gather_facts: false
   tasks:
-    - name: Leave the OSDs of an external cluster alone
+    - name: End the play if the cluster has no OSDs of its own
       ansible.builtin.meta: end_play
-      when: ansible_facts.cairn_node.ceph.external is not none
+      when: not ansible_facts.cairn_node.has_ceph or ansible_facts.cairn_node.ceph.external is not none
 
     - name: Get the OSDs in the cluster's map
       cairn.hci.ceph_osd_map_info:
@@ -100,7 +100,17 @@
         ignore: [OSD_FLAGS, OSDMAP_FLAGS]
         wait: "{{ osd_timeout | default(86400) | int(86400) }}"
       delegate_to: "{{ speaker }}"
-      when: cairn_plan.ceph.external is not defined
+      when: cairn_plan.ceph is not none and cairn_plan.ceph.external is not defined
+
+    # Its facts are from before it joined.
+    - name: Get the state of the node
+      cairn.hci.node_info:
+      when: cairn_plan.ceph is none
+
+    - name: Wait until the volumes of the node have their copies
+      ansible.builtin.import_tasks: rolling/await_storage.yml
+      vars:
+        rolling_timeout: "{{ osd_timeout | default(86400) | int(86400) }}"
 
     - name: Return the node to service
       ansible.builtin.include_tasks: rolling/rejoin.yml

@@ -6,6 +6,7 @@
     _verb: none
     cluster_lock: false
     need_pacemaker: false
+    need_images: "{{ storage_pools | default(none) is mapping }}"
 
 - name: Report usage and growth
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"

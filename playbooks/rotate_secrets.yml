@@ -70,7 +70,7 @@
       delegate_to: "{{ cairn_plan.ceph.seed }}"
       run_once: true
       register: rotate_renewed
-      when: ansible_facts.cairn_node.ceph.external is none
+      when: cairn_plan.ceph is not none and ansible_facts.cairn_node.ceph.external is none
 
     # An old key is valid until the new one is first used. With Ceph 16 (Debian 12), it is invalid already.
     - name: Install the keys of Ceph's tools
@@ -79,6 +79,15 @@
         tasks_from: "{{ ansible_facts.cairn_node.ceph.external | ternary('external.yml', 'keys.yml') }}"
       vars:
         _ceph_new_keys: true
+      when: cairn_plan.ceph is not none
+
+    - name: Replace the certificates of etcd, and their authority
+      ansible.builtin.include_role:
+        name: cairn.hci.etcd
+        tasks_from: rotate
+      vars:
+        _etcd_replace_before: "{{ rotate_before }}"
+      when: cairn_plan.ceph is none
 
     # Before Pacemaker's keys: without this one, no VM starts and no fenced node returns, which the role ha would wait for.
     - name: Install the key of the disks in libvirt
@@ -119,7 +128,7 @@
         rotate_names: "{{ rotate_old | intersect(rotate_movable) }}"
         migrate_wanted: "{{ rotate_names | cairn.hci.named }}"
       run_once: true
-      when: rotate_names | length > 0 and not ansible_check_mode
+      when: cairn_plan.ceph is not none and rotate_names | length > 0 and not ansible_check_mode
 
     - name: Find out again when the VMs were started
       ansible.builtin.find:
@@ -136,7 +145,7 @@
         quiet: true
       vars:
         rotate_files: "{{ rotate_started.files }}"
-      when: not ansible_check_mode
+      when: cairn_plan.ceph is not none and not ansible_check_mode
 
     - name: Invalidate the old keys
       cairn.hci.ceph_key:
@@ -145,18 +154,20 @@
         ceph_keys: "{{ rotate_clients | cairn.hci.named({'end_old_secret': true}) }}"
       delegate_to: "{{ cairn_plan.ceph.seed }}"
       run_once: true
-      when: not ansible_check_mode and ansible_facts.cairn_node.ceph.external is none
+      when: cairn_plan.ceph is not none and not ansible_check_mode and ansible_facts.cairn_node.ceph.external is none
 
     - name: Show what is left to do
       ansible.builtin.debug:
         msg:
-          - "{{ rotate_external if ansible_facts.cairn_node.ceph.external else rotate_renewed is changed | ternary(rotate_done, rotate_young) }}"
+          - "{{ rotate_etcd if cairn_plan.ceph is none else rotate_ceph }}"
           - The passwords of the BMCs are yours to change, on each BMC and as ha_bmc.password in the inventory; then run site.yml.
           - >-
             The old secrets may still be in the nodes' journals. 'journalctl --rotate --vacuum-time=1s' removes them
             with all other entries.
       run_once: true
       vars:
+        rotate_etcd: No key or certificate that is older than {{ rotate_seconds }} seconds is valid any more.
+        rotate_ceph: "{{ rotate_external if ansible_facts.cairn_node.ceph.external else rotate_renewed is changed | ternary(rotate_done, rotate_young) }}"
         rotate_done: The old keys are no longer valid.
         rotate_external: All nodes and VMs use the keys in ceph_external.keyring, which only Ceph's administrator can renew.
         rotate_young: >-

@@ -45,10 +45,12 @@
       vars:
         await_nodes: "{{ undrain_names }}"
         await_speaker: "{{ inventory_hostname }}"
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Clear noout for the node
       cairn.hci.ceph_flag:
         flags: "{{ undrain_names | cairn.hci.named({'name': 'noout', 'state': 'absent'}, 'node') }}"
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Record that the node is in service
       cairn.hci.cluster_node:

@@ -27,12 +27,22 @@
 
     # The last task reports what fails here.
     - name: Try the removal in check mode
-      delegate_to: "{{ cairn_plan.ceph.seed }}"
+      delegate_to: "{{ cairn_plan.speaker if cairn_plan.ceph is none else cairn_plan.ceph.seed }}"
       run_once: true
       block:
         - name: Get the state of Ceph
           cairn.hci.ceph_info:
           register: node_ceph
+          when: cairn_plan.ceph is not none
+
+        - name: Find out whether etcd keeps its majority
+          cairn.hci.etcd_member:
+            members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
+          register: node_unvoted
+          check_mode: true
+          changed_when: false
+          failed_when: false
+          when: cairn_plan.ceph is none
 
         - name: Find the nodes that are still in Pacemaker
           cairn.hci.cluster_node_info:

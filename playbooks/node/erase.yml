@@ -114,16 +114,24 @@
     state: absent
   loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json, /etc/cairn/pools.json]
 
-- name: Stop cairn-guard, which would keep asking the external cluster
+- name: Stop cairn-guard, which would keep asking an external Ceph, or the others' etcd
   ansible.builtin.systemd_service:
     name: cairn-guard.service
     state: stopped
-  when: ansible_facts.cairn_node.ceph.external is not none and ansible_facts.cairn_node.services['cairn-guard.service'].running
+  when:
+    - not ansible_facts.cairn_node.has_ceph or ansible_facts.cairn_node.ceph.external is not none
+    - ansible_facts.cairn_node.services['cairn-guard.service'].running
 
 - name: Erase the storage with all its data
   cairn.hci.ceph_purge:
     fsid: "{{ ansible_facts.cairn_node.ceph.fsid }}"
   when: ansible_facts.cairn_node.ceph.fsid is not none
+
+- name: Erase etcd with all its records
+  ansible.builtin.include_role:
+    name: cairn.hci.etcd
+    tasks_from: erase
+  when: ansible_facts.cairn_node.etcd.fsid is not none or ansible_facts.cairn_node.etcd.member is not none
 
 - name: Remove the other nodes from /etc/hosts
   ansible.builtin.blockinfile:

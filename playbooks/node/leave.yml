@@ -1,12 +1,21 @@
 ---
-# Ceph and Corosync can't change the address of a member. So the node leaves, and site.yml lets it join again with its OSDs.
+# Ceph, etcd and Corosync can't change the address of a member. So the node leaves, and site.yml lets it join again with its disks.
 - name: Fail if the quorum needs this monitor
   cairn.hci.ceph_mon:
     name: "{{ inventory_hostname }}"
     state: absent
   check_mode: true
   changed_when: false
-  when: ansible_facts.cairn_node.ceph.external is none
+  when: ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+
+- name: Fail if the majority of etcd needs this node
+  cairn.hci.etcd_member:
+    name: "{{ inventory_hostname }}"
+    state: absent
+  delegate_to: "{{ speaker }}"
+  check_mode: true
+  changed_when: false
+  when: not ansible_facts.cairn_node.has_ceph
 
 - name: Take the node out of service
   ansible.builtin.include_tasks: ../rolling/leave.yml
@@ -33,7 +42,7 @@
 - name: Stop the OSDs
   cairn.hci.ceph_osd_daemon:
     daemons: "{{ ansible_facts.cairn_node.ceph.osds | map(attribute='id') | cairn.hci.named({'running': false}, 'id') }}"
-  when: ansible_facts.cairn_node.ceph.external is none
+  when: ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
 
 - name: Leave the clusters of OVN's databases
   ansible.builtin.include_role:
@@ -47,7 +56,15 @@
     path: /etc/ceph/ceph.conf
     state: absent
 
+# The same without Ceph. The node keeps its access to etcd, which has the records of its volumes.
+- name: Remove the old address from /etc/hosts
+  ansible.builtin.blockinfile:
+    path: /etc/hosts
+    marker: "# {mark} cairn.hci"
+    state: absent
+  when: not ansible_facts.cairn_node.has_ceph
+
 - name: Continue with the old address in check mode, because the node has not left
   ansible.builtin.set_fact:
     network_storage_address: "{{ ansible_facts.cairn_node.hosts[inventory_hostname] }}"
-  when: ansible_check_mode
+  when: ansible_check_mode and inventory_hostname in ansible_facts.cairn_node.hosts

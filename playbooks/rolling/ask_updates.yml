@@ -14,7 +14,7 @@
 
 - name: Find Ceph's release, and services that still use replaced files
   cairn.hci.outdated_info:
-    ceph: true
+    ceph: "{{ ansible_facts.cairn_node.has_ceph }}"
   register: rolling_before
 
 - name: Check the storage VM for updates

@@ -5,6 +5,7 @@
     rolling_seconds: "{{ rolling_timeout | default(3600) | int(3600) }}"
     rolling_quiet: "{{ [rolling_seconds | int, 30] | min }}"
     rolling_ignored: "{{ ['OSD_FLAGS', 'OSDMAP_FLAGS'] + rolling_tolerated | default([]) }}"
+  when: ansible_facts.cairn_node.has_ceph
   block:
     - name: Check the health of the storage
       cairn.hci.ceph_info:

@@ -10,16 +10,21 @@
 
 - name: Fail if the storage is not healthy or a node is offline
   ansible.builtin.assert:
-    that: rolling_ceph.ceph.healthy and rolling_away | length == 0
+    that: rolling_healthy and rolling_away | length == 0
     fail_msg: >-
       {{ inventory_hostname }} was left alone:
-      {{ (rolling_ceph.ceph.healthy | ternary([], rolling_ceph.ceph.checks) + rolling_away) | join('; ') }}.
+      {{ (([] if rolling_healthy else rolling_ceph.ceph.checks) + rolling_away) | join('; ') }}.
       Fix that and run this again; it continues here.
     quiet: true
   vars:
+    rolling_healthy: "{{ not ansible_facts.cairn_node.has_ceph or rolling_ceph.ceph.healthy }}"
     rolling_away: >-
       {{ rolling_nodes.nodes | rejectattr('online') | map(attribute='name') | difference(rolling_may_be_offline | default([]))
          | map('regex_replace', '$', ' is offline') }}
+
+# A VM only migrates while both its copies are current.
+- name: Wait for the storage outside Ceph
+  ansible.builtin.import_tasks: await_storage.yml
 
 - name: Wait until every VM runs
   cairn.hci.settle:
@@ -56,9 +61,14 @@
       {{ inventory_hostname }} was drained, but not stopped: {{ rolling_ceph.ceph.checks | join('; ') }}.
       Fix that and run this again; it continues here.
     quiet: true
+  when: ansible_facts.cairn_node.has_ceph
+
+- name: Wait for the storage outside Ceph again
+  ansible.builtin.import_tasks: await_storage.yml
 
 - name: Set noout for the node
   cairn.hci.ceph_flag:
     name: noout
     node: "{{ inventory_hostname }}"
   delegate_to: "{{ speaker }}"
+  when: ansible_facts.cairn_node.has_ceph

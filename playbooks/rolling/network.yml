@@ -5,6 +5,7 @@
 - name: Let Ceph's services start again
   ansible.builtin.command: systemctl reset-failed ceph-*
   changed_when: false
+  when: ansible_facts.cairn_node.has_ceph
 
 - name: Start the services that an interrupted run may have left stopped
   ansible.builtin.systemd_service:

@@ -28,9 +28,11 @@
         node: "{{ inventory_hostname }}"
         state: absent
       delegate_to: "{{ speaker }}"
+      when: ansible_facts.cairn_node.has_ceph
 
     - name: Fail because the node has not come back
       ansible.builtin.fail:
         msg: >-
-          {{ inventory_hostname }} has not come back from its reboot, so Ceph copies its data to other nodes if it can. Start the node and run
-          this again, which continues here; or run playbooks/remove_node.yml if it is lost.
+          {{ inventory_hostname }} has not come back from its
+          reboot{{ ', so Ceph copies its data to other nodes if it can' if ansible_facts.cairn_node.has_ceph else '' }}.
+          Start the node and run this again, which continues here; or run playbooks/remove_node.yml if it is lost.

@@ -19,6 +19,10 @@
       {{ inventory_hostname }} is up again, but Ceph is not healthy: {{ rolling_ceph.ceph.checks | join('; ') }}. Fix that and run this
       again; it continues here.
     quiet: true
+  when: ansible_facts.cairn_node.has_ceph
+
+- name: Wait for the storage outside Ceph
+  ansible.builtin.import_tasks: await_storage.yml
 
 - name: Record where the VMs run
   cairn.hci.settle:
@@ -47,6 +51,7 @@
     node: "{{ inventory_hostname }}"
     state: absent
   delegate_to: "{{ speaker }}"
+  when: ansible_facts.cairn_node.has_ceph
 
 - name: Record that this node is done
   cairn.hci.cluster_node:

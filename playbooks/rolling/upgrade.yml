@@ -3,7 +3,8 @@
 - name: Announce the point of no return
   ansible.builtin.debug:
     msg: >-
-      {{ inventory_hostname }} has the last {{ ansible_facts.cairn_node.ceph.external | ternary('Pacemaker 2', 'monitor of Ceph 16') }}.
+      {{ inventory_hostname }} has the last
+      {{ ansible_facts.cairn_node.ceph.external | ternary('Pacemaker 2', ansible_facts.cairn_node.has_ceph | ternary('monitor of Ceph 16', 'etcd 3.4')) }}.
       Once it is upgraded, no node can go back to Debian 12.
   when: inventory_hostname == _upgrade.last
 
@@ -41,6 +42,7 @@
   ansible.builtin.import_role:
     name: cairn.hci.ceph
     tasks_from: mgr
+  when: ansible_facts.cairn_node.has_ceph
 
 - name: Return the node to service
   ansible.builtin.import_tasks: rejoin.yml

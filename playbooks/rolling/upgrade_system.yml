@@ -19,11 +19,15 @@
         # After an interruption, days may have passed since the node was drained.
         - name: Check that the OSDs can be stopped
           ansible.builtin.import_tasks: can_stop_osds.yml
+          when: ansible_facts.cairn_node.has_ceph
 
         - name: Check that the other monitors have a quorum
           cairn.hci.verb:
             checks: [upgrade_reboot]
-          when: ansible_facts.cairn_node.ceph.external is none
+          when: ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+
+        - name: Wait for the storage outside Ceph
+          ansible.builtin.import_tasks: await_storage.yml
 
         - name: Reboot into Debian 13
           ansible.builtin.import_tasks: rolling/reboot.yml

@@ -2,7 +2,8 @@
 rotate_seconds: "{{ older_than | default(3600) | int(3600) }}"
 rotate_clients: >-
   {{ ['client.libvirt', 'client.admin', 'client.bootstrap-osd', 'client.crash'] + (cairn_plan.ha is none) | ternary([], ['client.fence']) }}
-rotate_movable: "{{ cairn_plan.ha_vms | map(attribute='name') if cairn_plan.ha is not none else [] }}"
+# Only the disks in Ceph have a key, which a VM gets by a migration.
+rotate_movable: "{{ cairn_plan.ha_vms | map(attribute='name') if cairn_plan.ha is not none and cairn_plan.ceph is not none else [] }}"
 rotate_running: "{{ rotate_domains | intersect(rotate_movable) }}"
 rotate_domains: "{{ ansible_facts.cairn_node.domains | selectattr('active') | map(attribute='name') }}"
 # Ansible evaluates this even without Pacemaker, although it isn't used then.

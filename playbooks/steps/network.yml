@@ -12,7 +12,8 @@
     rolling_stays_up: true # So VMs that can't move may stay.
     rolling_timeout: 600
     network_member: "{{ cairn_plan.nodes[inventory_hostname].member }}"
-    network_services: "{{ ['ceph-mon.target', 'ceph-mgr.target', 'ceph-osd.target'] + (network_member | ternary(ansible_facts.cairn_node.ha.services, [])) }}"
+    network_ceph: "{{ ['ceph-mon.target', 'ceph-mgr.target', 'ceph-osd.target'] if cairn_plan.ceph is not none else [] }}"
+    network_services: "{{ network_ceph + (network_member | ternary(ansible_facts.cairn_node.ha.services, [])) }}"
   tasks:
     - name: Change the network of this node
       ansible.builtin.import_tasks: ../rolling/network.yml

@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
         plan = plan | {"expected_checks": [*plan["expected_checks"], *args.get("ignore", ())]}
         answers = {name: hostvars[name]["_verify_domains"] for name in variables["ansible_play_batch"]}
         domains = {name: one["domains"] for name, one in answers.items()}
-        found = next(one for one in answers.values() if "ceph" in one)
+        found = next(one for one in answers.values() if "ceph" in one or "etcd" in one)
         # Only in verify.yml. Other playbooks may have left out the roles that install rules.
         whole = boolean(args.get("backups", False))
         problems = list(judge(plan, found, domains, now(), backups=whole))
@@ -39,18 +39,20 @@ class ActionModule(ActionBase):
         others = {*found.get("others", ()), *variables.get("_unfinished_vms", ())}
         problems = [one for one in problems if one.about not in others or one.code == "twice"]
         problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
-        problems += pool_problems(seen_pools({name: one.get("pools", {}) for name, one in answers.items()}))
+        pools = {name: one.get("pools", {}) for name, one in answers.items()}
+        problems += pool_problems(seen_pools(pools))
         if failing := {as_called(one.text): one for one in problems if one.fails}:
             records = [one.record() | {"text": text} for text, one in failing.items()]
             return result | {"failed": True, "msg": "\n".join(failing), "problems": records}
         problems += update_problems(plan, hostvars)
-        sizes = f"{len(plan['nodes'])} nodes, {len(found['ceph']['osds'])} OSDs, {len(plan['vms'])} VMs"
+        osds = f" {len(found['ceph']['osds'])} OSDs," if "ceph" in found else ""
+        sizes = f"{len(plan['nodes'])} nodes,{osds} {len(plan['vms'])} VMs"
         summary = f"{sizes}: the cluster matches the inventory."
         for line in (summary, *(one.text for one in problems)):
             Display().display(as_called(line))
         # Without a node that is being removed.
         staying = {"nodes": [name for name in groups["nodes"] if name in plan["nodes"]], "vms": groups.get("vms", [])}
-        table = verified(hostvars, staying, {"ceph": found["ceph"], "ha": found.get("ha"), "domains": domains})
+        table = verified(hostvars, staying, found | {"domains": domains, "pools": pools})
         # AWX keeps it with the job. The callback cairn.hci.brief shows it at the end of a run that changed something.
         stats = {"data": {"cairn_cluster": "\n".join(table)}, "per_host": False, "aggregate": False}
         records = [one.record() for one in problems]

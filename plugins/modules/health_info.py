@@ -37,8 +37,14 @@ options:
         description: Whether to ask only the daemons that this node has, and to go on if one fails.
         type: bool
         default: false
-      wait: {description: "Seconds to wait for each of Ceph, Pacemaker and OVN to be healthy.", type: int, default: 0}
+      wait: {description: "Seconds to wait for the store, for Pacemaker and for OVN, each.", type: int, default: 0}
       ignore: {description: As in M(cairn.hci.ceph_info)., type: list, elements: str, default: []}
+      away:
+        description: Members of etcd that are not waited for.
+        type: list
+        elements: str
+        default: []
+        version_added: 1.2.0
       pacemaker: {description: Whether to return RV(ha)., type: bool, default: true}
       pool: {description: As in M(cairn.hci.ha_info)., type: str, default: vms}
       disks: {description: As in M(cairn.hci.ha_info)., type: dict, default: {}}
@@ -80,8 +86,15 @@ domains:
   elements: dict
 ceph:
   description: What M(cairn.hci.ceph_info) returns.
-  returned: with O(cluster)
+  returned: with O(cluster), if the cluster has Ceph
   type: dict
+etcd:
+  description:
+    - The C(members) of etcd, those in C(quorum), its C(alarms) and C(size), and whether it is C(healthy).
+    - C(backups) and C(notes) are as in M(cairn.hci.ceph_info).
+  returned: with O(cluster), if the cluster has no Ceph
+  type: dict
+  version_added: 1.2.0
 ha:
   description: What M(cairn.hci.ha_info) returns.
   returned: with O(cluster.pacemaker)
@@ -102,7 +115,7 @@ others:
   elements: str
   version_added: 1.2.0
 waited:
-  description: Whether Ceph or Pacemaker was not healthy at once.
+  description: Whether Ceph, etcd or Pacemaker was not healthy at once.
   returned: with O(cluster), unless it is tolerant
   type: bool
 errors:
@@ -124,6 +137,7 @@ CLUSTER = {
     "tolerant": {"type": "bool", "default": False},
     "wait": {"type": "int", "default": 0},
     "ignore": {"type": "list", "elements": "str", "default": []},
+    "away": {"type": "list", "elements": "str", "default": []},
     "pacemaker": {"type": "bool", "default": True},
     "pool": {"type": "str", "default": "vms"},
     "disks": {"type": "dict", "default": {}},

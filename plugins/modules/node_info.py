@@ -149,6 +149,7 @@ node:
       be determined.
     - C(boot) contains the vendor of the CPU, the kernel options of the running system and of the next boot, and whether
       GRUB is installed.
+    - C(has_ceph) is false on a node whose cluster keeps its records in etcd.
     - C(board_uuid) is the UUID in the firmware's SMBIOS tables, or empty.
     - C(free_percent) is what is left of the file system of C(/var/lib).
     - C(pci_devices) has the fields that M(cairn.hci.pci_device_info) returns.
@@ -257,6 +258,7 @@ node:
         holders: []
         mounts: []
     pci_devices: []
+    has_ceph: true
     ceph:
       fsid: null
       ours: false

@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 OBJECT = "cairn.benchmark"
 # Seconds before each round. The later ones only repeat what looks slow, because a VM may have been busy.
@@ -62,17 +63,19 @@ class Benchmark:
 
     def __init__(self, storage: Storage, probes: Probes, params: Object) -> None:
         """Find what to measure. Raise ResourceError if that should not be done now."""
-        self.storage, self.params, cluster = storage, params, storage.cluster
+        self.storage, self.params = storage, params
         self.notes = list(probes.gaps())
         # Whether the figures are fit to be remembered as normal.
         self.calm = True
         if reason := self.unfit():
             raise ResourceError(f"Ceph is in no state for a benchmark ({reason}); run it when that is over.")
-        self.pool = params["pool"] or cluster_settings(cluster.pool_names())[0]
+        self.pool = params["pool"] or cluster_settings(storage.cluster.pool_names() if has_ceph() else ())[0]
         self.subjects = list(probes.subjects())
+        if params["storage"] and not has_ceph():
+            raise ResourceError("storage: only Ceph can be measured, and this cluster has none; set it to false.")
         if params["storage"]:
-            self.subjects += disk_subjects(cluster, params["nodes"]) if params["nodes"] else ()
-            self.subjects.append(pool_subject(cluster, self.pool))
+            self.subjects += disk_subjects(storage.cluster, params["nodes"]) if params["nodes"] else ()
+            self.subjects.append(pool_subject(storage.cluster, self.pool))
         if not self.subjects:
             raise ResourceError("There is nothing to measure: a network needs two nodes that answer.")
         labels, words = (
@@ -85,6 +88,8 @@ class Benchmark:
 
     def unfit(self) -> str:
         """Return the reason to stop, if there is one."""
+        if not has_ceph():
+            return ""
         try:
             status = ceph_status(self.storage.cluster)
         except ResourceError as error:

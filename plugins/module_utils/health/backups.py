@@ -57,6 +57,17 @@ def backup_records(connection: Connection, pools: list[str]) -> dict[str, Object
     return found
 
 
+def backup_state(connection: Connection, pools: list[str]) -> Object:
+    """Return what is wrong with backups, and which VMs have one."""
+    records = backup_records(connection, pools)
+    faults = list(backup_faults(records, datetime.now(UTC)))
+    return {
+        "problems": [fault.text for fault in faults],
+        "faults": [list(fault) for fault in faults],
+        "vms": sorted(name for name, record in records.items() if record.get("at") and not name.startswith("/")),
+    }
+
+
 def moment(value: Any) -> datetime | None:
     """Return a time of an entry; None if there is none. One without a time zone is in UTC."""
     try:

@@ -14,6 +14,7 @@ from datetime import datetime
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph as storage
 from ansible_collections.cairn.hci.plugins.module_utils.health import nodes, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, problem
+from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stray_problems, vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING, RULES
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
@@ -34,17 +35,18 @@ def without_expected(ceph: Object, expected: tuple[str, ...]) -> Object:
 
 
 def differences(
-    plan: Object, ceph: Object, domains: Mapping[str, list[Object]], ha: Object | None
+    plan: Object, ceph: Object | None, domains: Mapping[str, list[Object]], ha: Object | None
 ) -> Iterator[Problem]:
-    """What is wrong with Ceph, the VMs and Pacemaker. Failed members that the inventory leaves out don't count."""
+    """What is wrong with Ceph if there is one, the VMs and Pacemaker. Members that the inventory omits don't count."""
     drained = {name for name, node in ha["nodes"].items() if node.get("standby")} if ha else set()
     absent = set(plan["absent"])
     # A drain sets noout.
     expected = (*plan["expected_checks"], *([FLAGS] if drained - absent else []))
     addresses = {name: node["storage_ip"] for name, node in plan["nodes"].items()}
-    yield from storage.ceph_problems(without_expected(ceph, expected), addresses, absent if expected else ())
+    if ceph is not None:
+        yield from storage.ceph_problems(without_expected(ceph, expected), addresses, absent if expected else ())
     yield from vm_problems(plan["vms"], domains)
-    for name in sorted(drained & absent):
+    for name in sorted(drained & absent) if ceph is not None else ():
         text = f"{name} was lost while it was drained, so Ceph doesn't copy its data to others"
         yield problem("abandoned", f"{text}; run playbooks/remove_node.yml -e node={name}.", name)
     if ha and plan.get("services"):
@@ -65,21 +67,24 @@ def judge(
 ) -> Iterator[Problem]:
     """All problems and notices, from what the module health_info has `found`.
 
-    Without `backups`, theirs are only among Ceph's notes: a run has done its work even if a backup is late.
+    Without `backups`, theirs are only among the store's notes: a run has done its work even if a backup is late.
     Nor does it mention other people's VMs.
     """
-    ceph, ha, lost = found["ceph"], found.get("ha"), found.get("ovn", {}).get("lost", ())
+    ceph, ha, lost = found.get("ceph"), found.get("ha"), found.get("ovn", {}).get("lost", ())
+    store = found["etcd"] if ceph is None else ceph
+    if ceph is None:
+        yield from etcd_problems(store, plan["absent"])
     yield from differences(plan, ceph, domains, ha)
     yield from nodes.database_problems(name for name, node in plan["nodes"].items() if node["storage_ip"] in lost)
-    yield from storage.backup_problems(ceph["backups"]["faults"] if backups else ())
+    yield from storage.backup_problems(store["backups"]["faults"] if backups else ())
     # Checks that count have been named above. The others are past, harmless, muted or expected.
-    yield from (problem(f"{CHECK}{storage.name_of(one)}", one, level=NOTICE) for one in ceph["checks"])
-    yield from (problem("storage", note, level=NOTICE) for note in ceph["notes"])
+    yield from (problem(f"{CHECK}{storage.name_of(one)}", one, level=NOTICE) for one in store.get("checks", ()))
+    yield from (problem("storage", note, level=NOTICE) for note in store["notes"])
     yield from nodes.certificate_problems(found["certificates"], nodes.NOTICE_DAYS, now)
-    yield from storage.pool_problems(ceph["pools"])
+    yield from storage.pool_problems(store.get("pools", ()))
     yield from pacemaker.migration_problems(ha or {})
     yield from stray_problems(plan["vms"], domains if backups else {})
     present = {name for name, vm in plan["vms"].items() if vm["state"] == "present"}
-    if backups and (bare := sorted(present.difference(plan["storage_vms"], ceph["backups"]["vms"]))):
+    if backups and (bare := sorted(present.difference(plan["storage_vms"], store["backups"]["vms"]))):
         page = "docs/handbook/recovery/backup-alerts.md#vms-without-a-backup"
         yield problem("no_backup", f"{', '.join(bare)}: no backup yet; see {page}")

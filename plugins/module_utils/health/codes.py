@@ -61,6 +61,10 @@ CODES = {
     "fenced": Kind(ERROR, "setup/fencing"),
     "abandoned": Kind(ERROR, "maintenance/remove-node"),
     "min_size": Kind(NOTICE, "setup/storage"),
+    # etcd
+    "etcd": Kind(ERROR, "setup/without-ceph#when-etcd-has-no-majority"),
+    "etcd_member": Kind(WARNING, "setup/without-ceph#the-members-of-etcd"),
+    "etcd_alarm": Kind(ERROR, "setup/without-ceph#when-etcd-raises-an-alarm"),
     # Other pools
     "pool": Kind(ERROR, "recovery/pools#a-pool-does-not-answer"),
     "pool_degraded": Kind(NOTICE, "recovery/pools#a-path-to-the-san-is-lost"),

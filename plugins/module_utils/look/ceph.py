@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Mapping
-from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
@@ -18,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, backup_records
+from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_state
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
@@ -65,17 +64,6 @@ def notes(cluster: Cluster, osds: list[Object]) -> list[str]:
     return [*copying(cluster.command({"prefix": "status"})["pgmap"]), *(text.format(name) for name in names[:1])]
 
 
-def backups(cluster: Cluster, pools: list[Object]) -> Object:
-    """Return what is wrong with backups, and which VMs have one."""
-    records = backup_records(CephConnection(cluster), [pool["name"] for pool in pools])
-    faults = list(backup_faults(records, datetime.now(UTC)))
-    return {
-        "problems": [fault.text for fault in faults],
-        "faults": [list(fault) for fault in faults],
-        "vms": sorted(name for name, record in records.items() if record.get("at") and not name.startswith("/")),
-    }
-
-
 def manager_answers(cluster: Cluster) -> bool:
     """Whether a manager answers. Ceph calls itself healthy while one starts, and for two minutes without any."""
     try:
@@ -103,6 +91,6 @@ def query_ceph(params: Object) -> Object:
     """Return the state of Ceph, and of the backups."""
     with Cluster(params) as cluster:
         ceph = awaited_state(cluster, params["ignore"], params["wait"])
-        ceph["backups"] = backups(cluster, ceph["pools"])
+        ceph["backups"] = backup_state(CephConnection(cluster), [pool["name"] for pool in ceph["pools"]])
         ceph["notes"] += ceph["backups"]["problems"]
     return ceph

@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate impo
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
+from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
 from ansible_collections.cairn.hci.plugins.module_utils.network import protection
@@ -25,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
 
 
 def glance() -> Object:
@@ -67,12 +68,18 @@ def certificates(asked: Object) -> list[Object]:
     return [{"name": one["name"], "expires": one["expires"]} for one in found]
 
 
+def store_query() -> tuple[str, Callable[[Object], Object]]:
+    """Return the name of this cluster's store in a result, and how to ask for its state."""
+    return ("ceph", query_ceph) if has_ceph() else ("etcd", query_etcd)
+
+
 def awaited(asked: Object) -> Object:
     """Return the state of the cluster once it is healthy, or the time is up. Raise ResourceError if a part fails."""
     at_once = asked | {"wait": 0}
-    found: Object = {"ceph": query_ceph(at_once), "waited": False}
-    if asked["wait"] and not found["ceph"]["healthy"]:
-        found |= {"ceph": query_ceph(asked), "waited": True}
+    store, query = store_query()
+    found: Object = {store: query(at_once), "waited": False}
+    if asked["wait"] and not found[store]["healthy"]:
+        found |= {store: query(asked), "waited": True}
     if asked["pacemaker"]:
         found["ha"] = describe_cluster(at_once)
         if asked["wait"] and not is_at_rest(found["ha"]):
@@ -95,13 +102,14 @@ def worked_on(since: float | None) -> list[str]:
 def known(asked: Object) -> Object:
     """Return what this node can tell of a cluster in any state, and whether other nodes could tell more."""
     found: Object = {"errors": {}}
+    store, ask_store = store_query()
 
     def parts() -> Iterator[tuple[str, Callable[[Object], object]]]:
         if asked["pacemaker"] and alive("run/corosync.pid", ROOT):
             yield "ha", describe_cluster
-        if can_ask(asked["conf"]):
-            yield "ceph", query_ceph
-        if "ceph" in found:
+        if not has_ceph() or can_ask(asked["conf"]):
+            yield store, ask_store
+        if store in found:
             yield "certificates", certificates
         if asked["ovn"]:
             yield "ovn", lambda _asked: query_ovn({"wait": None, "ignore": []})
@@ -115,7 +123,7 @@ def known(asked: Object) -> Object:
     if "ha" not in found and asked["pacemaker"] and os.path.exists(cli.SETTINGS):
         found["errors"].setdefault("ha", "Pacemaker does not run.")
     knows = found["ha"]["quorum"] if "ha" in found else True
-    return found | {"complete": knows and "ceph" in found and not found["errors"]}
+    return found | {"complete": knows and store in found and not found["errors"]}
 
 
 def look_at_health(params: Object, _check_mode: bool) -> Object:

@@ -13,6 +13,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import stale_l
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC, fence_levels, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 
 def state() -> Object:
@@ -52,7 +53,7 @@ def describe_cluster(params: Object) -> Object:
 
     wait(at_rest, params["wait"])
     locks = []
-    if params["disks"]:
+    if params["disks"] and has_ceph():
         running = {name: one["nodes"] for name, one in found["resources"].items()}
         nodes = {vm: next(iter(running.get(resource_id(vm), [])), "") for vm in params["disks"].values()}
         where = {vm: params["addresses"].get(node) for vm, node in nodes.items()}

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cib_migrations,
     cli,
     drain,
+    etcd,
     moves,
     ownership,
     sleep,
@@ -38,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     remove,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 STATES = ("online", "standby", "maintenance", "unclean")
 
@@ -168,7 +170,7 @@ class ClusterNodes(Resource):
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if the storage can't do without these nodes."""
-        return ceph.blockers(self.params, down)
+        return ceph.blockers(self.params, down) if has_ceph() else etcd.blockers(down)
 
     # -- planning and acting
 

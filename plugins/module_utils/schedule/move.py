@@ -39,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import Cl
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import need
 from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import run_agent, set_stage
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 # What others are told when this has the lock.
 SCHEDULE = "the schedule (ha_sleep, ha_balance)"
@@ -122,7 +123,8 @@ def unrest(cib: Element, shown: Element) -> Iterator[str]:
     if why := sleep.halted(cib):
         yield why
     yield from need.absences(cib, shown)
-    yield from (f"Ceph reports {name}." for name in ceph.health(CONNECTION)["checks"] if name in STALLED)
+    if has_ceph():
+        yield from (f"Ceph reports {name}." for name in ceph.health(CONNECTION)["checks"] if name in STALLED)
 
 
 def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:

@@ -16,12 +16,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.usage.ceph import ceph_usage, limit_of
 from ansible_collections.cairn.hci.plugins.module_utils.usage.growth import Trend, day_of, surplus_days
 
 OBJECT = "cairn.usage"
 SPACE = ("provisioned", "written", "snapshots")
 SIZES = ("running", "vcpus", "memory")
+NO_CEPH: Object = {"images": {}, "limits": [], "osds_down": False}
 
 
 def add_up(items: Collection[Object], fields: tuple[str, ...]) -> Object:
@@ -132,7 +134,7 @@ def report_usage(params: Object, check_mode: bool) -> Object:
     with Storage(params) as storage:
         store = storage.store(params["pool"] or cluster_settings(storage.connection.homes())[0])
         history = store.read(OBJECT)
-        found = {"at": time.time()} | ceph_usage(storage.ceph)
+        found = {"at": time.time()} | (ceph_usage(storage.ceph) if has_ceph() else NO_CEPH)
         usage, sample = compile_report(params["declared"], found, history, params["days"])
         changed = usage["date"] not in history
         if changed and not check_mode:

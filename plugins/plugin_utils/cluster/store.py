@@ -8,7 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -29,7 +29,7 @@ class StoreFacts(NamedTuple):
     quorum: list[str]  # those that make a majority now
 
 
-def in_etcd(facts: Object) -> bool:
+def in_etcd(facts: Mapping[str, Any]) -> bool:
     """Whether a node was set up for a cluster without Ceph."""
     report = facts.get("etcd") or {}
     return bool(report.get("fsid") or report.get("member"))
@@ -38,6 +38,11 @@ def in_etcd(facts: Object) -> bool:
 def in_ceph(facts: Object) -> bool:
     """Whether a node serves or uses the Ceph of its cluster."""
     return any(facts["ceph"].get(sign) for sign in ("ours", "marked", "adopting", "mon_store", "external"))
+
+
+def has_vote(facts: Mapping[str, Any]) -> bool:
+    """Whether a node has the data of a monitor, or of a member of etcd."""
+    return (facts["etcd"]["member"] if in_etcd(facts) else facts["ceph"]["mon_store"]) is not None
 
 
 def store_of(facts: Object) -> StoreFacts:

@@ -29,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import sl
 
 Hosts = Mapping[str, Any]
 Groups = Mapping[str, list[str]]
+# What is known of an etcd that has no majority.
+NO_ETCD: Object = {"members": [], "quorum": [], "alarms": [], "notes": []}
 
 
 def login(host: Object, name: str, way: str) -> str:
@@ -71,6 +73,7 @@ def overview(
     name, vms = next(iter(nodes)), {vm: hostvars[vm] for vm in groups.get("vms", [])}
     errors = [one.get("errors", {}) for one in answers]
     members = ha["nodes"] if ha else {}
+    etcd = first("etcd") or (NO_ETCD if any("etcd" in one for one in errors) else None)
     return [
         *(
             silent(node, members).text
@@ -81,14 +84,14 @@ def overview(
         *failure_lines(answers),
         *certificate_lines(first("certificates"), (one.get("certificates") for one in errors)),
         *([SILENT.text] if ha is None and any("ha" in one for one in errors) else []),
-        *status(nodes, first("ceph"), logins(name, hostvars[name], vms), ha),
+        *status(nodes, first("ceph"), logins(name, hostvars[name], vms), ha, etcd),
         *network_tables(hostvars[name], vms, first("ovn")),
     ]
 
 
 def failure_lines(answers: Sequence[Object]) -> list[str]:
     """Return why health_info has failed, if it has on all nodes. Otherwise, that would look like a stopped Ceph."""
-    if any("ceph" in one or "errors" in one for one in answers):
+    if any(one.keys() & {"ceph", "etcd", "errors"} for one in answers):
         return []
     failed = [one for one in answers if "msg" in one]
     # The message of a node that is silent would say less.
@@ -105,15 +108,19 @@ def certificate_lines(certificates: list[Object] | None, errors: Iterable[str | 
 
 
 def verified(hostvars: Hosts, groups: Groups, state: Mapping[str, Any]) -> list[str]:
-    """Return the status at the end of a run. `state` has `ceph`, `ha`, and the `domains` that each node has now."""
+    """Return the status at the end of a run.
+
+    `state` has `ceph` or `etcd`, `ha`, and the `domains` that each node has now; perhaps also its `pools`.
+    """
     nodes = {name: node_facts(hostvars[name]) for name in groups["nodes"]}
     for name, domains in state["domains"].items():
         nodes[name] = {
             **(nodes.get(name) or node_facts(hostvars[name]) or {}),
             "domains": [domain_facts(domain) for domain in domains],
+            **({"pools": state["pools"][name]} if "pools" in state else {}),
         }
     name, vms = groups["nodes"][0], {vm: hostvars[vm] for vm in groups.get("vms", [])}
-    return status(nodes, state["ceph"], logins(name, hostvars[name], vms), state["ha"])
+    return status(nodes, state.get("ceph"), logins(name, hostvars[name], vms), state.get("ha"), state.get("etcd"))
 
 
 def update_problems(plan: Object, hostvars: Hosts) -> list[Problem]:

@@ -8,10 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from datetime import datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.ceph import SILENT, remedies
+from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import own_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import (
     fails,
@@ -65,20 +66,27 @@ def node_state(name: str, ha: Object | None) -> str:
     return "online" if state.get("online") else "OFFLINE"
 
 
-def node_row(name: str, facts: Object | None, ceph: Object, ha: Object | None) -> tuple[object, ...]:
-    """One line of the table of nodes; `facts` is None for a node that does not answer."""
+def vote(name: str, voters: Container[str], quorum: Container[str]) -> str:
+    """The state of a node's monitor, or of its member of etcd."""
+    return "-" if name not in voters else "in quorum" if name in quorum else "OUT OF QUORUM"
+
+
+def ceph_cells(name: str, ceph: Object) -> tuple[str, ...]:
+    """The monitor, the manager and the OSDs of a node."""
     own = [osd for osd in ceph.get("osds", []) if osd["host"] == name]
-    monitor = (
-        "-" if name not in ceph.get("monitors", []) else "in quorum" if name in ceph["quorum"] else "OUT OF QUORUM"
-    )
     managers = ceph.get("managers", [])
     manager = "-" if name not in managers else "active" if managers[0] == name else "standby"
     osds = f"{sum(osd['up'] for osd in own)}/{len(own)} up"
+    return vote(name, ceph.get("monitors", ()), ceph.get("quorum", ())), manager, osds
+
+
+def node_row(name: str, facts: Object | None, store: tuple[str, ...], ha: Object | None) -> tuple[object, ...]:
+    """One line of the table of nodes, with its cells about the `store`. `facts` is None if it does not answer."""
     state = sleep_state(name, ha) or ("DOES NOT ANSWER" if facts is None else node_state(name, ha))
     if facts is None:
-        return name, state, "-", "-", monitor, manager, osds, "-"
+        return name, state, "-", "-", *store, "-"
     vms = f"{sum(domain['active'] for domain in facts['domains'])}/{len(facts['domains'])} running"
-    return name, state, facts["cpus"], human(facts["memory"]), monitor, manager, osds, vms
+    return name, state, facts["cpus"], human(facts["memory"]), *store, vms
 
 
 def osd_row(osd: Object) -> tuple[object, ...]:
@@ -122,6 +130,20 @@ def headline(ceph: Object | None) -> list[str]:
     used, size = (sum(osd[field] for osd in ceph["osds"]) for field in ("used", "size"))
     checks = [*ceph["checks"], *remedies(ceph["checks"])]
     return [f"Ceph {ceph['health']}, {human(used)} of {human(size)} used", *checks, *ceph["notes"], ""]
+
+
+def etcd_headline(etcd: Object) -> list[str]:
+    """Whether etcd has a majority, what is wrong with it, and with the backups."""
+    votes = f"has {len(etcd['quorum'])} of {len(etcd['members'])} members in quorum"
+    problems = (one.text for one in etcd_problems(etcd))
+    return [f"etcd {votes if etcd['quorum'] else 'DOES NOT ANSWER'}", *problems, *etcd["notes"], ""]
+
+
+def ceph_tables(ceph: Object) -> list[str]:
+    """Ceph's OSDs and pools."""
+    osds = table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), map(osd_row, ceph.get("osds", [])))
+    pools = table(("POOL", "COPIES", "STORED", "AVAILABLE"), map(pool_row, ceph.get("pools", [])))
+    return pools if ceph.get("external") else osds + pools
 
 
 def ha_headline(ha: Object | None) -> list[str]:
@@ -194,22 +216,30 @@ def vm_table(nodes: Mapping[str, Object | None], wanted: Mapping[str, str], ha: 
 
 
 def status(
-    nodes: Mapping[str, Object | None], ceph: Object | None, wanted: Mapping[str, str], ha: Object | None = None
+    nodes: Mapping[str, Object | None],
+    ceph: Object | None,
+    wanted: Mapping[str, str],
+    ha: Object | None = None,
+    etcd: Object | None = None,
 ) -> list[str]:
-    """The whole cluster as lines of text. `ceph` is None if no monitor answers, `ha` if no Pacemaker does."""
+    """The whole cluster as lines of text. `ceph` is None if no monitor answers, `ha` if no Pacemaker does.
+
+    A cluster without Ceph has `etcd` instead.
+    """
     known, fencing, others = ceph or {}, fence_rows(ha), other_pools(nodes)
-    node_rows = (node_row(name, facts, known, ha) for name, facts in nodes.items())
-    osd_rows = (osd_row(osd) for osd in known.get("osds", []))
-    pool_rows = (pool_row(pool) for pool in known.get("pools", []))
+    titles = ("ETCD",) if etcd else ("MONITOR", "MGR", "OSDS")
+    cells = {
+        name: (vote(name, etcd["members"], etcd["quorum"]),) if etcd else ceph_cells(name, known) for name in nodes
+    }
+    node_rows = (node_row(name, facts, cells[name], ha) for name, facts in nodes.items())
     return [
         *cause_headline(nodes),
-        *headline(ceph),
+        *(etcd_headline(etcd) if etcd else headline(ceph)),
         *ha_headline(ha),
         *node_headline(nodes),
-        *table(("NODE", "STATE", "CPUS", "MEMORY", "MONITOR", "MGR", "OSDS", "VMS"), node_rows),
+        *table(("NODE", "STATE", "CPUS", "MEMORY", *titles, "VMS"), node_rows),
         *sleep_table(ha),
-        *([] if known.get("external") else table(("OSD", "NODE", "CLASS", "STATE", "SIZE", "USED"), osd_rows)),
-        *table(("POOL", "COPIES", "STORED", "AVAILABLE"), pool_rows),
+        *([] if etcd else ceph_tables(known)),
         *(table(("POOL", "KIND", "NODE", "SIZE", "FREE"), map(pool_cells, others)) if others else []),
         *(table(("FENCE DEVICE", "AGENT", "STATE", "WATCHED FROM"), fencing) if fencing else []),
         *vm_table(nodes, wanted, ha),

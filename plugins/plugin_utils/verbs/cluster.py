@@ -14,9 +14,16 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import has_vote
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import in_quorum, speaks_to_external
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import (
+    in_quorum,
+    lacks_ceph,
+    refuse_without_ceph,
+    speaks_to_external,
+    voter,
+)
 
 
 def drain(run: Run, purpose: str = "to drain") -> Object:
@@ -66,7 +73,7 @@ def reboot(run: Run) -> Object:
         text = f"Pass one of {', '.join(run.hosts)} as the node to reboot, or use rolling_reboot.yml for all."
         run.refuse("not_one_node", text, field="node")
     elif not set(run.asked["speakers"]) - set(names):
-        text = f"{names[0]} was not rebooted, because that needs another node with Pacemaker and a monitor."
+        text = f"{names[0]} was not rebooted, because that needs another node with Pacemaker and {voter(run)}."
         run.refuse("too_few_nodes", text, names[0])
     rolling(run)
     return {"rebooting": names}
@@ -86,7 +93,7 @@ def upgrade(run: Run) -> None:
     for code, lacks, need in (
         ("limit", "ansible_limit" in run.variables, "all nodes, without --limit"),
         ("own_repository", "ceph_repository" in run.variables, "Debian's own Ceph, without ceph_repository"),
-        ("too_few_nodes", len(run.asked["speakers"]) < 2, "two nodes with Pacemaker and a monitor"),
+        ("too_few_nodes", len(run.asked["speakers"]) < 2, f"two nodes with Pacemaker and {voter(run)}"),
     ):
         if lacks:
             run.refuse(code, f"Nothing was changed: an upgrade needs {need}; see docs/handbook/maintenance/upgrade.md.")
@@ -108,15 +115,15 @@ def upgrade(run: Run) -> None:
 def upgrade_order(
     nodes: Mapping[str, Mapping[str, Any]], old: Collection[str], begun: Collection[str], no_return: bool = False
 ) -> dict[str, Any]:
-    """Return the nodes to upgrade `now` and `later`, and the `last` one that has a monitor of the old release."""
+    """Return the nodes to upgrade `now` and `later`, and the `last` one that has a vote in the store of the old release."""
 
     def rank(name: str) -> tuple[bool, bool, bool, str]:
         # Ceph wants its monitors first. A remote node must not be newer than the members that control it.
         facts = nodes[name]
-        return name not in begun, not facts["ceph"]["mon_store"], facts["ha"]["remote"], name
+        return name not in begun, not has_vote(facts), facts["ha"]["remote"], name
 
     left = sorted({*old, *begun}, key=rank)
-    monitors = [name for name in left if name in old and nodes[name]["ceph"]["mon_store"]]
+    monitors = [name for name in left if name in old and has_vote(nodes[name])]
     # With an external Ceph cluster, only Pacemaker has a point of no return.
     monitors = monitors or [
         name for name in left if name in old and nodes[name]["ceph"].get("external") and not nodes[name]["ha"]["remote"]
@@ -166,6 +173,8 @@ def rotate_secrets(run: Run) -> None:
             "add -e lock_out_others=true.",
             field="lock_out_others",
         )
+    if lacks_ceph(run):  # Then no VM has a key.
+        return
     movable = {*run.get("rotate_movable"), *run.group("storage_vms")}
     if bound := ", ".join(vm for name in run.hosts for vm in run.running(name) if vm not in movable):
         run.refuse(
@@ -219,9 +228,7 @@ def cluster_start(run: Run) -> Object:
             f"{', '.join(away)} and run this again{' without --limit' if others else ''}. {run.silence()}",
             ", ".join(away),
         )
-    able = (
-        name for name, own in facts.items() if own["ceph"]["mon_store"] is not None or speaks_to_external(name, own)
-    )
+    able = (name for name, own in facts.items() if has_vote(own) or speaks_to_external(name, own))
     return {"monitor": next(able, "")}
 
 
@@ -229,6 +236,8 @@ def benchmark(run: Run) -> None:
     """Check what to measure."""
     if (only := run.get("only", "")) not in ("", "network", "storage"):
         run.refuse("unknown_part", f"only is {only}; choose network or storage, or leave it out.", field="only")
+    elif only == "storage":
+        refuse_without_ceph(run, "the benchmark of the storage", "leave out only, to measure the networks", "only")
 
 
 def selftest(run: Run) -> None:

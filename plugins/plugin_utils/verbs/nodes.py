@@ -12,8 +12,9 @@ from hashlib import sha256
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import in_etcd, store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reaches_ceph
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reaches_store, vm_pairs, voter
 
 
 def _check_ours(run: Run, node: str) -> None:
@@ -68,23 +69,36 @@ def remove_node(run: Run) -> Object:
                 "they run, or move the disks to another pool."
             )
             run.refuse("local_disks", text, name)
+    # Also for a node that is lost: its partners would wait for it forever.
+    pairs = vm_pairs(map(run.facts, answering))
+    for name in names:
+        if paired := ", ".join(sorted(vm for vm, copies in pairs.items() if name in copies["pair"])):
+            text = (
+                f"Nothing was changed: {name} has a copy of the disks of {paired}; move these copies to other nodes "
+                f"first, with playbooks/vm/pair.yml -e node={name}."
+            )
+            run.refuse("paired_disks", text, name)
     return {"staying": staying, "reached": reached, "silent": [name for name in names if name not in reached]}
 
 
 def _with_local_disks(run: Run, node: str) -> list[str]:
     """Return the VMs of the inventory that have disks which only this node reaches."""
-    own = [one for one in (run.facts(node).get("pools") or {}).values() if not CAPABILITIES[one["kind"]].shared]
+    own = [one for one in (run.facts(node).get("pools") or {}).values() if CAPABILITIES[one["kind"]].local]
     return sorted({name.rpartition(".")[0] for one in own for name in one["volumes"] or ()} & set(run.group("vms")))
 
 
 def do_without_node(run: Run) -> Object:
     """Check that storage and VMs can do without the node. Only this check names the node to erase, as `departing`."""
     removal = run.result("_removal")
-    names, plan, ceph = run.names("node"), run.get("cairn_plan"), run.result("node_ceph")["ceph"]
+    names, plan = run.names("node"), run.get("cairn_plan")
+    speaker = plan["ceph"]["seed"] if plan["ceph"] else plan["speaker"]
+    ceph = run.result("node_ceph")["ceph"] if plan["ceph"] else {"osds": []}
+    quorum = ceph["quorum"] if plan["ceph"] else store_of(run.facts(speaker)).quorum
     for name in removal["silent"]:
-        _check_off(run, name, plan, ceph)
+        _check_off(run, name, plan, {*quorum, *(osd["host"] for osd in ceph["osds"] if osd["up"])})
     for code, result, key in (
         ("may_run_vms", "node_forgotten", "nodes"),
+        ("needed_member", "node_unvoted", "members"),
         ("last_copy", "node_destroyed", "osds"),
         ("no_room_for_data", "node_emptied", "osds"),
         ("not_drainable", "node_drained", "nodes"),
@@ -100,14 +114,14 @@ def do_without_node(run: Run) -> Object:
     return {
         "staying": removal["staying"],
         "departing": removal["reached"],
-        "speaker": plan["ceph"]["seed"],
+        "speaker": speaker,
         "osds": osds,
     }
 
 
-def _check_off(run: Run, node: str, plan: Object, ceph: Object) -> None:
-    """Refuse a silent node that runs, or may."""
-    if node in ceph["quorum"] or any(osd["up"] and osd["host"] == node for osd in ceph["osds"]):
+def _check_off(run: Run, node: str, plan: Object, serving: set[str]) -> None:
+    """Refuse a silent node that runs, or may. The storage sees the nodes that are `serving`."""
+    if node in serving:
         run.refuse(
             "still_running",
             f"Nothing was changed: {node} does not answer over SSH, but its storage runs; correct ansible_host, or "
@@ -132,12 +146,12 @@ def replace_node(run: Run) -> Object:
     # A new server may still have any name, but not that of another node: then its address is wrong.
     others = set(run.group("nodes"))
     replaced = [name for name, own in facts.items() if name in names and own["hostname"] not in others - {name}]
-    speakers = [name for name, own in facts.items() if name not in names and reaches_ceph(name, own)]
+    speakers = [name for name, own in facts.items() if name not in names and reaches_store(name, own)]
     if not names or len(replaced) < len(names) or not speakers:
         run.refuse(
             "no_new_server",
             "Nothing was changed: pass the node, such as -e node=node2, as soon as its new server answers at its "
-            "address and another node has a monitor in quorum.",
+            f"address and another node has {voter(run)} in quorum.",
             ", ".join(names),
             "node",
         )
@@ -155,7 +169,7 @@ def _moves(run: Run, node: str) -> bool:
     """Whether the inventory gives a member of the cluster another storage address."""
     facts = run.facts(node)
     address = str((run.of(node, "network_storage") and run.of(node, "network_storage_address")) or "").partition("/")[0]
-    return bool(facts["ceph"]["ours"]) and address not in ("", facts["hosts"].get(node))
+    return (in_etcd(facts) or bool(facts["ceph"]["ours"])) and address not in ("", facts["hosts"].get(node))
 
 
 def lost_osds(run: Run) -> Object:
@@ -180,10 +194,10 @@ def destroy(run: Run) -> Object:
         )
     for name in run.hosts:
         _check_ours(run, name)
-    # A later cluster on the same nodes has another ID. If nothing is left of Ceph, the ID lasts until a node restarts.
+    # A later cluster on the same nodes has another ID. If no store is left, the ID lasts until a node restarts.
     # So does it with an external Ceph, whose ID other clusters share.
-    cephs = [run.facts(name)["ceph"] for name in run.hosts]
-    fsids = dict.fromkeys(ceph["fsid"] for ceph in cephs if ceph["fsid"] and not ceph["external"])
+    own = (store_of(facts).fsid for facts in map(run.facts, run.hosts) if not facts["ceph"]["external"])
+    fsids = dict.fromkeys(filter(None, own))
     boots = "".join(run.facts(name)["boot_id"] for name in sorted(run.hosts, key=str.lower))
     return {"id": "+".join(fsid.partition("-")[0] for fsid in fsids) or sha256(boots.encode()).hexdigest()[:8]}
 

@@ -15,11 +15,15 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Request, names, plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import in_quorum
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import in_quorum, refuse_without_ceph
 
 
 def ask_for_osds(run: Run) -> Object:
     """Return the node that runs Ceph's commands, the nodes that run OSDs themselves, and all `machines`."""
+    if refuse_without_ceph(
+        run, "this playbook for OSDs", "for a disk of another pool, see docs/handbook/recovery/pools.md"
+    ):
+        return {}
     words = run.names("osd")
     if not words or not all(re.fullmatch("[0-9]+", word) for word in words):
         run.refuse("no_osd", "No OSD is given; pass its number, such as -e osd=3 or -e osd=3,4.", field="osd")

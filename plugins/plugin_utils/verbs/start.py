@@ -8,9 +8,12 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import in_etcd, store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is_true
 
@@ -90,7 +93,9 @@ def _check_revision(run: Run) -> None:
 
 
 def in_quorum(facts: Object) -> bool:
-    """Whether a node has a monitor that is in the quorum."""
+    """Whether a node has a monitor, or a member of etcd, that is in the quorum."""
+    if in_etcd(facts):
+        return (store := store_of(facts)).voter in store.quorum
     return facts["ceph"]["mon_state"] in ("leader", "peon")
 
 
@@ -99,9 +104,44 @@ def speaks_to_external(node: str, facts: Object) -> bool:
     return node in (facts["ceph"].get("external") or {}).get("speakers", ())
 
 
-def reaches_ceph(node: str, facts: Object) -> bool:
-    """Whether a node can run Ceph's commands for the whole cluster."""
+def reaches_store(node: str, facts: Object) -> bool:
+    """Whether a node can run the commands of Ceph or etcd for the whole cluster."""
     return in_quorum(facts) or speaks_to_external(node, facts)
+
+
+def lacks_ceph(run: Run) -> bool:
+    """Whether the nodes that answer keep their records in etcd."""
+    return any(in_etcd(run.facts(name)) for name in run.hosts)
+
+
+def voter(run: Run) -> str:
+    """What a node with a vote in the store has, for messages."""
+    return "a member of etcd" if lacks_ceph(run) else "a monitor"
+
+
+def refuse_without_ceph(run: Run, what: str, remedy: str, field: str = "") -> bool:
+    """Refuse something in a cluster without Ceph, and return whether it was."""
+    if lacks := lacks_ceph(run):
+        run.refuse(
+            "no_ceph", f"Nothing was changed: {what} needs Ceph, and this cluster has none; {remedy}.", field=field
+        )
+    return lacks
+
+
+def vm_pairs(answering: Iterable[Object]) -> dict[str, Object]:
+    """The `pair`, the `owner` and the `current` copies of each VM that has its disks on two nodes."""
+    reports = (pool for facts in answering for pool in (facts.get("pools") or {}).values())
+    return {vm: copies for pool in reports for vm, copies in (pool.get("pairs") or {}).items()}
+
+
+def _best_copy(vm: str, copies: Object, answering: dict[str, Object]) -> str:
+    """The node of a pair that should work on a VM's disks: the one that runs it, or has the newest data."""
+
+    def rank(node: str) -> tuple[bool, ...]:
+        runs = any(one["name"] == vm and one["active"] for one in answering[node]["domains"])
+        return runs, node in copies["current"], node == copies["owner"]
+
+    return str(max((node for node in copies["pair"] if node in answering), key=rank, default=""))
 
 
 def _vms_at(run: Run, answering: dict[str, Object], speakers: list[str]) -> dict[str, list[str]]:
@@ -113,6 +153,7 @@ def _vms_at(run: Run, answering: dict[str, Object], speakers: list[str]) -> dict
             name, trashed, _time = volume.partition(TRASHED)
             own[name] = node
             own |= {} if trashed else {name.removesuffix(HELD).rpartition(".")[0]: node}
+    own |= {vm: _best_copy(vm, copies, answering) for vm, copies in vm_pairs(answering.values()).items()}
     found: dict[str, list[str]] = {}
     # After an interrupted renaming, the disks have the new name.
     renamed = own.get(run.text("new_name")) if own else None
@@ -133,7 +174,7 @@ def ask(run: Run) -> Object:
     answering = {name: facts for name, result in answers.items() if (facts := node_facts(result))}
     pacemaker = run.flag("need_pacemaker", default=True)
     able = [
-        name for name, own in answering.items() if reaches_ceph(name, own) and (not pacemaker or own["ha"]["running"])
+        name for name, own in answering.items() if reaches_store(name, own) and (not pacemaker or own["ha"]["running"])
     ]
     # A witness comes last, because the first one imports, exports and restores disks.
     speakers = sorted(able, key=lambda name: is_true(run.of(name, "ha_witness")))
@@ -165,6 +206,6 @@ def _refuse_without_speaker(run: Run, *, pacemaker: bool) -> None:
     else:
         run.refuse(
             "no_speaker",
-            "Nothing was changed, because no node with a monitor in quorum (and Pacemaker) answers; see "
+            f"Nothing was changed, because no node with {voter(run)} in quorum (and Pacemaker) answers; see "
             f"playbooks/status.yml, or start a stopped cluster with playbooks/cluster_start.yml. {run.silence()}",
         )

@@ -4,6 +4,7 @@ _verify_questions:
   # A playbook that fills new disks sets _verify_ignored, and waits for Ceph itself, with a display of the progress.
   # A drained node has flags. On any other node, they are reported later.
   ignore: "{{ cairn_plan.expected_checks + _verify_ignored | default([]) + ['OSD_FLAGS'] }}"
+  away: "{{ cairn_plan.absent | list if cairn_plan.ceph is none else omit }}"
   pacemaker: "{{ cairn_plan.ha is not none }}"
   pool: "{{ cairn_plan.vm_pool }}"
   disks: "{{ cairn_plan.ha_disks if cairn_plan.ha is not none else {} }}"

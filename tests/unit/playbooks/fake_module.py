@@ -32,11 +32,15 @@ class World:
         if lock and not self.check and "holder" in self.state:
             return {"failed": True, "msg": "Another run has the lock.", "holder": self.state["holder"]}
         ceph = {"mon_state": "peon", "fsid": self.state.get("fsid", "f"), "mon_store": {}, "ours": True}
-        ceph["external"] = None
+        ceph |= {"external": None, "mon_running": True}
         ceph["osds"] = [{"osd_uuid": f"new-{ident}"} for ident in self.daemons]
         ha = {"running": self.state.get("pacemaker", True), "remote": False, "services": [], "nodes": {}}
         ha["peers"] = self.state.get("peers", {})
         node: Object = {"ceph": ceph, "ha": ha, "domains": [], "hosts": {}, "boot_id": f"boot-of-{self.host}"}
+        node["has_ceph"], node["etcd"] = True, {"fsid": None, "member": None}
+        if etcd := self.state.get("etcd"):
+            node["has_ceph"], node["etcd"] = False, etcd | {"member": self.host}
+            ceph |= {"mon_state": None, "fsid": None, "mon_store": None, "ours": False}
         node["hostname"] = self.state["names"].get(self.host, self.host)
         node["in_memory"] = self.host in self.state.get("in_memory", [])
         node["images"] = self.state.get("images") if images else None
@@ -95,6 +99,13 @@ class World:
         if wait is None:
             return {"ceph": {"quorum": [], "osds": list(self.osds.values())}}
         return {"ceph": {"healthy": wait >= self.state["heals_in"], "checks": self.state["checks"]}}
+
+    def storage_info(self, wait: int = 0) -> Object:
+        missing = self.state.get("missing", []) if wait < self.state.get("heals_in", 0) else []
+        return {"storage": {"answers": True, "missing": missing}}
+
+    def etcd_member(self, **_options: Any) -> Object:
+        return dict(self.state.get("trouble", {}).get("etcd") or {"changed": True, "members": []})
 
     def outdated_info(self, **_options: Any) -> Object:
         ceph = self.state["ceph_releases"].get(self.host, {"now": [18], "updated": [18]})
