@@ -75,6 +75,13 @@ PARTS = (
         one_service=True,
     ),
     Part(
+        "etcd",
+        "/etc/cairn/etcd",
+        files=("/etc/cairn/etcd.json", "/etc/cairn/etcd/member.env"),
+        journal=units("etcd"),
+    ),
+    Part("pools", "/etc/cairn/pools.json", files=("/etc/cairn/pools.json", "/proc/drbd")),
+    Part(
         "corosync",
         "/etc/corosync/authkey",
         commands=("corosync-cfgtool -s", "corosync-quorumtool -s"),
@@ -115,7 +122,7 @@ NEVER = ("-console.log",)
 SECRET_FILES = (
     *("/etc/corosync/authkey", "/etc/pacemaker/authkey", "/etc/libvirt/secrets/*.base64"),
     *("/etc/pki/*/private/*.pem", "/etc/pki/qemu/*-key.pem", "/etc/ceph/*.key"),
-    *("/etc/cairn/*-password", "/etc/cairn/*.key", "/etc/cairn/key.pem"),
+    *("/etc/cairn/*-password", "/etc/cairn/*.key", "/etc/cairn/key.pem", "/etc/cairn/etcd/node.pem"),
 )
 # Scripts whose last word is one:
 SECRET_SCRIPTS = ("/etc/pacemaker/cairn/bmc-*",)
@@ -124,5 +131,5 @@ WITH_SECRETS = (
     *("/etc/ceph/*.keyring", "/var/lib/ceph/*/*/keyring", "/var/lib/ceph/*/*.keyring"),
     *("/var/lib/pacemaker/cib/cib.xml", "/etc/cairn/backup.json", "/etc/cairn/mirror.json"),
     *("/etc/nut/upsd.users", "/etc/nut/ups.conf", "/etc/frr/frr.conf", "/etc/prometheus/alertmanager.yml"),
-    *("/etc/cairn/ldap.json", "/etc/cairn/acme.json"),
+    *("/etc/cairn/ldap.json", "/etc/cairn/acme.json", "/etc/cairn/etcd/authority.json"),
 )

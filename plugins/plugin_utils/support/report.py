@@ -73,7 +73,9 @@ class Report:
             self.add(f"machines/{host}/{name}", text)
         for gap in share.gaps:
             self.lacks(gap, host)
-        if absent := [name for name in OF_A_NODE if node and name in share.absent]:
+        # Either of the two stores will do.
+        expected = [name for name in OF_A_NODE if name != "ceph" or "etcd" in share.absent]
+        if absent := [name for name in expected if node and name in share.absent]:
             self.lacks(f"{', '.join(absent)}: not set up", host)
 
     def missing(self) -> list[str]:

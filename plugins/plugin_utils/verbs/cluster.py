@@ -115,7 +115,7 @@ def upgrade(run: Run) -> None:
 def upgrade_order(
     nodes: Mapping[str, Mapping[str, Any]], old: Collection[str], begun: Collection[str], no_return: bool = False
 ) -> dict[str, Any]:
-    """Return the nodes to upgrade `now` and `later`, and the `last` one that has a vote in the store of the old release."""
+    """Return the nodes to upgrade `now` and `later`, and the `last` monitor or etcd of the old release."""
 
     def rank(name: str) -> tuple[bool, bool, bool, str]:
         # Ceph wants its monitors first. A remote node must not be newer than the members that control it.

@@ -15,6 +15,7 @@ from tests.unit.programs import ROOT
 Object = dict[str, Any]
 NODES = ["node1", "node2", "node3"]
 CEPH = {"fsid": "abc-1", "mon_state": "peon", "mon_store": "a", "ours": True, "marked": False, "external": None}
+CEPH["mon_running"] = True
 SILENT = {"silent": True}
 NO_CEPH = {"ceph": {"fsid": None, "ours": False, "mon_state": None, "mon_store": None}}
 EXTERNAL = {"ceph": {"mon_state": None, "mon_store": None, "external": {"speakers": ["node2"]}}}
@@ -209,7 +210,7 @@ ONLINE = {"node_members": {"nodes": [{"online": True}]}}
 )
 def test_whether_the_cluster_can_do_without_the_node(given, wanted):
     usual = {"node": "node2", "_removal": {"staying": ["node1", "node3"], "reached": ["node2"], "silent": []}}
-    usual |= plan({"fencing": True}) | ceph() | {name: {"skipped": True} for name in TRIALS}
+    usual |= plan({"fencing": True}) | ceph() | {name: {"skipped": True} for name in (*TRIALS, "node_unvoted")}
     expect("do_without_node", usual | given, wanted)
 
 
@@ -289,6 +290,50 @@ REMAINS = STORAGE_VM | {"store2": {"osd_node": {"daemons": [{"id": 4}]}}}
 )
 def test_osds(checks, given, wanted):
     expect(checks, {"osd": "3", "need_speaker": False} | given, wanted)
+
+
+def in_etcd(quorum: list[str] = NODES, **special: Object) -> Object:
+    """Three nodes without Ceph. `special` adds to the facts of some."""
+    report = {"fsid": "e7c-1", "running": True, "members": NODES, "quorum": quorum}
+    return {name: NO_CEPH | {"etcd": report | {"member": name}} | special.get(name, {}) for name in NODES}
+
+
+def paired(current: list[str], **more: Object) -> Object:
+    """The facts of a node that knows the pair of web1."""
+    pairs = {"web1": {"pair": NODES[1:], "owner": "node2", "current": current}}
+    return {"pools": {"twice": {"kind": "mirrored", "volumes": {}, "pairs": pairs}}, **more}
+
+
+BOTH = paired(NODES[1:])
+REMOVAL = GONE | {name: {"skipped": True} for name in (*TRIALS, "node_unvoted")}
+REMOVAL["cairn_plan"] = {"ceph": None, "speaker": "node3", "ha": {"fencing": True}, "ha_vms": []}
+
+
+@table(
+    ("ask", in_etcd(NODES[1:]), {"speakers": NODES[1:]}),
+    ("ask", in_etcd([]), "no_speaker: no node with a member of etcd in quorum"),
+    ("ask", in_etcd(node1=BOTH), {"vms_at": {"node2": ["web1"]}}),
+    ("ask", in_etcd(node1=BOTH, node3=runs("web1")), {"vms_at": {"node3": ["web1"]}}),
+    ("ask", in_etcd(node1=paired(["node3"])), {"vms_at": {"node3": ["web1"]}}),
+    ("ask", in_etcd(node1=BOTH, node2=SILENT), {"vms_at": {"node3": ["web1"]}}),
+    ("ask remove_node", in_etcd(), {"reached": ["node2"]}),
+    ("ask remove_node", in_etcd(node2=BOTH), "paired_disks: node2 has a copy of the disks of web1; move"),
+    ("ask remove_node", in_etcd(node1=BOTH, node2=SILENT), "paired_disks: vm/pair.yml -e node=node2"),
+    ("ask remove_node", in_etcd(node1=BOTH) | {"node": "node1"}, {"reached": ["node1"]}),
+    ("do_without_node", REMOVAL | in_etcd(NODES[::2]), {"speaker": "node3", "osds": []}),
+    ("do_without_node", REMOVAL | in_etcd(), "still_running: node2 does not answer over SSH"),
+    ("do_without_node", REMOVAL | in_etcd(NODES[::2]) | {"node_unvoted": {"msg": "No."}}, "needed_member: No."),
+    ("ask replace_node", in_etcd(NODES[::2]) | {"node2": NO_CEPH}, {"replaced": ["node2"], "speaker": "node1"}),
+    ("ask replace_node", in_etcd(node2=MOVED), {"moving": ["node2"]}),
+    ("destroy", in_etcd(), {"id": "e7c"}),
+    ("ask cluster_start", in_etcd([]) | {"need_speaker": False}, {"monitor": "node1"}),
+    ("rotate_secrets", in_etcd(node1=runs("pinned")), {}),
+    ("ask ask_for_osds", in_etcd() | {"osd": "3"}, "no_ceph: needs Ceph, and this cluster has none"),
+    ("benchmark", in_etcd() | {"only": "storage"}, "no_ceph: the benchmark of the storage needs Ceph"),
+    ("benchmark", in_etcd(), {}),
+)
+def test_without_ceph(checks, given, wanted):
+    expect(checks, {"node": "node2", "vm": "web1"} | given, wanted)
 
 
 def release(name: str) -> Object:
