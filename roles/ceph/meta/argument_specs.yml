@@ -14,6 +14,7 @@ argument_specs:
           - The nodes that run a Ceph monitor and manager, an odd number of them. By default, these are the nodes that already have one, and
             then the first others by name, up to three, or up to five in a cluster of at least five nodes. They are spread over the
             failure domains (C(ha_failure_domain)), but existing ones only move for C(ha_survive=domain).
+          - In a cluster without Ceph, these nodes are the members of etcd.
           - A node that you add gets a monitor, and one that you leave out loses its own.
       ceph_osd_devices:
         type: list
