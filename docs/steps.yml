@@ -18,6 +18,7 @@ module:
   - health_info
   - installation
   - local_pool
+  - mirrored_pool
   - mirrored_vm
   - nfs_pool
   - node_library

@@ -27,6 +27,7 @@ LAYERS = (
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
     {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/mirrored"},
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},

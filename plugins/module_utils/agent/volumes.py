@@ -73,7 +73,7 @@ def refusal(vm: str, xml: str) -> str:
     deadline = time.monotonic() + RELEASE_SECONDS
     try:
         volumes = volumes_of(xml)
-        if local := [f"{pool.name}/{name}" for pool, name in volumes if not pool.can.shared]:
+        if local := [f"{pool.name}/{name}" for pool, name in volumes if pool.can.local]:
             disks.claim_own(vm, local)
         while True:
             try:
@@ -95,7 +95,7 @@ def hook(vm: str, operation: str, xml: str) -> None:
     if operation == "migrate" and arriving:
         # libvirt looks for the disks that it should fill before `prepare`.
         disks.receive(vm, arriving)
-        acquire([(pool, name) for pool, name in volumes if not pool.can.shared], incoming=True)
+        acquire([(pool, name) for pool, name in volumes if pool.can.local], incoming=True)
     elif operation == "prepare":
         acquire(volumes, incoming=mark is not None)
     elif operation == "release":

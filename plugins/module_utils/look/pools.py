@@ -27,7 +27,7 @@ def room(pool: Pool) -> Object:
 def contents(pool: Pool) -> Object:
     """Return its room, and the size of each volume but those that a migration has left or is filling."""
     found, sizes = room(pool), pool.sizes()
-    if sizes and not pool.can.shared:
+    if sizes and pool.can.local:
         with suppress(StoreSilent):
             stale = stale_volumes()
             own = {name for name, identity in pool.volumes().items() if identity not in stale}

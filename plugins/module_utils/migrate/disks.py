@@ -60,7 +60,7 @@ def from_text(text: str) -> list[LocalDisk]:
 
 def unshared(storage: Storage) -> list[Pool]:
     """Return the pools that only this node reaches."""
-    return [storage[name] for name in storage.declared if not storage[name].can.shared]
+    return [storage[name] for name in storage.declared if storage[name].can.local]
 
 
 def local_disks(xml: str, domain: Any) -> list[LocalDisk]:
@@ -68,7 +68,7 @@ def local_disks(xml: str, domain: Any) -> list[LocalDisk]:
     storage, found = Storage(), []
     for target, path in attached(xml):
         pool, name = storage[split(path)[0]], split(path)[1]
-        if not pool.can.shared:
+        if pool.can.local:
             with pool.open(name, read_only=True, domain=domain) as volume:
                 if snapshots := sorted(volume.snapshots()):
                     raise ResourceError(
@@ -77,6 +77,18 @@ def local_disks(xml: str, domain: Any) -> list[LocalDisk]:
                     )
                 found.append(LocalDisk(target, path, pool.volumes()[name], volume.size(), volume.notes()))
     return found
+
+
+def paired_disks(xml: str) -> list[str]:
+    """Return the volumes of a domain that are on a pair of nodes. They need no copy, but a new owner."""
+    storage = Storage()
+    return [path for _target, path in attached(xml) if storage.can(split(path)[0]).paired]
+
+
+def change_owner(paths: Collection[str], to: str) -> bool:
+    """On the source, give such volumes to the target. Return False if it has lost one of them."""
+    storage, volumes = Storage(), [split(path) for path in paths]
+    return all(storage[pool].hand_over([name for its, name in volumes if its == pool], to) for pool in dict(volumes))
 
 
 @contextmanager

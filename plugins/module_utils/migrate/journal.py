@@ -21,8 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import N
 RECORDS = Path("/run/cairn/migrations")
 STATUS, LOGS = Path("/run/libvirt/qemu"), Path("/var/log/libvirt/qemu")
 COPYING, SWITCHED = "copying", "switched"
-# In a record, before the ID of a volume.
-VOLUME = "volume="
+# In a record, before the ID of a volume that is copied, and before the path of one that both nodes have.
+VOLUME, PAIRED = "volume=", "paired="
 LOG_TAIL = 16384
 # Seconds after which the source of a complete copy has stopped trying to start or end it.
 WAITED = 60.0
@@ -40,12 +40,15 @@ class Record:
     ports: list[str] = field(default_factory=list)
     # The IDs of the volumes that are copied along.
     volumes: list[str] = field(default_factory=list)
+    # The paths of those that get the target as their owner.
+    paired: list[str] = field(default_factory=list)
 
     def save(self) -> None:
         """Write the record."""
         RECORDS.mkdir(parents=True, exist_ok=True)
         words = (self.to, self.stage, "running" if self.running else "paused", *self.ports)
         words += tuple(VOLUME + identity for identity in self.volumes)
+        words += tuple(PAIRED + path for path in self.paired)
         new = RECORDS / f"{self.name}~"
         new.write_text(" ".join(words) + "\n", encoding="utf-8")
         new.replace(RECORDS / self.name)
@@ -64,9 +67,10 @@ def records() -> list[Record]:
     found = []
     for path in RECORDS.glob("*[!~]"):
         to, stage, power, *rest = path.read_text(encoding="utf-8").split()
-        ports = [word for word in rest if not word.startswith(VOLUME)]
+        ports = [word for word in rest if not word.startswith((VOLUME, PAIRED))]
         volumes = [word.removeprefix(VOLUME) for word in rest if word.startswith(VOLUME)]
-        found.append(Record(path.name, to, stage, power == "running", ports, volumes))
+        paired = [word.removeprefix(PAIRED) for word in rest if word.startswith(PAIRED)]
+        found.append(Record(path.name, to, stage, power == "running", ports, volumes, paired))
     return found
 
 

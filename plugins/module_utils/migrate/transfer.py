@@ -219,7 +219,7 @@ class Transfer:
         qemu = min(domain.connect().getVersion(), self._target.getVersion())
         streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
         local = disks.local_disks(xml, domain)
-        record.volumes = [one.identity for one in local]
+        record.volumes, record.paired = [one.identity for one in local], disks.paired_disks(xml)
         flags, parameters = self._options(marked(xml, running=record.running, disks=disks.to_text(local)), streams)
         if local:
             # Synchronous, or the copy might never catch up with a guest that writes a lot.
@@ -293,10 +293,15 @@ class Transfer:
                 domain.migrateSetMaxDowntime(self.pace.pause)
 
     def _give_disks(self) -> bool:
-        """Make the copies of local disks the VM's own. Return False if the target has given them up."""
-        while self.record.volumes:
+        """Make the copies of local disks the VM's own, and the target the owner of paired ones.
+
+        Return False if the target has lost one of them.
+        """
+        record = self.record
+        while record.volumes or record.paired:
             try:
-                if disks.hand_over(self.record.volumes, self.record.to):
+                owns = disks.change_owner(record.paired, record.to)
+                if owns and (not record.volumes or disks.hand_over(record.volumes, record.to)):
                     break
             except ResourceError as error:
                 say(error, problem=True)

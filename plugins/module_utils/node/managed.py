@@ -75,6 +75,7 @@ SERVICES = (
     "cairn-manager.service",
     "cairn-metrics.timer",
     "cairn-migrate.service",
+    "cairn-mirrored.service",
     "cairn-ovn-tunnels.service",
     "cairn-protection.service",
     "cairn-restore-fetch.timer",

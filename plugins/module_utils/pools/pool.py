@@ -12,7 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Any
@@ -229,8 +229,8 @@ class Pool(ABC):
         """Give a volume up after its VM has ended here. Both can be repeated."""
         return
 
-    def hand_over(self, name: str, node: str) -> bool:
-        """Give a volume to the node on which a migration is about to resume its VM. Return False if it can't have it.
+    def hand_over(self, volumes: Collection[str], node: str) -> bool:
+        """Give volumes to the node on which a migration is about to resume their VM. Return False if it can't have all.
 
         Any node can call it, also again.
         """

@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.pool import LocalPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import MirroredPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, Pool, PoolSilent, Volume
@@ -42,6 +43,7 @@ SILENT_SECONDS = 60
 KINDS: dict[str, Callable[[str, Object], Pool]] = {
     "directory": DirectoryPool,
     "local": LocalPool,
+    "mirrored": MirroredPool,
     "nfs": NfsPool,
     "san": SanPool,
 }
@@ -204,7 +206,7 @@ class Storage:
 
     def stale(self, paths: Iterable[str]) -> list[str]:
         """Return those volumes that a migration has left on this node, or is filling."""
-        local = [(pool, name) for pool, name in map(split, paths) if not self.can(pool).shared]
+        local = [(pool, name) for pool, name in map(split, paths) if self.can(pool).local]
         # The table comes first: a volume leaves it only after it has been deleted.
         listed = stale_volumes() if local else set()
         there = {pool: self.volumes(pool) for pool in dict(local)} if listed else {}

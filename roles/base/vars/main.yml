@@ -51,6 +51,7 @@ base_backup_packages: [fuse3, python3-fusepy, restic]
 base_mirror_packages: [rbd-mirror]
 base_pool_packages:
   local: [lvm2, thin-provisioning-tools]
+  mirrored: [drbd-utils, lvm2, thin-provisioning-tools]
   nfs: [nfs-common]
   san: [lvm2, multipath-tools]
 

@@ -11,6 +11,12 @@
     _pools_kind: local
   when: _pools_kind in _pools_kinds
 
+- name: Set up the mirrored pools
+  ansible.builtin.include_tasks: mirrored.yml
+  vars:
+    _pools_kind: mirrored
+  when: _pools_kind in _pools_kinds
+
 - name: Set up the pools on NFS
   ansible.builtin.include_tasks: nfs.yml
   vars:

@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import (
     new_identity,
     whole_extents,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 KIND = "local"
@@ -48,21 +48,8 @@ class LocalPool(LvmPool):
         return LocalVolume(self, name, snapshot, read_only)
 
     def status(self) -> Status:
-        """Return its room. It has none if its metadata is full, which also makes it read-only."""
-        columns = ("lv_size", "data_percent", "metadata_percent", "lv_health_status")
-        (row,) = self.group.report("lvs", columns, self.group.path(thin.THIN))
-        if not row["data_percent"] or row["lv_health_status"] in {"partial", "failed"}:
-            state = row["lv_health_status"] or "inactive"
-            raise PoolSilent(f"The pool {self.name} is {state} on this node; see 'lvs -a {self.group.name}'.")
-        size = int(row["lv_size"])
-        return Status(size, 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100))
-
-    def occupied(self) -> dict[str, int]:
-        """Return what the thin pool has given to each active volume."""
-        rows = self.group.report("lvs", ("lv_name", "data_percent"), self.group.name)
-        percent = {row["lv_name"]: float(row["data_percent"]) for row in rows if row["data_percent"]}
-        listed = self.listed().items()
-        return {name: int(one.size * percent[one.name] / 100) for name, one in listed if one.name in percent}
+        """Return its room."""
+        return Status(*thin.room(self.group, self.name))
 
     def create(self, name: str, size: int) -> None:
         """Create a thin volume."""

@@ -31,7 +31,6 @@ OPTIONS: Object = {
     "devices": {"type": "list", "elements": "str", "required": True},
     "wipe": {"type": "list", "elements": "str", "default": []},
 }
-TAG = KIND_TAG + KIND
 
 
 @dataclass
@@ -43,12 +42,12 @@ class Survey:
     unfinished: set[str] = field(default_factory=set)
 
 
-def survey(group: Group, item: Object) -> Survey:
+def survey(group: Group, item: Object, tag: str) -> Survey:
     """Inspect the devices that match a pool's patterns."""
     found = Survey()
     for device in attachment.candidates(item["devices"], f"storage_pools.{item['name']}.devices"):
         member = members.inspect(group, device["path"]) if device["lvm"] else None
-        if member and member.group == group.name and TAG in member.tags:
+        if member and member.group == group.name and tag in member.tags:
             found.kept[device["path"]] = member
         elif doubt := eligibility.passed_over(device):
             warn(f"{device['path']} {doubt}, so it is left alone; only its full name selects it.")
@@ -109,6 +108,7 @@ class LocalPools(Resource):
     """The thin pools of a node."""
 
     plural = "pools"
+    tag = KIND_TAG + KIND
 
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
@@ -120,9 +120,9 @@ class LocalPools(Resource):
         found = {}
         for item in wanted or []:
             name, group = item["name"], LocalPool(item["name"], item).group
-            self.surveys[name] = own = survey(group, item)
+            self.surveys[name] = own = survey(group, item, self.tag)
             rows = group.report("vgs", ("vg_tags", "vg_free", "pv_count"), "--select", f"vg_name={group.name}")
-            if len(rows) > 1 or (rows and TAG not in rows[0]["vg_tags"].split(",")):
+            if len(rows) > 1 or (rows and self.tag not in rows[0]["vg_tags"].split(",")):
                 raise ResourceError(
                     f"storage_pools.{name}: this node has another volume group {group.name}; rename it or the pool."
                 )
@@ -172,7 +172,7 @@ class LocalPools(Resource):
             for device in own.new:
                 if device["path"] in erased:
                     erase(device)
-            members.add(group, own.new, current is not None, [TAG])
+            members.add(group, own.new, current is not None, [self.tag])
             for path in (path for path, member in own.kept.items() if member.grown):
                 group.run("pvresize", path)
             fill(group)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The thin pool of a local pool: its shape, and where its volumes have data.
+"""The thin pool of a local pool: its shape, its room, and where its volumes have data.
 
 Private to the collection.
 """
@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFa
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, run
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import OWN
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 THIN = OWN + "pool"
@@ -41,6 +42,17 @@ def chunk_for(size: int) -> int:
 def metadata_for(size: int, chunk: int) -> int:
     """Return the bytes of metadata that a pool needs."""
     return min(MOST_METADATA, max(LEAST_METADATA, whole_extents(size // chunk * METADATA_PER_CHUNK)))
+
+
+def room(group: Group, pool: str) -> tuple[int, int]:
+    """Return the size of a thin pool and its free bytes: none if its metadata is full, which makes it read-only."""
+    columns = ("lv_size", "data_percent", "metadata_percent", "lv_health_status")
+    (row,) = group.report("lvs", columns, group.path(THIN))
+    if not row["data_percent"] or row["lv_health_status"] in {"partial", "failed"}:
+        state = row["lv_health_status"] or "inactive"
+        raise PoolSilent(f"The pool {pool} is {state} on this node; see 'lvs -a {group.name}'.")
+    size = int(row["lv_size"])
+    return size, 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100)
 
 
 def mapped(dump: IO[bytes], size: int) -> Iterator[tuple[int, int]]:

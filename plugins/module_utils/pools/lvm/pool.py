@@ -163,22 +163,20 @@ class LvmPool(Pool):
             yield QemuImage(str(device))
 
 
-class LvmVolume(Volume):
-    """A logical volume."""
+class DeviceVolume(Volume):
+    """A volume whose data is on a block device, which is only opened when that is needed. The pool ends `closing`."""
 
-    pool: LvmPool
-
-    def __init__(self, pool: LvmPool, name: str, snapshot: str | None, read_only: bool) -> None:
+    def __init__(self, pool: Pool, name: str, read_only: bool) -> None:
         """Touch nothing yet."""
         super().__init__(pool, name)
-        self.snapshot, self.read_only = snapshot, read_only
+        self.read_only = read_only
         self.closing = ExitStack()
         self._opening = Lock()
         self._handle: int | None = None
 
-    def logical(self) -> Logical:
-        """Return the logical volume that has the data."""
-        return self.pool.find(self.name)
+    @abstractmethod
+    def device(self) -> AbstractContextManager[Path]:
+        """Yield the device. Unless it is only read, raise VolumeBusy if somebody else writes to it."""
 
     def check_writable(self) -> None:
         """Raise ResourceError if it was opened for reading."""
@@ -191,9 +189,7 @@ class LvmVolume(Volume):
         try:
             with self._opening:
                 if self._handle is None:
-                    device = self.closing.enter_context(self.pool.attached(self.name, self.snapshot))
-                    if not self.read_only:
-                        self.pool.refuse_other_writers(self.name)
+                    device = self.closing.enter_context(self.device())
                     self._handle = os.open(device, os.O_RDONLY if self.read_only else os.O_RDWR)
                     self.closing.callback(self._close, self._handle)
                     # QEMU writes past this node's cache.
@@ -215,10 +211,6 @@ class LvmVolume(Volume):
     def detach(self) -> None:
         """Close the device until its data is needed again."""
         self.closing.close()
-
-    def size(self) -> int:
-        """Return its bytes."""
-        return self.logical().size
 
     def read(self, at: int, length: int) -> bytes:
         """Return a part."""
@@ -245,6 +237,33 @@ class LvmVolume(Volume):
         if self._handle is not None and not self.read_only:
             with self.data() as handle:
                 os.fsync(handle)
+
+
+class LvmVolume(DeviceVolume):
+    """A logical volume."""
+
+    pool: LvmPool
+
+    def __init__(self, pool: LvmPool, name: str, snapshot: str | None, read_only: bool) -> None:
+        """Touch nothing yet."""
+        super().__init__(pool, name, read_only)
+        self.snapshot = snapshot
+
+    def logical(self) -> Logical:
+        """Return the logical volume that has the data."""
+        return self.pool.find(self.name)
+
+    @contextmanager
+    def device(self) -> Iterator[Path]:
+        """Yield the device of the volume, or of its snapshot."""
+        with self.pool.attached(self.name, self.snapshot) as device:
+            if not self.read_only:
+                self.pool.refuse_other_writers(self.name)
+            yield device
+
+    def size(self) -> int:
+        """Return its bytes."""
+        return self.logical().size
 
     def extents(self) -> Iterable[tuple[int, int]]:
         """Return all of it."""

@@ -14,8 +14,9 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import node_filter
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group
-from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi, luns, lvm_filter, multipath
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi, luns, multipath
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import group_on
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError, warn
 
@@ -78,15 +79,15 @@ class SanAccess(Resource):
 
     def files(self) -> dict[str, str]:
         """Return the files that must change, with their texts. What was hidden stays so: the node still sees it."""
-        wwids, local = sorted(wwid for item in self.wanted for wwid in item["wwids"]), text_of(lvm_filter.LOCAL)
+        wwids, local = sorted(wwid for item in self.wanted for wwid in item["wwids"]), text_of(node_filter.LOCAL)
         # A login also brings the LUNs of other people. If somebody else has set it up, the node may need those.
         targets = [item["iscsi"]["target"] for item in self.wanted if item["iscsi"]]
-        new = [lvm_filter.target_pattern(target) for target in targets if not iscsi.is_known(target)]
-        ours = sorted({*lvm_filter.written(local), *new, *map(lvm_filter.pattern, wwids)})
-        hiding = lvm_filter.hiding(ours, text_of(lvm_filter.MAIN), local)
+        new = [node_filter.target_pattern(target) for target in targets if not iscsi.is_known(target)]
+        ours = sorted({*node_filter.written(local), *new, *map(node_filter.pattern, wwids)})
+        hiding = node_filter.hiding(ours, text_of(node_filter.MAIN), local)
         wanted = {
-            lvm_filter.LOCAL: hiding,
-            lvm_filter.RULES: lvm_filter.rules(ours),
+            node_filter.LOCAL: hiding,
+            node_filter.RULES: node_filter.rules([one for one in ours if one != node_filter.DRBD]),
             MULTIPATH: multipath.settings(wwids),
         }
         return {path: text for path, text in wanted.items() if text_of(path) != text}
@@ -94,8 +95,8 @@ class SanAccess(Resource):
     def check_visible(self, item: Object) -> None:
         """Raise ResourceError for a new LUN or group that this node has already, and may use for something else."""
         group = group_on(item["name"], item["wwids"])
-        hidden = text_of(lvm_filter.LOCAL)
-        new = [wwid for wwid in item["wwids"] if lvm_filter.pattern(wwid) not in hidden]
+        hidden = text_of(node_filter.LOCAL)
+        new = [wwid for wwid in item["wwids"] if node_filter.pattern(wwid) not in hidden]
         own = Group(group.name).report("vgs", ["vg_tags"], "--select", f"vg_name={group.name}") if new else []
         if any(luns.TAG not in row["vg_tags"].split(",") for row in own):
             raise ResourceError(

@@ -11,13 +11,13 @@ from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group as lvm
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import node_filter
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import Member
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import (
     access,
     iscsi,
     luns,
-    lvm_filter,
     multipath,
     owners,
     setup,
@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
 WWID = "36001405ca1200000000000000000000a"
-HIDDEN = lvm_filter.pattern(WWID)
+HIDDEN = node_filter.pattern(WWID)
 ISCSI = {"portals": ["192.0.2.5"], "target": "iqn.2001-04.com.example:vms", "user": "cairn", "password": "a#b=c"}
 
 
@@ -300,33 +300,33 @@ def test_the_status_tells_of_lost_paths(paths: tuple[int, int], lacks: str | Non
 
 def test_the_filter_keeps_what_the_administrator_has_set() -> None:
     main = 'devices {\n\t# global_filter = [ "r|old|" ]\n\tglobal_filter = [ "r|/dev/zd[0-9]#|",\n "a|.*|" ]\n}\n'
-    first = lvm_filter.hiding(['"r|old$|"'], main, "local {\n}")
-    second = lvm_filter.hiding([HIDDEN], main, first)
+    first = node_filter.hiding(['"r|old$|"'], main, "local {\n}")
+    second = node_filter.hiding([HIDDEN], main, first)
     assert second.startswith("local {\n}\n#")
-    assert lvm_filter.filter_in(second) == [f'"r|{WWID}$|"', '"r|/dev/zd[0-9]#|"']
-    assert lvm_filter.hiding([HIDDEN], main, second) == second
+    assert node_filter.filter_in(second) == [f'"r|{WWID}$|"', '"r|/dev/zd[0-9]#|"']
+    assert node_filter.hiding([HIDDEN], main, second) == second
 
 
 @pytest.mark.parametrize("known", [False, True])
 def test_all_luns_of_our_own_login_are_hidden_and_stay_so(known: bool, tmp_path, monkeypatch) -> None:
     for name in ("MAIN", "LOCAL", "RULES"):
-        monkeypatch.setattr(lvm_filter, name, str(tmp_path / name))
+        monkeypatch.setattr(node_filter, name, str(tmp_path / name))
     (tmp_path / "MAIN").write_text('devices { global_filter = ["r|sdz|"] }')
     resource = access.SanAccess({})
     for wwid, recorded in ((WWID, known), ("3600other", True)):
         monkeypatch.setattr(iscsi, "is_known", lambda _target, recorded=recorded: recorded)
         resource.wanted = [{"name": "san", "wwids": [wwid], "iscsi": ISCSI}]
-        (tmp_path / "LOCAL").write_text(text := resource.files()[lvm_filter.LOCAL])
+        (tmp_path / "LOCAL").write_text(text := resource.files()[node_filter.LOCAL])
     whole = [] if known else ['"r|-iscsi-iqn.2001-04.com.example:vms-lun-|"']
-    assert lvm_filter.filter_in(text) == [*whole, HIDDEN, '"r|3600other$|"', '"r|sdz|"']
-    assert lvm_filter.LOCAL not in resource.files()
-    rules = resource.files()[lvm_filter.RULES]
+    assert node_filter.filter_in(text) == [*whole, HIDDEN, '"r|3600other$|"', '"r|sdz|"']
+    assert node_filter.LOCAL not in resource.files()
+    rules = resource.files()[node_filter.RULES]
     assert f'ENV{{DM_UUID}}=="mpath-{WWID}"' in rules
     assert ('ENV{ID_PATH}=="*-iscsi-iqn.2001-04.com.example:vms-lun-*"' in rules) != known
 
 
 def test_a_filter_in_the_same_file_is_never_overridden() -> None:
     with pytest.raises(ResourceError, match=f"has its own global_filter; begin it with .*{WWID}"):
-        lvm_filter.hiding([HIDDEN], "", 'devices { global_filter = "r|sdz|" }')
+        node_filter.hiding([HIDDEN], "", 'devices { global_filter = "r|sdz|" }')
     own = f'devices {{ global_filter = ["r|{WWID}$|", "r|sdz|"] }}'
-    assert lvm_filter.hiding([HIDDEN], "", own) == own
+    assert node_filter.hiding([HIDDEN], "", own) == own

@@ -1,10 +1,10 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hide the LUNs of SAN pools from the node's own LVM. Pure.
+"""Hide the LUNs of SAN pools, and the volumes of mirrored pools, from the node's own LVM. Pure.
 
-It would activate a foreign group on them, change ours without the cluster's lock, and hang while the SAN is away, also
-when it starts an OSD.
+It would activate a foreign group on them, change ours without the cluster's lock, and hang while the SAN is away or a
+volume is frozen, also when it starts an OSD.
 
 Private to the collection.
 """
@@ -17,7 +17,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 
 MAIN, LOCAL = "/etc/lvm/lvm.conf", "/etc/lvm/lvmlocal.conf"
 RULES = "/etc/udev/rules.d/62-cairn-luns.rules"
-BEGIN, END = "# Written by cairn.hci, to hide the LUNs of SAN pools.\n", "# End of cairn.hci.\n"
+BEGIN, END = "# Written by cairn.hci, to hide the devices of its pools.\n", "# End of cairn.hci.\n"
+# The devices that mirrored/drbd.py numbers.
+DRBD = '"r|^/dev/drbd1[1-4][0-9][0-9][0-9]$|"'
 THEIRS = "# From lvm.conf:"
 BLOCK = re.compile(f"{re.escape(BEGIN)}.*?{re.escape(END)}", re.DOTALL)
 STRING = r'"(?:\\.|[^"\\])*"'

@@ -1,0 +1,137 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""cairn-mirrored.service, which looks after this node's copies of mirrored volumes.
+
+cairn-mirrored serve  Make the copies follow the store, and answer DRBD when it has lost a peer.
+cairn-mirrored leave  Disconnect them in order if the node is shutting down.
+
+While it is stopped, the volumes go on working; but one that loses its peer then waits for the service.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+import traceback
+from collections.abc import Callable
+from contextlib import suppress
+from threading import Event, Thread
+
+from ansible_collections.cairn.hci.plugins.module_utils import command, library
+from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import pairs
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, handler, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.node import Node, stop_secondaries
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import declared
+from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
+
+# Between two looks for a waiting handler, between two looks for a change, and between two rounds without one.
+HANDLER_SECONDS = 0.1
+LOOK_SECONDS = 0.5
+CALM_SECONDS = 5.0
+# Between two looks at Pacemaker's constraints while no record changes.
+CONSTRAINTS_SECONDS = 60.0
+RETRY_SECONDS = 1.0
+
+
+def pools() -> dict[str, Object]:
+    """Return the settings of this node's mirrored pools."""
+    return {name: settings for name, settings in declared().items() if settings["kind"] == KIND}
+
+
+def repeat(work: Callable[[], None]) -> None:
+    """Do something again and again. An error is logged when it is new."""
+    said = ""
+    while True:
+        try:
+            work()
+            said = ""
+        except ResourceError as error:
+            if str(error) != said:
+                say(error, problem=True)
+            said = str(error)
+            time.sleep(RETRY_SECONDS)
+
+
+def beside(work: Callable[[], None]) -> None:
+    """Repeat something in a thread. If that crashes, systemd starts all of the service again."""
+
+    def run() -> None:
+        try:
+            repeat(work)
+        finally:
+            traceback.print_exc()
+            os._exit(1)
+
+    Thread(target=run, daemon=True).start()
+
+
+def answer_handlers() -> None:
+    """Guests wait for this, so it waits neither for LVM nor for Pacemaker."""
+    if handler.waiting():
+        handler.answer(pools())
+    time.sleep(HANDLER_SECONDS)
+
+
+class Service:
+    """The rounds, and Pacemaker's constraints after them."""
+
+    def __init__(self) -> None:
+        """Touch nothing yet."""
+        self.node, self.changed, self.followed = Node(), Event(), False
+
+    def follow_records(self) -> None:
+        """Bring the constraints up to date when a record has changed."""
+        self.changed.wait(CONSTRAINTS_SECONDS if self.followed else 2 * CALM_SECONDS)
+        self.changed.clear()
+        self.followed = False
+        with suppress(NotInstalled):
+            pairs.follow()
+        self.followed = True
+
+    def follow_table(self) -> None:
+        """Run a round whenever the table or DRBD has changed, for as long as the store answers."""
+        seen: object = None
+        placed: object = None
+        due = 0.0
+        with table.opened() as store:
+            while library.is_current():
+                now = store.revision(table.TABLE), drbd.states()
+                if now == seen and time.monotonic() < due:
+                    time.sleep(LOOK_SECONDS)
+                    continue
+                entries = self.node.round(pools()).entries.values()
+                seen, due = now, time.monotonic() + CALM_SECONDS
+                if (nodes := {one.path: (one.record.pair, one.record.current) for one in entries}) != placed:
+                    placed = nodes
+                    self.changed.set()
+                time.sleep(HANDLER_SECONDS)
+        sys.exit(0)
+
+    def run(self) -> None:
+        """Serve until there is a newer library."""
+        for folder in (handler.QUESTIONS, handler.SPLIT):
+            folder.mkdir(parents=True, exist_ok=True)
+        drbd.load(handler.PROGRAM)
+        beside(answer_handlers)
+        beside(self.follow_records)
+        repeat(self.follow_table)
+
+
+def main() -> int:
+    """Entry point."""
+    try:
+        if sys.argv[1:] == ["serve"]:
+            Service().run()
+        elif sys.argv[1:] != ["leave"]:
+            say("Usage: cairn-mirrored serve | cairn-mirrored leave", problem=True)
+            return 2
+        elif command.run("systemctl", "is-system-running", expected=command.ANY).strip() == "stopping":
+            stop_secondaries()
+    except ResourceError as error:
+        say(error, problem=True)
+        return 1
+    return 0

@@ -1,0 +1,85 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The logical volumes of this node's copies, in the thin pool of a mirrored pool: one for data, one for metadata.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, locked
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import DATA, METADATA, LocalCopy
+
+# The part of a thin pool that is promised to nobody. It hands out whole chunks, and takes them back with a delay.
+RESERVE = 0.01
+
+
+class Disks:
+    """The volume group of one pool."""
+
+    def __init__(self, pool: str) -> None:
+        """Touch nothing yet."""
+        self.pool, self.group = pool, Group(names.group_of(pool))
+
+    @contextmanager
+    def changing(self) -> Iterator[Group]:
+        """Yield the group, for changes of its metadata."""
+        with locked(self.group.name) as lock:
+            yield self.group.under(lock)
+
+    def usage(self) -> tuple[int, dict[str, int]]:
+        """Return the bytes that the pool may promise, and the size of each logical volume. Raise PoolSilent."""
+        size, _free = thin.room(self.group, self.pool)
+        sizes = {name: one.size for name, one in self.group.logicals().items() if name != thin.THIN}
+        return int(size * (1 - RESERVE)), sizes
+
+    def room(self, known: Collection[str]) -> int:
+        """Return the bytes that the copies may take. A logical volume that belongs to no `known` ID takes some away."""
+        room, sizes = self.usage()
+        own = {prefix + identity for identity in known for prefix in (DATA, METADATA)}
+        return max(0, room - sum(size for name, size in sizes.items() if name not in own))
+
+    def has(self, copy: LocalCopy) -> bool:
+        """Whether a copy exists. Raise PoolSilent if that can't be known."""
+        return {copy.data, copy.metadata} <= self.group.logicals().keys()
+
+    @staticmethod
+    def sizes(copy: LocalCopy) -> dict[str, int]:
+        """Return the logical volumes of a copy. The metadata comes first, because it must be enough for the data."""
+        return {copy.metadata: drbd.metadata_for(copy.entry.reserved), copy.data: copy.entry.reserved}
+
+    def make(self, copy: LocalCopy) -> None:
+        """Make a blank copy, in place of what there is."""
+        self.delete(copy)
+        with self.changing() as group:
+            for name, size in self.sizes(copy).items():
+                options = ("--virtualsize", f"{size}b", "--wipesignatures", "n")
+                group.run("lvcreate", "--name", name, *options, "--thin", group.path(thin.THIN))
+        drbd.format_metadata(copy.number, self.activate(copy)[1])
+
+    def grow(self, copy: LocalCopy) -> None:
+        """Give a copy the size that is reserved for it."""
+        with self.changing() as group:
+            there = group.logicals()
+            for name, size in self.sizes(copy).items():
+                if name not in there or there[name].size < size:
+                    group.run("lvextend", "--size", f"{size}b", group.path(name))
+
+    def activate(self, copy: LocalCopy) -> tuple[Path, Path]:
+        """Return the devices of a copy's data and metadata."""
+        with self.changing() as group:
+            return group.activate(copy.data), group.activate(copy.metadata)
+
+    def delete(self, copy: LocalCopy) -> None:
+        """Delete what there is of a copy."""
+        with self.changing() as group:
+            if doomed := sorted(self.sizes(copy).keys() & group.logicals().keys()):
+                group.run("lvremove", *map(group.path, doomed))

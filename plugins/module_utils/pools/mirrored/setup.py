@@ -1,0 +1,44 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create and grow the mirrored pools of a node. Each is a thin pool, like a local one.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
+from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import LocalPools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import node_filter
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import KIND_TAG
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object
+
+
+def filtered() -> str | None:
+    """Return the text of lvmlocal.conf that hides DRBD's devices; None if it does."""
+    local = read_text(Path(node_filter.LOCAL))
+    ours = sorted({*node_filter.written(local), node_filter.DRBD})
+    wanted = node_filter.hiding(ours, read_text(Path(node_filter.MAIN)), local)
+    return None if wanted == local else wanted
+
+
+class MirroredPools(LocalPools):
+    """The thin pools for a node's copies."""
+
+    tag = KIND_TAG + KIND
+
+    def plan(self, current: Object | None, wanted: Object) -> list[Change]:
+        """Also hide the volumes from the node's LVM."""
+        changes = super().plan(current, wanted)
+        return changes if filtered() is None else [*changes, Change("filter", None, node_filter.DRBD)]
+
+    def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
+        """Create or grow one pool."""
+        if text := filtered():
+            write_atomically(node_filter.LOCAL, text.encode(), 0o644)
+        super().apply(current, wanted, changes)
