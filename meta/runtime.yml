@@ -66,6 +66,7 @@ action_groups:
     - local_pool
     - migration
     - migration_info
+    - mirrored_pool
     - mirrored_vm
     - nfs_pool
     - node_info
@@ -110,6 +111,7 @@ action_groups:
     - vm_export
     - vm_info
     - vm_migration
+    - vm_pair
     - vm_power
     - vm_rename
     - vm_snapshot
