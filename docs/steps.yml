@@ -14,6 +14,9 @@ module:
   - ceph_purge
   - ceph_release
   - debian_release
+  - etcd_authority
+  - etcd_certificate
+  - etcd_member
   - first_login
   - health_info
   - installation

@@ -8,9 +8,9 @@ from __future__ import annotations
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.certificates import now
 from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_problems, seen_pools
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import now
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems, verified

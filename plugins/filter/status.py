@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.certificates import now
 from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import differences
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import certificate_problems
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
@@ -52,7 +52,7 @@ def cluster_problems(
 
 def ending(certificates: list[Object], days: int = 0) -> list[str]:
     """Return a sentence for each certificate that has expired or will within `days`."""
-    return [one.text for one in certificate_problems(certificates, days, certificate.now())]
+    return [one.text for one in certificate_problems(certificates, days, now())]
 
 
 def waiting_updates(plan: Object, hostvars: Mapping[str, Object]) -> list[str]:

@@ -17,16 +17,20 @@ import json
 import os
 import ssl
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple, TypedDict
+from urllib.parse import quote
 
 # The role etcd writes it once the store serves. A node has it only if its cluster has no Ceph.
 SETTINGS = Path("/etc/cairn/etcd.json")
 # The certificates of the authorities that a node trusts; its own certificate and key.
 TRUSTED = Path("/etc/cairn/etcd/ca.pem")
 IDENTITY = Path("/etc/cairn/etcd/node.pem")
+# How all our keys begin, and those of the records within a table.
+ROOT = "/cairn"
+RECORDS = "records/"
 CLIENT_PORT = 2379
 PEER_PORT = 2380
 # How long the first member has to answer. Each one that doesn't doubles the time for the next.
@@ -129,6 +133,16 @@ def entries_of(answer: Message) -> dict[str, Entry]:
         base64.b64decode(one["key"]).decode(): Entry(base64.b64decode(one.get("value", "")), int(one["mod_revision"]))
         for one in answer.get("kvs", ())
     }
+
+
+def texts(entries: Mapping[str, Entry], prefix: str) -> dict[str, str]:
+    """Return the values by the rest of their keys."""
+    return {key.removeprefix(prefix): entry.value.decode(errors="replace") for key, entry in entries.items()}
+
+
+def table_key(home: str, table: str, rest: str) -> str:
+    """Return a key of a table; store/etcd.py lists them."""
+    return f"{ROOT}/homes/{quote(home, safe='')}/{quote(table, safe='')}/{rest}"
 
 
 def tls_context() -> ssl.SSLContext:

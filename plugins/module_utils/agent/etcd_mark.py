@@ -10,8 +10,8 @@ from collections.abc import Collection
 
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 
-HEAD = "/cairn/marks/head"
-MARK = "/cairn/marks/records/{address}"
+HEAD = f"{etcd.ROOT}/marks/head"
+MARKS = f"{etcd.ROOT}/marks/{etcd.RECORDS}"
 
 
 class Keys:
@@ -43,15 +43,15 @@ class Keys:
 
     def marked(self, address: str, *, often: bool = False) -> bool:
         """Read the key, which is always cheap. Only a majority answers, so the answer is never outdated."""
-        return self._client.entry(MARK.format(address=address)) != etcd.MISSING
+        return self._client.entry(MARKS + address) != etcd.MISSING
 
     def mark(self, address: str, daemons: Collection[str]) -> None:
         """Write the key. It says who has fenced the node."""
-        self._client.change(HEAD, [etcd.put(MARK.format(address=address), os.uname().nodename)])
+        self._client.change(HEAD, [etcd.put(MARKS + address, os.uname().nodename)])
 
     def lift(self, address: str) -> None:
         """Delete the key."""
-        self._client.change(HEAD, [etcd.delete(MARK.format(address=address))])
+        self._client.change(HEAD, [etcd.delete(MARKS + address)])
 
     def give_up(self, daemons: Collection[str]) -> None:
         """There is nothing to do: etcd has a new leader by the time that Corosync has lost a node."""

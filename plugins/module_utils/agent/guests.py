@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import 
 from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import serves
 from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import silence
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 # Seconds that Ceph has to answer.
 PATIENCE = 10
@@ -33,10 +34,13 @@ def wait_for_storage(pool: str) -> None:
 
 
 def check_disks(xml: str) -> None:
-    """Raise Failure if a guest runs elsewhere. It may have been moved while this node was away."""
+    """Raise Failure if a guest runs elsewhere. It may have been moved while this node was away.
+
+    Pools outside Ceph refuse that themselves, when libvirt's hook acquires their volumes.
+    """
     deadline = time.monotonic() + DEAD_SECONDS
     try:
-        while open_elsewhere(xml, PATIENCE):
+        while has_ceph() and open_elsewhere(xml, PATIENCE):
             if time.monotonic() > deadline:
                 raise Failure("another node has its disks open")
             time.sleep(1)

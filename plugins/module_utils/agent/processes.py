@@ -18,7 +18,7 @@ POOLS = Path("/etc/cairn/pools.json")
 # How the path of each volume outside Ceph begins; see pools/places.py.
 PLACES = ("/dev/cairn-", "/var/lib/cairn/pools/")
 # The same for the files that a process has open.
-OPEN_PLACES = ("/dev/dm-", PLACES[1])
+OPEN_PLACES = ("/dev/dm-", "/dev/drbd", PLACES[1])
 
 
 def content(path: Path) -> bytes:

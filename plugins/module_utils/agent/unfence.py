@@ -14,6 +14,7 @@ import signal
 import socket
 import time
 
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import probe
 from ansible_collections.cairn.hci.plugins.module_utils.agent.mark import marks
 from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
@@ -23,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     settings,
 )
 
-# Seconds that Ceph has to answer.
+# Seconds that the storage has to answer.
 PATIENCE = 10
 
 
@@ -57,9 +58,13 @@ def lift(address: str) -> bool:
 
 
 def serves(pool: str) -> bool:
-    """Whether the pool serves requests. After a power cut, the OSDs have to start first."""
+    """Whether the home serves requests. After a power cut, the OSDs have to start first; without Ceph, most of etcd."""
     try:
-        probe(pool, PATIENCE)
+        if etcd.in_use():
+            with marks(PATIENCE) as fences:
+                fences.connect()
+        else:
+            probe(pool, PATIENCE)
     except OSError as error:
         say(f"The storage does not serve {pool} yet: {error}")
         return False

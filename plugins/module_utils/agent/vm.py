@@ -16,11 +16,13 @@ import signal
 import threading
 import time
 from collections.abc import Callable
-from functools import cache
+from contextlib import closing
+from functools import cache, partial
 from pathlib import Path
 from typing import Any, TypeVar
 from xml.etree import ElementTree
 
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_disks, processes
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     libvirt,
@@ -33,8 +35,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
 SUCCESS, FAILURE, NOT_RUNNING = 0, 1, 7
 # Pacemaker's timeout for the operation, in milliseconds.
 TIMEOUT = "OCF_RESKEY_CRM_meta_timeout"
-# Seconds that Ceph has to answer.
-CEPH_SECONDS = 20
+# Seconds that the store has to answer.
+STORE_SECONDS = 20
 # Seconds between checks, until a guest is asked again to shut down, and reserved at the end of an operation's timeout.
 LOOK, ASK_AGAIN, RESERVE = 0.1, 15.0, 15.0
 # The reserve of a stop. A node that fails to stop a guest is fenced, and one that stops many guests is slow.
@@ -96,10 +98,17 @@ def guest(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | None
 # -- start
 
 
-def definition(ceph: Any, name: str) -> tuple[str, str]:
+def records_in_etcd(home: str, table: str, keys: tuple[str, ...]) -> dict[str, str]:
+    """Return the records that exist among `keys`."""
+    prefix = etcd.table_key(home, table, etcd.RECORDS)
+    with closing(etcd.Client(STORE_SECONDS)) as client:
+        return etcd.texts(client.read(*(etcd.get(prefix + key) for key in keys)), prefix)
+
+
+def definition(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], name: str) -> tuple[str, str]:
     """Get the XML of a VM from the registry, and that of the CPU that VMs get here if it is not the node's own."""
     place, cpu = settings(), f"cpu/{os.uname().nodename}"
-    found = ceph_disks.records(ceph, place["pool"], place["registry"], (name, cpu))
+    found = records(place["pool"], place["registry"], (name, cpu))
     if name not in found:
         raise Failure(f"the registry has no VM {name}; run site.yml")
     return found[name], found.get(cpu, "")
@@ -176,9 +185,12 @@ def start(name: str) -> int:
     """Start the guest from the registry."""
     until = deadline()
     check_second_cluster(name)
-    with ceph_disks.client(CEPH_SECONDS) as ceph:
-        xml, cpu = definition(ceph, name)
-        take_disks(ceph, name, ceph_disks.written_images(xml))
+    if etcd.in_use():
+        xml, cpu = definition(records_in_etcd, name)
+    else:
+        with ceph_disks.client(STORE_SECONDS) as ceph:
+            xml, cpu = definition(partial(ceph_disks.records, ceph), name)
+            take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)
     if guest(connection, name) is None:
         if any(place in xml for place in processes.PLACES) and (reason := library("agent.volumes").refusal(name, xml)):
@@ -316,7 +328,7 @@ def unmark(domain: libvirt.virDomain) -> None:
 
 def resume(name: str, pid: int) -> int:
     """Resume a guest that an I/O error has paused. While the storage is away, each monitor tries this again."""
-    if ceph_disks.cut_off(name):
+    if not etcd.in_use() and ceph_disks.cut_off(name):
         end(name, pid)
         say("ocf-exit-reason:Ceph has blocklisted it, so only a restart gives it its disks back", problem=True)
         return FAILURE

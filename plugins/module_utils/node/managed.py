@@ -83,6 +83,7 @@ SERVICES = (
     "cairn-schedule.timer",
     "chrony.service",
     "corosync.service",
+    "etcd.service",
     "frr.service",
     "grafana-server.service",
     "ha_cluster_exporter.service",

@@ -23,7 +23,6 @@ import uuid
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from threading import Event, Thread
-from urllib.parse import quote
 
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
@@ -36,8 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import (
     Taken,
 )
 
-ROOT = "/cairn"
-SECRETS = f"{ROOT}/secrets"
+SECRETS = f"{etcd.ROOT}/secrets"
 # etcd carries out one request after the other, so a large one would hold up all others.
 PART_BYTES = 2**20
 # From this number of keys on, reading the whole table is quicker than asking for each.
@@ -64,11 +62,6 @@ def settings() -> etcd.Settings:
         return etcd.settings()
     except OSError as error:
         raise ResourceError(f"The store's settings can't be read ({error}); run site.yml.") from error
-
-
-def texts(entries: Mapping[str, etcd.Entry], prefix: str) -> dict[str, str]:
-    """Return the values by the rest of their keys."""
-    return {key.removeprefix(prefix): entry.value.decode(errors="replace") for key, entry in entries.items()}
 
 
 class Lock:
@@ -108,27 +101,27 @@ class EtcdStore(Store):
 
     def __init__(self, client: etcd.Client, home: str) -> None:
         """Take a client and the name of the home."""
-        self.client, self.home = client, quote(home, safe="")
+        self.client, self.home = client, home
 
     def _key(self, table: str, rest: str) -> str:
-        return f"{ROOT}/homes/{self.home}/{quote(table, safe='')}/{rest}"
+        return etcd.table_key(self.home, table, rest)
 
     def _lock_key(self, name: str) -> str:
-        return f"{ROOT}/locks/{self.home}/{name}"
+        return f"{etcd.ROOT}/locks/{self.home}/{name}"
 
     def get(self, table: str, keys: Collection[str]) -> dict[str, str]:
         """Read the keys in one transaction."""
         if len(keys) >= MANY_KEYS:
             return {key: text for key, text in self.entries(table).items() if key in keys}
-        records = self._key(table, "records/")
+        records = self._key(table, etcd.RECORDS)
         with explained(f"The table {table}", "read"):
-            return texts(self.client.read(*(etcd.get(records + key) for key in keys)), records) if keys else {}
+            return etcd.texts(self.client.read(*(etcd.get(records + key) for key in keys)), records) if keys else {}
 
     def entries(self, table: str, prefix: str = "") -> dict[str, str]:
         """Read a range of keys."""
-        records = self._key(table, "records/")
+        records = self._key(table, etcd.RECORDS)
         with explained(f"The table {table}", "read"):
-            return texts(self.client.read(etcd.get(records + prefix, prefix=True)), records)
+            return etcd.texts(self.client.read(etcd.get(records + prefix, prefix=True)), records)
 
     def revision(self, table: str) -> int:
         """Return the revision of the table's head."""
@@ -139,7 +132,7 @@ class EtcdStore(Store):
         self, table: str, records: Mapping[str, str], remove: Collection[str] = (), *, if_revision: int | None = None
     ) -> None:
         """Change the keys in one transaction. etcd refuses one that names a key twice; as in Ceph, removal wins."""
-        prefix, gone = self._key(table, "records/"), set(remove)
+        prefix, gone = self._key(table, etcd.RECORDS), set(remove)
         operations = [etcd.put(prefix + key, text) for key, text in records.items() if key not in gone]
         operations += [etcd.delete(prefix + key) for key in gone]
         with explained(f"The table {table}", "written"):
@@ -212,7 +205,7 @@ class EtcdStore(Store):
         """Delete the locks that dead processes still hold. The others have left nothing."""
         prefix = self._lock_key("")
         with explained("The locks", "removed"):
-            for name in texts(self.client.read(etcd.get(prefix, prefix=True)), prefix):
+            for name in etcd.texts(self.client.read(etcd.get(prefix, prefix=True)), prefix):
                 if any(word in name for word in words):
                     self.client.call("kv/txn", {"success": [etcd.delete(prefix + name)]})
 
@@ -228,7 +221,7 @@ class EtcdConnection(Connection):
         """Connect, and see that a majority answers."""
         settings()
         with explained("The store", "reached"):
-            self.client.entry(ROOT)
+            self.client.entry(etcd.ROOT)
 
     def close(self) -> None:
         """Disconnect."""
@@ -251,7 +244,7 @@ class EtcdConnection(Connection):
         """Read a range of keys. Guests have no certificate."""
         start = f"{SECRETS}/records/{prefix}"
         with explained("The secrets", "read"):
-            found = texts(self.client.read(etcd.get(start, prefix=True)), start)
+            found = etcd.texts(self.client.read(etcd.get(start, prefix=True)), start)
         return {name: json.loads(text) for name, text in found.items()}
 
     def save_secret(self, name: str, value: Object | None) -> None:

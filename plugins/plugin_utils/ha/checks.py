@@ -51,6 +51,10 @@ NO_FENCE = (
     "it is a remote node of Pacemaker, which can't be fenced at the storage alone; set ha_bmc or a watchdog (such as "
     "ha_watchdog: /dev/watchdog0), or turn fencing off with ha_fencing: false.",
 )
+NO_FENCE_WITHOUT_CEPH = (
+    "without Ceph, it must be switched off before its VMs start elsewhere; set ha_bmc or a watchdog (such as "
+    "ha_watchdog: /dev/watchdog0), or do without failover with ha_enabled: false."
+)
 
 
 def _check_references(vm: Machine, inventory: Inventory) -> Iterator[str]:
@@ -160,7 +164,7 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
         # The watchdogs of a node that did not answer are unknown.
         remote = node.name not in members
         if not levels(node, inventory, remote) and (node.facts or node.get("ha_watchdog") == "none"):
-            problems.add(node.name, NO_FENCE[remote])
+            problems.add(node.name, NO_FENCE[remote] if inventory.has_ceph else NO_FENCE_WITHOUT_CEPH)
 
 
 def _check_bmcs(inventory: Inventory, problems: Problems) -> None:

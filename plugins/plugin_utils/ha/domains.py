@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, watchdog
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import mark_is_enough, node_ids, watchdog
 
 # What CRUSH accepts, without the names of its OSDs.
 _BUCKET = re.compile(r"(?!osd\.)[A-Za-z0-9][A-Za-z0-9._-]*")
@@ -61,11 +61,12 @@ def _check_member(node: Machine, inventory: Inventory, remote: bool) -> Iterator
                 f"ha_failure_domain: Ceph can't use the name {domain!r}; use letters, digits, dots, hyphens and "
                 f"underscores, and neither {ROOT} nor the name of a node.",
             )
-    by_storage = not remote and inventory.cluster("ha_storage_fencing") == "alone"
+    by_storage = not remote and mark_is_enough(node, inventory)
     if inventory.cluster("ha_fencing") and node.facts and not (by_storage or watchdog(node)):
+        more = ", which every remote node needs" if remote else ", or ha_storage_fencing: alone"
         yield (
             "its BMC would be lost with its failure domain, and then nothing could fence it; set ha_watchdog"
-            f"{', which every remote node needs' if remote else ', or ha_storage_fencing: alone'}."
+            f"{more if inventory.has_ceph else ' to its device'}."
         )
 
 

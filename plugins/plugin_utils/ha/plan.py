@@ -251,6 +251,13 @@ def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]], wait
     return found
 
 
+def mark_is_enough(node: Machine, inventory: Inventory) -> bool:
+    """Whether a full member can be fenced at the storage alone. A mark in etcd stops no write; a witness makes none."""
+    if not inventory.has_ceph:
+        return node.name in inventory.witnesses
+    return bool(inventory.cluster("ha_storage_fencing") == "alone")
+
+
 def levels(node: Machine, inventory: Inventory, remote: bool = False) -> list[list[str]]:
     """The fence devices of a node, in order; the storage comes first, so that I/O does not wait for a BMC.
 
@@ -262,7 +269,7 @@ def levels(node: Machine, inventory: Inventory, remote: bool = False) -> list[li
     found = [[STORAGE, bmc_id(node.name)]] if node.get("ha_bmc") else []
     if feeds(node):
         found.append([STORAGE, WATCHDOG])
-    elif not remote and inventory.cluster("ha_storage_fencing") == "alone":
+    elif not remote and mark_is_enough(node, inventory):
         found.append([STORAGE])
     return found
 

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import load_certificate, load_key
+from ansible_collections.cairn.hci.plugins.module_utils.certificates import load_certificate, load_key
 from ansible_collections.cairn.hci.plugins.module_utils.network.guard import FLOATING
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object

@@ -29,11 +29,11 @@
 
 - name: Watch the links and the OSDs
   ansible.builtin.import_tasks: lookout.yml
-  when: not cairn_external
+  when: ha_has_ceph and not cairn_external
 
 - name: Put the OSDs into maintenance at a shutdown
   ansible.builtin.import_tasks: maintenance.yml
-  when: not cairn_external
+  when: ha_has_ceph and not cairn_external
 
 - name: Start Pacemaker
   ansible.builtin.systemd_service:

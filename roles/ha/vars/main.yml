@@ -1,7 +1,9 @@
 ---
+ha_has_ceph: "{{ cairn_plan.ceph is not none }}"
 ha_key: >-
   {{ cairn_external_keys[cairn_fence_client] if cairn_external
-     else (_ha_key.ceph_keys | first | default({})).secret | default(ansible_check_mode | ternary('to be made', '')) }}
+     else ((_ha_key.ceph_keys | first | default({})).secret if ha_has_ceph else _ha_authority.authorities[0].token)
+          | default(ansible_check_mode | ternary('to be made', '')) }}
 # A remote node has no vote. The full members run VMs on it, over a connection with a key.
 ha_remote: "{{ inventory_hostname in cairn_plan.ha.remotes }}"
 ha_service: "{{ ha_remote | ternary('pacemaker_remote.service', 'pacemaker.service') }}"
@@ -39,6 +41,16 @@ ha_slice_unit: |
   [Slice]
   CPUWeight=1000
 
+ha_ceph_files:
+  - path: /etc/systemd/system/ceph-mon@.service.d/cairn.conf
+    content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
+  - path: /etc/systemd/system/ceph-osd@.service.d/cairn.conf
+    content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
+  - path: /etc/systemd/system/system-ceph\x2dmon.slice.d/cairn.conf
+    content: "{{ ha_slice_unit }}"
+  - path: /etc/systemd/system/system-ceph\x2dosd.slice.d/cairn.conf
+    content: "{{ ha_slice_unit }}"
+
 ha_files:
   - path: /etc/systemd/system/poweroff.target.d/cairn.conf
     content: "{{ ha_shutdown_unit }}"
@@ -51,18 +63,10 @@ ha_files:
       # Written by cairn.hci.
       [Service]
       TimeoutStartSec=infinity
-  - path: /etc/systemd/system/ceph-mon@.service.d/cairn.conf
-    content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
-  - path: /etc/systemd/system/ceph-osd@.service.d/cairn.conf
-    content: "{{ lookup('ansible.builtin.template', 'ceph.service.j2') }}"
   # A weight only counts among the units of one slice, and no unit gets more protected memory than its slice. Guests are in
   # machine.slice, and systemd gives the monitors and the OSDs a slice each.
   - path: /etc/systemd/system/system.slice.d/cairn.conf
     content: "{{ ha_slice_unit }}# The sum of Corosync, Pacemaker, cairn-guard and cairn-lookout.\nMemoryMin=640M\n"
-  - path: /etc/systemd/system/system-ceph\x2dmon.slice.d/cairn.conf
-    content: "{{ ha_slice_unit }}"
-  - path: /etc/systemd/system/system-ceph\x2dosd.slice.d/cairn.conf
-    content: "{{ ha_slice_unit }}"
   # On a full member, a daemon of this group connects to the remote nodes.
   - path: /etc/pacemaker/authkey
     secret: "{{ ('pacemaker ' ~ ha_key) | ansible.builtin.hash('sha512') }}"
@@ -82,10 +86,11 @@ ha_files:
 
 # The guard reads these only when it starts. With an outdated key, it would mistake the next restart of a monitor for a loss of the
 # storage, and kill the guests.
-ha_guard_files:
+ha_guard_key_files:
   - path: /etc/ceph/ceph.{{ cairn_fence_client }}.keyring
     secret: "[{{ cairn_fence_client }}]\n\tkey = {{ ha_key }}\n"
     unit: cairn-guard.service
+ha_guard_files:
   - path: /usr/local/lib/cairn/guard.py
     content: "{{ 'agent.guard' | cairn.hci.launcher(daemon=true) }}"
     unit: cairn-guard.service

@@ -6,7 +6,7 @@ import datetime
 import json
 from unittest.mock import patch
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
+from ansible_collections.cairn.hci.plugins.module_utils import certificates
 
 from tests.lab.harness.machines import Machines
 
@@ -21,13 +21,13 @@ FILES = {
 def grow_old(machines: Machines, left: datetime.timedelta) -> None:
     """Replace the cluster's certificates with ones whose authority expires after the time `left`."""
     first = machines.nodes[0]
-    with patch.object(certificate, "LIFETIME", left):
-        authority = certificate.make_authority(certificate.common_name("an old authority"), certificate.new_key())
+    with patch.object(certificates, "LIFETIME", left):
+        authority = certificates.make_authority(certificates.common_name("an old authority"), certificates.new_key())
     machines.run(first, f"ceph config-key set {STORE}/ca -i -", stdin=json.dumps(authority))
     for name in machines.nodes:
         old = json.loads(machines.run(first, f"ceph config-key get {STORE}/{name}"))
-        known = certificate.to_dict(name, old, authority)
-        pair = certificate.make_certificate(authority, known, certificate.load_key(old["key"]))
+        known = certificates.to_dict(name, old, authority)
+        pair = certificates.make_certificate(authority, known, certificates.load_key(old["key"]))
         machines.run(first, f"ceph config-key set {STORE}/{name} -i -", stdin=json.dumps(pair))
         for kind, text in {**pair, "authority": authority["certificate"]}.items():
             machines.run(name, f"cd /etc/pki && tee {FILES[kind]} > /dev/null", stdin=text)

@@ -8,7 +8,8 @@ import time
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import certificate
+from ansible_collections.cairn.hci.plugins.module_utils import certificates
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
 from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
 from cryptography import x509
@@ -38,7 +39,7 @@ class Store(monitors.Monitors):
 
 
 def run(store: Store, *items: dict[str, Any], check: bool = False, **options: Any) -> Any:
-    resource = certificate.TlsCertificate({**monitors.PARAMS, "prefix": "cairn/tls", **options})
+    resource = TlsCertificate({**monitors.PARAMS, "prefix": "cairn/tls", **options})
     resource.connection = CephConnection(store)
     return converge(resource, list(items), check)
 
@@ -79,8 +80,8 @@ def test_the_order_of_names_means_nothing() -> None:
 def test_a_certificate_about_to_expire_is_renewed(monkeypatch: pytest.MonkeyPatch) -> None:
     store = Store()
     run(store, SPEC)
-    later = certificate.now() + certificate.LIFETIME - datetime.timedelta(days=30)
-    monkeypatch.setattr(certificate, "now", lambda: later)
+    later = certificates.now() + certificates.LIFETIME - datetime.timedelta(days=30)
+    monkeypatch.setattr(certificates, "now", lambda: later)
     assert run(store, SPEC)["changed"]
     assert not run(store, SPEC)["changed"]
 
@@ -110,19 +111,19 @@ def test_an_authority_is_renewed_and_nodes_trust_each_other_meanwhile(
 ) -> None:
     store = Store()
     with monkeypatch.context() as patch:
-        patch.setattr(certificate, "LIFETIME", left)
+        patch.setattr(certificates, "LIFETIME", left)
         run(store, {**SPEC, "dns": []})
         patch.undo()
         # A certificate that outlives its authority.
         store.values["cairn/tls/node1"] = json.dumps(
-            certificate.make_certificate(json.loads(store.values["cairn/tls/ca"]), SPEC, certificate.new_key())
+            certificates.make_certificate(json.loads(store.values["cairn/tls/ca"]), SPEC, certificates.new_key())
         )
     old = json.loads(store.values["cairn/tls/ca"])["certificate"], json.loads(store.values["cairn/tls/node1"])
 
     (new,) = run(store, SPEC, with_key=True)["certificates"]
     assert new["changed"]
     assert new["authority"] != old[0]
-    assert datetime.datetime.fromisoformat(new["expires"]) > certificate.now() + certificate.RENEWAL
+    assert datetime.datetime.fromisoformat(new["expires"]) > certificates.now() + certificates.RENEWAL
     # A node that has the new files and one that has the old ones.
     assert signs(new["authority"], old[1]["certificate"])
     assert signs(old[0], new["certificate"])
@@ -133,7 +134,7 @@ def test_certificates_of_another_authority_are_replaced() -> None:
     store = Store()
     run(store, SPEC)
     store.values["cairn/tls/ca"] = json.dumps(
-        certificate.make_authority(certificate.common_name("another"), certificate.new_key())
+        certificates.make_authority(certificates.common_name("another"), certificates.new_key())
     )
     (new,) = run(store, SPEC)["certificates"]
     assert new["changed"]
