@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import updates as n
 from ansible_collections.cairn.hci.plugins.module_utils.ovn import switch as ovn_switch
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import report as pacemaker_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 
 # Packages that conflict: a node is either a cluster member or a remote node.
 INSTEAD = {"pacemaker": ("pacemaker-remote",), "pacemaker-remote": ("corosync", "pacemaker")}
@@ -106,6 +107,7 @@ def facts(params: Object) -> Object:
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
         "ceph": ceph,
+        "etcd": etcd_report.report(),
         **describe_osd_devices(params, pci_devices),
         **cluster_facts(params, ceph["monitors"], thorough=thorough),
         **libvirt_report.libvirt(processor["domain_type"]),

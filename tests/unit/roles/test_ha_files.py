@@ -17,9 +17,11 @@ ROLE = Path(__file__).parents[3] / "roles/ha"
 def test_the_guard_starts_again_with_a_new_key() -> None:
     """With the old, invalid key, it would mistake the restart of a monitor for the loss of the storage."""
     lists = yaml.safe_load((ROLE / "vars/main.yml").read_text())
-    files = [file for name in ("ha_files", "ha_guard_files") for file in lists[name]]
+    files = [
+        file for name in ("ha_files", "ha_ceph_files", "ha_guard_files", "ha_guard_key_files") for file in lists[name]
+    ]
     (keyring,) = [file for file in files if file["path"].endswith(".keyring")]
-    assert keyring in lists["ha_guard_files"]
+    assert keyring in lists["ha_guard_key_files"]
     assert keyring["unit"] == "cairn-guard.service"
 
 
@@ -56,7 +58,7 @@ def test_the_configuration_of_nut(tmp_path: Path) -> None:
     upses = [usb | {"delays": {"offdelay": 120, "ondelay": 180}}]
     upses.append(usb | {"own": False, "address": "nas@192.0.2.9", "user": "me", "delays": {}})
     variables = {
-        "cairn_plan": {"ha": {"ups": {"node1": upses}}, "storage_cidr": "10.10.0.0/24"},
+        "cairn_plan": {"ha": {"ups": {"node1": upses}}, "storage_cidr": "10.10.0.0/24", "ceph": {}},
         "ha_ups": [
             {"options": {"offdelay": 60, "pollonly": True}},
             {"name": "nas", "server": "192.0.2.9", "user": "me", "password": 'a"b\\c'},

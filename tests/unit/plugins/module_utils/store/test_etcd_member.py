@@ -60,8 +60,15 @@ def test_a_cluster_is_founded_grows_and_shrinks(make_cluster):
 
     two.enter()
     assert etcd_report.report() | {"size": 0} == {
-        "fsid": FSID, "authority": 1, "settings": True, "member": "node2", "running": True,
-        "members": THREE, "quorum": THREE, "alarms": [], "size": 0,
+        "fsid": FSID,
+        "authority": 1,
+        "settings": True,
+        "member": "node2",
+        "running": True,
+        "members": THREE,
+        "quorum": THREE,
+        "alarms": [],
+        "size": 0,
     }, "it finds the members that its settings lack"
 
     assert one.remove(one, check=True)["changed"]
