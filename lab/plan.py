@@ -210,12 +210,13 @@ def _pools(variables: dict[str, Any], kind: str) -> list[dict[str, Any]]:
 
 
 def _disks(host: str, variables: dict[str, Any], count: int) -> tuple[str, ...]:
-    """Return device paths that for OSDs and local pools: one disk for a path, ``count`` disks for a pattern."""
+    """Return the device paths of OSDs and pools: one disk for a path, ``count`` disks for a pattern."""
     devices = variables.get("ceph_osd_devices")
     if not isinstance(devices, list) or not all(isinstance(device, str) for device in devices):
         devices = [DEFAULT_DISK]
     disks: list[str] = []
-    for device in (*devices, *(device for pool in _pools(variables, "local") for device in pool.get("devices", []))):
+    pools = [*_pools(variables, "local"), *_pools(variables, "mirrored")]
+    for device in (*devices, *(device for pool in pools for device in pool.get("devices", []))):
         stem = device.partition("*")[0]
         if not stem.startswith("/dev/") or any(mark in stem for mark in "?["):
             raise LabError(f"{host}: the lab cannot create a disk for {device!r}; use a path below /dev or one '*'")

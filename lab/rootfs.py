@@ -29,11 +29,13 @@ GRUB_MODULES = "usr/lib/grub/i386-pc"
 
 # In LAB_PACKAGES and LAB_GUEST_PACKAGES, this word stands for all packages that the role base installs.
 ROLES = "roles"
+# The same for a cluster with mirrored pools and no Ceph.
+WITHOUT_CEPH = "roles-without-ceph"
 ROLES_FILE = host.REPOSITORY / "roles/base/vars/main.yml"
 # These conflict. Most nodes need the first.
 MEMBER, REMOTE = {"corosync", "pacemaker"}, {"pacemaker-remote"}
 # Otherwise they would start with Debian's default configuration when the node boots.
-DISABLED = ("corosync.service", "pacemaker.service", "pacemaker_remote.service")
+DISABLED = ("corosync.service", "etcd.service", "pacemaker.service", "pacemaker_remote.service")
 
 # Nodes live for minutes, so they need no documentation, translations or syncs.
 DPKG_OPTIONS = ["force-unsafe-io", *(f"path-exclude=/usr/share/{name}/*" for name in ("doc", "locale", "man"))]
@@ -59,13 +61,18 @@ def certificates() -> dict[str, bytes]:
 def further(variable: str, release: str) -> list[str]:
     """Return the packages in an environment variable, separated by spaces or commas."""
     names = os.environ.get(variable, "").replace(",", " ").split()
-    packages = {package for name in names for package in (_of_roles(release) if name == ROLES else [name])}
+    packages = {package for name in names for package in _expanded(name, release)}
     return sorted(packages - MEMBER if packages & REMOTE else packages)
 
 
-def _of_roles(release: str) -> set[str]:
+def _expanded(name: str, release: str) -> set[str]:
+    if name not in (ROLES, WITHOUT_CEPH):
+        return {name}
     known = host.read_variables(ROLES_FILE)
     packages = known["base_required_packages"] + known["base_ha_packages"] + known["base_release_packages"][release]
+    if name == WITHOUT_CEPH:
+        packages += known["base_etcd_packages"] + known["base_pool_packages"].get("mirrored", [])
+        return set(packages) - set(known["base_ceph_packages"]) - REMOTE
     return set(packages) - REMOTE
 
 

@@ -54,6 +54,7 @@ minutes:
   test-manager:manager: 50
   test-migrations: 40
   test-mirror: 30
+  test-mirrored: 180
   test-networks: 80
   test-networks:connections: 25
   test-networks:pools: 15
@@ -167,6 +168,7 @@ first:
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
+  - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml]}
   - what: pools outside Ceph
     run: [test-pools]
     paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]

@@ -52,6 +52,15 @@ INSTALL_IN_DEBIAN = (
     " && systemctl daemon-reload && systemctl enable -q witness && systemctl restart witness && sync"
 )
 BLOCK = 4096
+# Runs a script with a node's library.
+PYTHON = "PYTHONPATH=/usr/local/lib/cairn/library/current python3"
+# Only a node without Ceph has it.
+ETCD = "/etc/cairn/etcd.json"
+ETCD_MEMBERS = """
+from ansible_collections.cairn.hci.plugins.module_utils.store.etcd_report import report
+found = report()
+print("away:", *set(found["members"]) - set(found["quorum"]))
+"""
 
 
 def benchmark(name: str, inventory: Path) -> dict[str, float]:
@@ -78,7 +87,8 @@ class Cluster:
         self.users = {name: str(variables[name]["ansible_user"]) for name in self.guests}
         self.acks = Acks(str(self.lab.gateway))
         self.sampler = Sampler(self.lab.plan.lab_id)
-        self.locks = Locks({name: self._ssh(name) for name in self.nodes}, list(self.guests), slow)
+        self.has_ceph = not self.succeeds(next(iter(self.nodes)), f"test -e {ETCD}")
+        self.locks = Locks({name: self._ssh(name) for name in self.nodes if self.has_ceph}, list(self.guests), slow)
         self.checked = dict.fromkeys(self.guests, 1)
         self.addresses = {address: name for name in self.nodes for address in self._addresses(name)}
         # What ends the faults that would outlast a test.
@@ -230,9 +240,14 @@ class Cluster:
         """Return the name of the leader of Ceph's monitors."""
         return self.quorum()[1]
 
-    def ill(self) -> list[str]:
-        """Return the reasons why the cluster is not healthy."""
-        return self.silent() or [f"{name} is off" for name in self.off()] or self._ill_ceph() or self._ill_pacemaker()
+    def ill(self, seconds: float = 2.0) -> list[str]:
+        """Return the reasons why the cluster is not healthy. Each guest must have answered within `seconds`."""
+        store = self._ill_ceph if self.has_ceph else self._ill_etcd
+        return self.silent(seconds) or [f"{name} is off" for name in self.off()] or store() or self._ill_pacemaker()
+
+    def _ill_etcd(self) -> list[str]:
+        words = self.ask(f"{PYTHON} -c {shlex.quote(ETCD_MEMBERS)}").split()
+        return [f"etcd lacks {name}" for name in words[1:]] if words else ["etcd does not answer"]
 
     def _ill_ceph(self) -> list[str]:
         text = self.ask(f"timeout {self.seconds / 3:.0f} ceph health -f json")

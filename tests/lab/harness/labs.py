@@ -16,11 +16,14 @@ from plan import lab_id
 
 from tests.lab.harness import ROOT
 from tests.lab.harness.basics import lab_py, recreate, succeed
+from tests.lab.harness.cluster import ETCD
 from tests.lab.harness.machines import Machines
 
 SNAPSHOT = "converged"
 READY_SECONDS = 600
-JOURNALS = "journalctl -o short-precise --since=-1h; tail -n 60 /var/log/libvirt/qemu/*.log; virsh domstats --nowait"
+JOURNALS = """
+journalctl -o short-precise --since=-1h; tail -n 60 /var/log/libvirt/qemu/*.log; cat /proc/drbd; virsh domstats --nowait
+"""
 
 
 @dataclass(frozen=True)
@@ -98,7 +101,7 @@ class Lab:
         edited = self.inventory.with_name("hosts-now")
         machines = Machines(self.inventory)
         # A lab for networks alone has no cluster.
-        if machines.ask(machines.nodes[0], "ls /etc/ceph/*.conf"):
+        if machines.ask(machines.nodes[0], f"ls /etc/ceph/*.conf {ETCD}"):
             succeed(edited if edited.exists() else self.inventory, "cluster_start", "-e", f"wait={READY_SECONDS}")
 
     def save_journals(self, folder: Path) -> None:

@@ -22,6 +22,7 @@ cairn-backup forget
 ON_NODES = """
 virsh list --all --name; ls /var/log/libvirt/qemu /etc/libvirt/qemu; ss -Hxl | grep cairn-selftest
 ovn-nbctl --timeout=5 list Logical_Switch_Port
+dmsetup ls; timeout 20 find /var/lib/cairn/pools
 """
 
 

@@ -3,7 +3,7 @@ lab:
   children: {nodes: {}, vms: {}}
   vars:
     lab_name: mirrored
-    lab_environment: {LAB_DRIVER: uml, LAB_MEMORY: 3G, LAB_SSH_TIMEOUT: 120}
+    lab_environment: {LAB_DRIVER: uml, LAB_PACKAGES: roles-without-ceph, LAB_MEMORY: 3G, LAB_OSD_SIZE: 3G, LAB_SSH_TIMEOUT: 120}
     ansible_ssh_timeout: 90
     ansible_ssh_args: -o ControlMaster=auto -o ControlPersist=10m -o ServerAliveInterval=60
     ansible_ssh_private_key_file: "{{ inventory_dir }}/../../build/lab/id_ed25519"

@@ -7,6 +7,9 @@ import rootfs
 
 KNOWN = {
     "base_required_packages": ["chrony", "ceph-osd"],
+    "base_ceph_packages": ["ceph-osd", "ceph-volume"],
+    "base_etcd_packages": ["etcd-server"],
+    "base_pool_packages": {"mirrored": ["drbd-utils"]},
     "base_ha_packages": ["pacemaker", "pacemaker-remote"],
     "base_release_packages": {"trixie": ["ceph-volume"], "bookworm": ["fence-agents"]},
 }
@@ -18,6 +21,7 @@ KNOWN = {
         ("", "trixie", []),
         ("jq, tcpdump jq", "trixie", ["jq", "tcpdump"]),
         ("roles", "trixie", ["ceph-osd", "ceph-volume", "chrony", "pacemaker"]),
+        ("roles-without-ceph", "trixie", ["chrony", "drbd-utils", "etcd-server", "pacemaker"]),
         ("roles jq", "bookworm", ["ceph-osd", "chrony", "fence-agents", "jq", "pacemaker"]),
     ],
 )

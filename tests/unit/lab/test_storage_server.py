@@ -42,8 +42,9 @@ def test_there_is_none_unless_the_inventory_asks():
     assert build({"nas": NAS}).storage_server is None
 
 
-def test_a_node_has_the_disks_of_its_local_pools():
-    (node,) = build({"fast": {"kind": "local", "devices": ["/dev/sdx"]}}).nodes
+@pytest.mark.parametrize("kind", ["local", "mirrored"])
+def test_a_node_has_the_disks_of_its_pools(kind):
+    (node,) = build({"fast": {"kind": kind, "devices": ["/dev/sdx"]}}).nodes
     assert node.disks == ("/dev/disk/by-id/nvme-LAB_a_1", "/dev/sdx")
 
 
