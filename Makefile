@@ -19,7 +19,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
-  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools)
+  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 MOLECULE := $(QUICK) $(LIMITED) molecule
@@ -119,8 +119,8 @@ types: venv ## run mypy
 	mypy $(OURS)
 	mypy roles
 
-# The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
+# The unit tests use Pacemaker's scheduler (offline), OVN's database, etcd, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/etcd /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
 	$(UNIT_TESTS)
@@ -131,12 +131,13 @@ collection-units: venv $(TOOLS)
 manager-units: venv $(TOOLS)
 	$(PYTEST) tests/unit/manager
 
-# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus and OVN.
+# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus, OVN and etcd.
 $(TOOLS) &:
 	$(APT) update
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
+	[ -e /usr/bin/etcd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask etcd
 	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
-	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
+	$(APT) install --no-install-recommends curl etcd-server iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
 
 # test_alert_delivery.py unpacks Debian 13's Alertmanager and ntfy by itself.
 test-servers: venv $(TOOLS) build/certbot/.stamp ## test LDAP, ACME, alerts and a large upload against real servers on this machine; as root
@@ -251,6 +252,7 @@ test-removal: venv ## test servers that are removed and replaced
 test-disks: venv ## test snapshots, clones, imports and disks that move
 test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
+test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User Mode Linux
 test-mirror: venv ## test a second cluster
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
