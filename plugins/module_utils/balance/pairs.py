@@ -289,10 +289,10 @@ class PairPlanner:
         for attempt in range(tries):
             number = dice.choice(numbers)
             undo = [(number, self.change(number, dice.choice(choices[number])))]
-            if self.migrations + self.copies > most:
+            while self.migrations + self.copies > most:
                 other = dice.choice([one for one in numbers if self.pairs[one] != choices[one][0]])
                 undo.insert(0, (other, self.change(other, choices[other][0])))
-            then = cost() if self.fits(number) and self.migrations + self.copies <= most else inf
+            then = cost() if self.fits(number) else inf
             heat = step * HOT * (COLD / HOT) ** (attempt / tries)
             if then <= now or dice.random() < exp((now - then) / heat):
                 now = then

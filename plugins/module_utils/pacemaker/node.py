@@ -31,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     sleep,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.pairs import copy_blockers
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -154,6 +155,9 @@ class ClusterNodes(Resource):
             found[min(self.leaving)] += failing_moves(moving).values()
         down = self.leaving | {name for name, one in shown.items() if one.get("standby")}
         found[min(self.leaving)] += self.storage_blockers(down)
+        if moves.pairs(self.cib):
+            at = {vm: node for vm, now in self.running.items() if (node := moves.running_on(now))}
+            found[min(self.leaving)] += copy_blockers(down, at)
         return found
 
     def domains(self, node: str) -> dict[str, list[str]]:

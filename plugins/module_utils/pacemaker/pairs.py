@@ -11,7 +11,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Set
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -69,6 +69,16 @@ def following(cib: Element, records: Mapping[str, Copies], at: Mapping[str, str]
     ]
     changed = [one for name, one in sorted(wanted.items()) if name not in there or not same_element(there[name], one)]
     return merge(cib, [("constraints", one) for one in changed], outdated) if changed or outdated else cib
+
+
+def copy_blockers(down: Set[str], at: Mapping[str, str]) -> Iterator[str]:
+    """Yield a sentence for each VM that runs on another node, but has no current copy without these nodes."""
+    for vm, copies in sorted(recorded(Storage()).items()):
+        if vm in at and at[vm] not in down and down >= {*copies.current}:
+            yield (
+                f"{vm}, on {at[vm]}, has its only current copy on {' and '.join(copies.current)}; wait until the other "
+                "has caught up, see playbooks/status.yml."
+            )
 
 
 def follow() -> None:

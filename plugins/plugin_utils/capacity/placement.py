@@ -24,6 +24,7 @@ class VmNeeds:
     `memory` includes what QEMU itself uses.
     `settled`: it is already there and needs no more than it has, so it is never refused.
     `tied`: its disks are on its node, so it goes down with that one.
+    `pair`: it runs on the first of these nodes, and fails over to the second. That is a `new_pair` until it has disks.
     """
 
     name: str
@@ -34,6 +35,8 @@ class VmNeeds:
     among: frozenset[str] | None = None
     settled: bool = False
     tied: bool = False
+    pair: tuple[str, ...] = ()
+    new_pair: bool = False
 
 
 @dataclass

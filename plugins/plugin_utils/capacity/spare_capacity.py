@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cache
@@ -210,6 +211,27 @@ def without_nodes(
             )
 
 
+def short_seconds(nodes: list[NodeRoom], vms: list[VmNeeds], *, only_new: bool) -> Iterator[str]:
+    """The nodes without room for the VMs that have their second copies there, if all others stay where they are.
+
+    With `only_new`, those where a new pair is among the causes.
+    """
+    left, coming = {node.name: replace(node) for node in nodes}, defaultdict[tuple[str, ...], list[VmNeeds]](list)
+    paired = [vm for vm in vms if vm.pair and not vm.tied]
+    for vm in paired:
+        left[vm.pair[0]].take(vm)
+        coming[vm.pair].append(vm)
+    gets_new = {vm.pair[0] for vm in paired if vm.new_pair}
+    for (lost, second), own in sorted(coming.items()):
+        whole = Inseparable(own).whole
+        if not left[second].holds(whole) and (not only_new or second in gets_new or any(vm.new_pair for vm in own)):
+            yield (
+                f"If {lost} fails, {second} has no room for all VMs whose second copies it has "
+                f"({some(sorted(vm.name for vm in own))}); run playbooks/balance.yml, make VMs smaller or fewer, add a "
+                "node, or accept the risk with ha_spare: false."
+            )
+
+
 def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str, str]]:
     """The VMs that only one node can run, and why. Those with local disks are meant to be so."""
     for unit in (unit for unit in found if not unit.tied):
@@ -285,5 +307,9 @@ def check(
         return [("", text)]
     if not spare:
         return []
-    lost = islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES)
-    return list(alone(found, nodes)) or [("", text) for text in lost]
+    if single := list(alone(found, nodes)):
+        return single
+    # If all VMs have pairs, and those have room as they are, no search could say more.
+    proven = not bonds and all(vm.pair for vm in vms) and not any(short_seconds(nodes, vms, only_new=False))
+    lost = [] if proven else list(islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES))
+    return [("", text) for text in lost or islice(short_seconds(nodes, vms, only_new=True), MOST_SENTENCES)]

@@ -13,6 +13,7 @@ import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any, TypeAlias
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import silent
@@ -45,7 +46,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_c
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, controller, inherited, pci, values
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room, node_rooms
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
@@ -198,13 +199,14 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
     kinds.check_devices(inventory, devices, problems)
     holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
-    pairs = Pairs(inventory.with_others(), holders, problems)
+    pairs = Pairs(inventory.with_others(), holders, partial(node_rooms, inventory.with_others(), devices), problems)
     if not problems:
         kinds.check_room(inventory, holders.nodes, pairs.nodes, problems.warn if other_work else problems.add)
-    room = Room(inventory.with_others(), holders.among, devices, holders.tied.keys() | pairs.single)
+    room = Room(inventory.with_others(), holders.among, devices, holders.tied.keys() | pairs.single, pairs.nodes)
     where = room.settle(problems)
     if where is None or problems:
         return None
+    room.warn_of_pairs(where, problems)
     return attempt(
         problems,
         "",

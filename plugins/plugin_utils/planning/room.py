@@ -12,9 +12,11 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
+from itertools import islice
+from types import MappingProxyType
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
@@ -27,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import 
     least_reserve,
     overcommitted,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import MOST_SENTENCES, short_seconds
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
@@ -93,8 +96,9 @@ class Room:
         among: dict[str, frozenset[str]],
         devices: dict[str, list[Object]],
         tied: Collection[str] = (),
+        pairs: Mapping[str, list[str]] = MappingProxyType({}),
     ) -> None:
-        """Work out what each VM needs. The `tied` ones have local disks."""
+        """Work out what each VM needs. The `tied` ones have local disks, and others have `pairs`."""
         self.inventory, vms = inventory, inventory.vms
         self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
         # The memory of a storage VM includes that of its OSDs.
@@ -111,7 +115,7 @@ class Room:
         allowed = {name: nodes & {vms[name].get("vm_node")} or nodes for name, nodes in among.items()}
         self.too_large = [vms[name] for name, nodes in allowed.items() if nodes.isdisjoint(self.among[name])]
         self.free = {name for name in among if protected(vms[name], inventory)}
-        self.needs = self.needs_of_all(tied)
+        self.needs = [self.with_pair(vm, pairs[vm.name]) if vm.name in pairs else vm for vm in self.needs_of_all(tied)]
         self.page_of = {
             name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
         }
@@ -134,6 +138,16 @@ class Room:
             for name, nodes in self.among.items()
         )
         return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
+
+    def with_pair(self, vm: VmNeeds, pair: list[str]) -> VmNeeds:
+        """The needs of a VM with a pair."""
+        return replace(vm, pair=tuple(pair), new_pair=vm.name not in self.inventory.once(vm_options.settled_pairs))
+
+    def warn_of_pairs(self, found: Placement, problems: Problems) -> None:
+        """Say which failovers lack room until VMs migrate within their pairs. That is usual after a failure."""
+        if self.inventory.cluster("ha_spare") and not self.inventory.absent:
+            for sentence in islice(short_seconds(found.left, found.free, only_new=False), MOST_SENTENCES):
+                problems.warn("", sentence)
 
     def settle(self, problems: Problems) -> Placement | None:
         """Place the VMs within the advised reserves if they fit, or else within the least ones."""
@@ -265,3 +279,9 @@ class Room:
         for room in found.left:
             if (excess := taken[room.name] - room.memory) > 0 and room.name not in self.inventory.witnesses:
                 yield f"{room.name} has {human(excess)} too little; move or shrink VMs, or lower ceph_osd_memory."
+
+
+def node_rooms(inventory: Inventory, devices: dict[str, list[Object]]) -> list[NodeRoom]:
+    """What each node has for the VMs of the inventory, beside its advised reserve."""
+    room = Room(inventory, {}, devices)
+    return room.rooms(room.advised_reserves())

@@ -11,19 +11,26 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders, paired_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import settled_pairs
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import settled_pairs, written_disks
 
 CHANGE = "playbooks/vm/pair.yml"
+
+
+def memory_of(vm: Machine) -> int:
+    """The bytes that a VM takes of its node."""
+    return parse_size(vm.get("vm_memory")) + overhead(len(written_disks(vm)))
 
 
 class Pairs:
@@ -33,14 +40,22 @@ class Pairs:
     the VMs whose second node is not in the cluster now.
     """
 
-    def __init__(self, inventory: Inventory, holders: Holders, problems: Problems) -> None:
-        """Find or choose the pairs, those of the largest new VMs first."""
+    def __init__(
+        self, inventory: Inventory, holders: Holders, rooms: Callable[[], list[NodeRoom]], problems: Problems
+    ) -> None:
+        """Find or choose the pairs, those of the largest new VMs first. `rooms` is only asked if there are any."""
         self.inventory, self.holders = inventory, holders
         self.nodes: dict[str, list[str]] = {}
         self.able: dict[str, frozenset[str]] = {}
         self.single: set[str] = set()
         if not any(can.paired for can in inventory.storage_pools.values()):
             return
+        self.size = {room.name: max(room.memory, 1) for room in rooms()}
+        # What the VMs that run now take, and those that get their pairs.
+        self.used = Counter[str]()
+        for name, node in inventory.nodes.items():
+            domains = (one for one in (node.facts or {})["domains"] if one["active"] and one["name"] in inventory.vms)
+            self.used[name] = sum(one["memory"] + overhead() for one in domains)
         # The memory that a node would take over from each other node, and the bytes that this run adds to its pools.
         self.takes = defaultdict[str, Counter[str]](Counter)
         self.added = defaultdict[str, Counter[str]](Counter)
@@ -53,7 +68,7 @@ class Pairs:
             if vm.name in self.single:
                 problems.warn(vm.name, f"it has no copy on a second node now; give it another with {CHANGE}.")
         new = [vm for vm in vms if vm.name not in settled]
-        for vm in sorted(new, key=lambda vm: (not vm.get("vm_pair"), -parse_size(vm.get("vm_memory")), vm.name)):
+        for vm in sorted(new, key=lambda vm: (not vm.get("vm_pair"), -memory_of(vm), vm.name)):
             problems.extend(vm.name, self.choose(vm))
 
     def candidates(self, vm: Machine) -> list[str]:
@@ -121,28 +136,25 @@ class Pairs:
             shares.append(1 - (free - self.added[pool][node] - self.growth[pool][vm.name]) / size)
         return float(max(shares))
 
-    def memory_used(self, vm: Machine, node: str, taken_over: int) -> float:
-        """The share of a node's memory that would be taken with this VM and those of a lost node."""
-        free = self.holders.memory[node] - taken_over - parse_size(vm.get("vm_memory"))
-        return float(1 - free / (self.inventory.nodes[node].facts or {})["memory"])
-
     def rank_first(self, vm: Machine, node: str) -> tuple[object, ...]:
-        """Order the nodes on which a VM could start: by its wishes, then by how full they would be."""
-        memory, disk = self.memory_used(vm, node, max(self.takes[node].values(), default=0)), self.disk_used(vm, node)
-        return disk > 1, *self.holders.wishes(vm, node), memory > 1, self.memory_used(vm, node, 0) + disk
+        """Order the nodes on which a VM could start: by its wishes, by the room for failovers, by how full they are."""
+        used, disk = self.used[node] + memory_of(vm), self.disk_used(vm, node)
+        lacking = max(used + max(self.takes[node].values(), default=0) - self.size[node], 0)
+        return disk > 1, *self.holders.wishes(vm, node), lacking, used / self.size[node] + disk
 
     def rank_second(self, vm: Machine, first: str, node: str) -> tuple[object, ...]:
         """Order the nodes for its second copy. They spread, so that all nodes share the VMs of a lost one."""
-        memory, disk = self.memory_used(vm, node, self.takes[node][first]), self.disk_used(vm, node)
+        taken_over, disk = self.takes[node][first] + memory_of(vm), self.disk_used(vm, node)
+        lacking = max(self.used[node] + taken_over - self.size[node], 0)
         domain, own = (self.inventory.nodes[name].get("ha_failure_domain") or name for name in (node, first))
         together = sum(self.labels[one] for one in self.holders.places(vm, node) if one[0] == "vm_together")
         return (
             disk > 1,
             -together,
             domain == own,
+            lacking,
             *self.holders.wishes(vm, node),
-            memory > 1,
-            memory - self.memory_used(vm, node, 0) + disk,
+            taken_over / self.size[node] + disk,
         )
 
     def take(self, vm: Machine, first: str, second: str, able: list[str]) -> None:
@@ -151,8 +163,10 @@ class Pairs:
         self.nodes[vm.name], self.able[vm.name] = [first, second], frozenset(able)
         self.holders.nodes[vm.name] = first
         self.holders.among[vm.name] = there if protected(vm, self.inventory) else frozenset([first])
-        self.holders.occupy(vm, first)
-        self.takes[second][first] += parse_size(vm.get("vm_memory"))
+        self.holders.labels.update(self.holders.places(vm, first))
+        self.takes[second][first] += memory_of(vm)
+        if not self.holders.homes[vm.name].get(first, {}).get("active"):
+            self.used[first] += memory_of(vm)
         for pool in paired_pools(vm, self.inventory):
             self.added[pool].update(dict.fromkeys(there, self.growth[pool][vm.name]))
         if second in there:

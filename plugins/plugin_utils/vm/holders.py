@@ -180,10 +180,6 @@ class Holders:
         if vm.name in self.among and (pools := local_pools(vm, self.inventory)):
             self.tied[vm.name] = self.among[vm.name] & self.inventory.once(_having, frozenset(pools))
             self.among[vm.name] = frozenset([node])
-            self.occupy(vm, node)
-
-    def occupy(self, vm: Machine, node: str) -> None:
-        """Note the labels and the memory that a VM takes on its node."""
-        self.labels.update(self.places(vm, node))
-        if not self.homes[vm.name].get(node, {}).get("active"):
-            self.memory[node] -= parse_size(vm.get("vm_memory"))
+            self.labels.update(self.places(vm, node))
+            if not self.homes[vm.name].get(node, {}).get("active"):
+                self.memory[node] -= parse_size(vm.get("vm_memory"))

@@ -6,6 +6,7 @@ from collections import Counter
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.second_nodes import second_nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from .conftest import GIB, Change, World, both, put
@@ -210,3 +211,55 @@ def test_stock_servers_get_their_pairs_in_the_first_run(cluster: World, witness:
     assert plan["ceph"] is None
     assert plan["pairs"] == {"web1": ["node1", "node2"], "db1": ["node2" if witness else "node3", "node1"]}
     assert [one["name"] for one in plan["new_pairs"]] == ["web1", "db1"]
+
+
+def three_large_vms(world: World) -> None:
+    """Each node has room for two of them."""
+    world.groups["vms"].append("web2")
+    world.hosts["web2"] = {"ansible_host": "192.0.2.103"}
+    for vm in world.groups["vms"]:
+        world.hosts[vm]["vm_memory"] = "10GiB"
+        disk("twin", vm=vm)(world)
+
+
+def test_a_new_pair_needs_room_without_any_migration(twins: World) -> None:
+    three_large_vms(twins)
+    both(copies("node2", "node3", vm="db1"), copies("node1", "node2", vm="web2"))(twins)
+    web1("vm_pair", ["node1", "node2"])(twins)
+    assert twins.errors()[0].startswith(
+        "If node1 fails, node2 has no room for all VMs whose second copies it has (web1, web2)"
+    )
+    web1("vm_pair", [])(twins)
+    assert twins.plan()["pairs"]["web1"] == ["node3", "node1"]
+
+
+def test_pairs_that_only_lack_a_migration_get_a_warning(twins: World) -> None:
+    three_large_vms(twins)
+    both(copies("node2", "node3", vm="db1"), copies("node1", "node2", vm="web2"), copies("node1", "node2"))(twins)
+    assert twins.plan()
+    assert any(one.startswith("If node1 fails, node2 has no room") for one in warnings(twins))
+    copies("node3", "node2", vm="db1")(twins)
+    assert not any("If node1 fails" in one for one in warnings(twins))
+
+
+def test_vms_that_run_together_get_one_pair(twins: World) -> None:
+    disk("twin", vm="db1")(twins)
+    twins.vms |= {"vm_together": ["shop"], "vm_affinity_strict": True}
+    assert twins.plan()["pairs"] == {"web1": ["node1", "node2"], "db1": ["node1", "node2"]}
+
+
+@pytest.mark.parametrize(
+    ("change", "domains", "node"),
+    [
+        (free("node3", 500), {}, "node4"),
+        (free("node4", 500), {}, "node3"),
+        (free("node4", 500), {"node1": "east", "node3": "east"}, "node4"),
+        (both(free("node4", 19), broken("node3")), {}, None),
+    ],
+)
+def test_the_node_that_replaces_a_second_one(twins: World, change: Change, domains: Any, node: str | None) -> None:
+    twins.add_node("node4")
+    set_up(twins, "node4")
+    both(copies("node1", "node2"), runs("node1"), change)(twins)
+    del twins.facts["node2"]
+    assert second_nodes(twins.facts, {"web1": "node1"}, {"web1": list(twins.facts)}, domains) == {"web1": node}
