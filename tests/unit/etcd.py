@@ -74,7 +74,6 @@ class Node:
 
     def stop(self) -> None:
         self.kill()
-        self.enabled = False
 
     def kill(self) -> None:
         if self.process:

@@ -22,7 +22,7 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
-from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, stop_unit, unit_states, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, unit_states, wait
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -108,12 +108,13 @@ class Service:
 
     def restart(self) -> None:
         """Start it with its present files, and at each boot. This doesn't wait for a majority."""
-        run("systemctl", "enable", UNIT)
+        if not self.is_enabled():
+            run("systemctl", "enable", UNIT)
         run("systemctl", "restart", UNIT)
 
     def stop(self) -> None:
-        """Stop it for good."""
-        stop_unit(UNIT)
+        """Stop it. Without its environment file, it doesn't start again."""
+        run("systemctl", "stop", UNIT)
 
 
 def configure(variables: dict[str, str]) -> None:
