@@ -146,7 +146,6 @@ def compare(bench: Bench, name: str, clusters: list[Cluster]) -> int:
         moves = balancing_pairs(planner, tolerance=0, most=steps)
         own = sum(len(one.way(pair)) + ({*pair} != {*one.pair}) for one, pair in moves.items())
         rows.append((theirs, hbal(found.after(moves), "--max-length=0")[0], steps, own))
-        print(rows[-1])
     scores, own_scores, counts, own_counts = map(list, zip(*rows, strict=True))
     against = bench.add(f"{name}: imbalance after hbal", scores, "points", of=sum)
     bench.add(f"{name}: ours with no more steps", own_scores, "points", of=sum, against=against)

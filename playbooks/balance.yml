@@ -46,14 +46,6 @@
       loop_control: {loop_var: migrate_wanted, label: "{{ migrate_wanted | map(attribute='name') | join(', ') }}"}
       when: apply | default(false) | bool
 
-    - name: Move the second copies
-      cairn.hci.vm_copies:
-        vms: "{{ balance_found.balance.copies }}"
+    - name: Move copies, and migrate their VMs
+      ansible.builtin.include_tasks: steps/move_copies.yml
       when: apply | default(false) | bool and balance_found.balance.copies | default([]) | length > 0
-
-    - name: Migrate the VMs to their new copies
-      ansible.builtin.include_tasks: steps/migrate.yml
-      loop: "{{ balance_found.balance.later_batches | default([]) }}"
-      loop_control: {loop_var: migrate_wanted, label: "{{ migrate_wanted | map(attribute='name') | join(', ') }}"}
-      # In check mode, no copy has moved.
-      when: apply | default(false) | bool and not ansible_check_mode
