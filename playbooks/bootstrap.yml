@@ -68,6 +68,7 @@
         inventory: "{{ first_folder }}"
         manager: "{{ manager | default(omit) }}"
         disks: "{{ disks | default([]) | cairn.hci.comma_separated }}"
+        storage: "{{ storage | default(omit) }}"
         storage_vms: "{{ storage_vms | default([]) | cairn.hci.comma_separated }}"
         storage_addresses: "{{ storage_addresses | default([]) | cairn.hci.comma_separated }}"
         bmc: "{{ bmc | default(true) | bool | ternary((bmc_user is defined) | ternary('given', 'new'), 'none') }}"

@@ -35,7 +35,10 @@ class ActionModule(Dialog):
         addresses = login.addresses_of([str(one) for one in named], self.problems)
         new = not inventory_folder.is_ours(Path(options["inventory"]))
         if len(named) < (LEAST if new else 1):
-            self.problems.add("", "A cluster needs three servers or more; name them, as in -e servers=A,B,C.")
+            self.problems.add(
+                "",
+                "A cluster needs three servers or more; name them, as in -e servers=A,B,C.",
+            )
         if new and len(named) > context.CLIARGS["forks"]:
             self.problems.add("", f"All servers must look for each other at the same time; add -f {len(named)}.")
         stop_at(self.problems)

@@ -6,11 +6,19 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, overview, proposal
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import (
+    inventory_folder,
+    laptop,
+    mirrored,
+    overview,
+    proposal,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.mirrored import CEPH, MIRRORED
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.passthrough import Offer
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import attempt
@@ -22,9 +30,13 @@ UNATTENDED = "-e confirm=true"
 QUESTION = 'Type "yes" to do this, "edit" to change the inventory first, or another address for the manager.'
 IN_VMS = 'Type "vm" to see the plan with storage VMs on {}.'
 ON_NODES = 'Type "host" to see the plan without storage VMs.'
+OTHER_STORAGE = {
+    CEPH: 'Type "ceph" to see the plan with Ceph.',
+    MIRRORED: 'Type "mirrored" to see the plan with a mirrored pool instead of Ceph.',
+}
 OTHERWISE = "Anything else leaves everything as it is:"
 # The options that shape a new inventory.
-FOR_NEW = ("manager", "disks", "storage_vms", "storage_addresses")
+FOR_NEW = ("manager", "disks", "storage", "storage_vms", "storage_addresses")
 
 
 class ActionModule(Dialog):
@@ -67,12 +79,14 @@ class ActionModule(Dialog):
     def propose(self) -> str:
         """Show the servers and the plan. Return the answer, `yes` or `edit`, after writing the inventory."""
         servers, named, bmc = self.servers, self.options["disks"] or [], self.bmc != "none"
-        self.manager = self.check(named)
-        nodes = {server.name: proposal.node_variables(server, servers, named, bmc=bmc) for server in servers}
-        self.offer = Offer(servers, nodes, self.options["image"])
+        self.possible = [storage for storage in OTHER_STORAGE if not self.problems_with(storage)]
+        self.storage = self.first_storage()
+        self.manager = self.check()
+        self.offer = self.make_offer()
         self.stores = self.check_storage_vms()
+        witness = mirrored.witness(servers, named) if self.storage == MIRRORED else None
         tell(*overview.comparison(servers, named, bmc=bmc))
-        tell(*overview.remarks(servers, named, bmc=bmc))
+        tell(*overview.remarks(servers, named, bmc=bmc, witness=witness))
         tell(*self.offer.lines())
         answer = None
         while answer is None:
@@ -86,12 +100,41 @@ class ActionModule(Dialog):
         inventory_folder.create_folder(self.folder, text, keys, storage_vms=bool(self.stores))
         return answer
 
+    def problems_with(self, storage: str) -> Problems:
+        """Return what speaks against a cluster with Ceph, or with a mirrored pool."""
+        problems = Problems()
+        room = proposal.check_room_for_ceph if storage == CEPH else partial(mirrored.check, bmc=self.bmc != "none")
+        proposal.check(self.servers, self.options["disks"] or [], problems, room)
+        return problems
+
+    def first_storage(self) -> str:
+        """Return the storage to propose. Whoever agrees without seeing it gets Ceph, unless they name the other."""
+        if (wanted := self.options["storage"]) not in (None, CEPH, MIRRORED):
+            raise ResourceError(f"storage is {wanted}; choose {CEPH} or {MIRRORED}. {UNCHANGED}")
+        if wanted == MIRRORED and self.options["storage_vms"]:
+            raise ResourceError(f"storage_vms run Ceph; leave them out, or pass -e storage={CEPH}. {UNCHANGED}")
+        free = not (self.options["confirm"] or self.options["storage_vms"]) and MIRRORED in self.possible
+        return str(
+            wanted or (MIRRORED if free and mirrored.reason(self.servers, self.options["disks"] or []) else CEPH)
+        )
+
+    def make_offer(self) -> Offer:
+        """Return the nodes' variables for the storage, with the storage VMs that they can have."""
+        variables = proposal.node_variables if self.storage == CEPH else mirrored.node_variables
+        named, bmc = self.options["disks"] or [], self.bmc != "none"
+        nodes = {server.name: variables(server, self.servers, named, bmc=bmc) for server in self.servers}
+        return Offer(self.servers, nodes, self.options["image"])
+
     def show(self) -> str:
         """Show the inventory and what will happen. Return its text."""
         nodes, vms = self.offer.hosts(self.stores)
         image = self.offer.image_for(bool(vms))
         text = inventory_folder.compose(nodes, self.manager, bridge_name(self.servers[0]), image, vms)
         tell(f"This becomes {self.folder / inventory_folder.HOSTS}, with encrypted secrets beside it:", "", text)
+        if MIRRORED in self.possible and (
+            said := mirrored.lines(self.servers, self.options["disks"] or [], chosen=self.storage == MIRRORED)
+        ):
+            tell(*said)
         tell("This will happen:", *self.consequences(nodes))
         tell(
             f"The manager gets {self.manager}. Nobody answers there; make sure that no DHCP server hands it out.",
@@ -104,11 +147,15 @@ class ActionModule(Dialog):
         problems = Problems()
         while True:
             other = [ON_NODES] if self.stores else [IN_VMS.format(some(self.offer.able))] * bool(self.offer.able)
+            other += [OTHER_STORAGE[storage] for storage in self.possible if storage != self.storage]
             answer = prompt("\n".join([*problems.sentences(), QUESTION, *other, OTHERWISE]), self.unattended())
             problems, manager, chosen = Problems(), self.manager, list(self.stores)
             if ip.address(answer):
                 manager = answer
                 problems.extend("", filter(None, [proposal.address_problem(answer, self.servers)]))
+            elif answer in self.possible:
+                self.storage, chosen = answer, []
+                self.offer = self.make_offer()
             elif answer in ("vm", "host") and self.offer.able:
                 chosen = self.offer.able if answer == "vm" else []
             else:
@@ -122,7 +169,8 @@ class ActionModule(Dialog):
     def unattended(self) -> str:
         """The variables that agree to the proposal."""
         stores = f" -e storage_addresses={','.join(self.stores.values())}" if self.stores else ""
-        return f"{UNATTENDED} -e manager={self.manager}{stores}"
+        storage = f" -e storage={MIRRORED}" if self.storage == MIRRORED else ""
+        return f"{UNATTENDED} -e manager={self.manager}{storage}{stores}"
 
     def check_storage_vms(self) -> dict[str, str]:
         """Return the addresses of the storage VMs that the variables ask for, by node. Raise ResourceError if wrong."""
@@ -136,10 +184,11 @@ class ActionModule(Dialog):
         stop_at(problems)
         return found
 
-    def check(self, named: list[str]) -> str:
+    def check(self) -> str:
         """Raise ResourceError for all that speaks against a cluster. Return the manager's address."""
-        problems, image = Problems(), self.options["image"]
-        proposal.check(self.servers, named, problems)
+        problems, image = self.problems_with(self.storage), self.options["image"]
+        if problems and self.storage == CEPH and MIRRORED in self.possible:
+            problems.add("", f"A mirrored pool would do without Ceph; pass -e storage={MIRRORED} ({mirrored.PAGE}).")
         if os.path.isabs(image) and not os.path.isfile(image):
             problems.add("", f"image: there is no file {image}; correct it.")
         elif os.path.isabs(image):

@@ -47,6 +47,14 @@ options:
     description: Names from C(/dev/disk/by-id) of disks without a signature that are erased although they look used.
     type: list
     elements: str
+  storage:
+    description:
+      - Where the VMs' disks are. By default, that is Ceph, but a mirrored pool is proposed for volumes of RAID
+        controllers, and for two servers with disks and one without, which becomes a witness.
+      - With O(confirm), the default is always Ceph.
+    type: str
+    choices: [ceph, mirrored]
+    version_added: 1.2.0
   storage_vms:
     description: The servers whose OSDs run in a storage VM, by name or address; V(true) means all that have disks.
     type: list

@@ -65,7 +65,7 @@ server:
          heard: {192.0.2.12: [eno2]}}
     disks:
       - {name: /dev/disk/by-id/nvme-EXAMPLE_0001, aliases: [/dev/nvme0n1], type: nvme, size: 960197124096, use: null,
-         wwn: eui.0025385b71b07e2f, doubt: has data without a signature}
+         wwn: eui.0025385b71b07e2f, raid: false, doubt: has data without a signature}
     free: 441382338560
     processor: {name: AMD EPYC 7313 16-Core Processor, generation: AuthenticAMD-25-1}
     bmc: {maker: Supermicro, address: 192.0.2.21, lan: true, problem: null}

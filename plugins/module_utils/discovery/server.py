@@ -77,6 +77,7 @@ def judge_disk(disk: Object, disks: dict[str, Object]) -> Object:
         "name": name or disk["path"],
         "aliases": [*disk["links"], disk["path"]],
         **{key: disk[key] for key in ("wwn", "serial", "type", "size")},
+        "raid": attachment.is_raid_volume(Path(disk["path"]).name),
         "use": use or (None if name else "has no name that stays the same"),
         "doubt": None if use else doubted(disk, disks),
     }

@@ -56,6 +56,21 @@ def in_a_bay(entry: Path, disk: Object) -> bool:
     return fixed and "RDX" not in disk.get("model", "")
 
 
+def is_raid_volume(kernel: str) -> bool:
+    """Whether a RAID controller has made a disk of others, and doesn't just pass one through.
+
+    HPE's drivers name its level. Broadcom's and Adaptec's put such volumes on channels of their own.
+    """
+    device = (BLOCK / kernel / "device").resolve()
+    drivers = {(one / "driver").resolve().name for one in device.parents}
+    address = re.fullmatch(r"\d+:(\d+):\d+:\d+", device.name)
+    if address and "megaraid_sas" in drivers:
+        return int(address[1]) >= 2
+    if address and "aacraid" in drivers:
+        return int(address[1]) == 0
+    return sysfs_attribute(device, "raid_level").startswith("RAID")
+
+
 def way_doubt(kernel: str, disks: dict[str, Object]) -> str | None:
     """Whether a device, or one that it is made of, is removable or remote."""
     entry = disk_of(kernel)

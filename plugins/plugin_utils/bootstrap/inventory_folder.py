@@ -38,11 +38,15 @@ SHARED = {
     "ha_watchdog": "Resets a node that has lost the others. Remove it to fence only at the storage.",
     "base_ntp_servers": "The time servers that the servers have used so far.",
 }
+WITHOUT_CEPH = {
+    "network_storage": "The network for the copies and live migration. Each node gets an address there, and keeps it.",
+    "ha_watchdog": "Resets a node that has lost the others.",
+}
 TEMPLATE = """\
 # Written by playbooks/bootstrap.yml, and yours to edit. docs/variables.md lists all variables.
 nodes:
   hosts:
-    # Ceph uses exactly these disks.
+    # {storage} uses exactly these disks.
 {hosts}
   vars:
     ansible_user: root
@@ -89,10 +93,13 @@ def compose(
         else:
             yield from [f"    {flow(name)}:", *(f"      {key}: {flow(value)}" for key, value in own.items())]
 
+    has_ceph = any("ceph_osd_devices" in variables for variables in nodes.values())
+    comments = SHARED if has_ceph else SHARED | WITHOUT_CEPH
     text = TEMPLATE.format(
+        storage="Ceph" if has_ceph else "The mirrored pool",
         children="\n  children: {storage_vms: }" if storage_vms else "",
         hosts="\n".join(line for name, variables in nodes.items() for line in lines(name, variables)),
-        shared="\n".join(f"    # {SHARED[name]}\n    {name}: {flow(value)}" for name, value in shared.items()),
+        shared="\n".join(f"    # {comments[name]}\n    {name}: {flow(value)}" for name, value in shared.items()),
         manager=manager,
         images=flow({"debian-13": {"path": image}}),
         nics=flow([{"network": network}]),

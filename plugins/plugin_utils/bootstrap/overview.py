@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
 
 # With more servers, each gets a row instead of a column.
 MOST_COLUMNS = 4
@@ -81,11 +81,11 @@ def inequalities(server: NewServer, servers: list[NewServer]) -> Iterator[str]:
             yield f"{own} where others have {model}; check its cables."
 
 
-def remarks(servers: list[NewServer], named: list[str], *, bmc: bool) -> list[str]:
-    """What people should know about their servers."""
+def remarks(servers: list[NewServer], named: list[str], *, bmc: bool, witness: NewServer | None = None) -> list[str]:
+    """What people should know about their servers. A `witness` may be as small as it likes."""
     found = Problems()
     for server in servers:
-        for sentence in inequalities(server, servers):
+        for sentence in () if server is witness else inequalities(server, servers):
             found.add(server.name, sentence)
         for disk in proposal.left_alone(server, servers, named):
             found.add(server.name, f"the disk {disk}, and is left alone.")
@@ -101,6 +101,18 @@ def remarks(servers: list[NewServer], named: list[str], *, bmc: bool) -> list[st
     return found.sentences()
 
 
+def taken_disks(nodes: dict[str, Object]) -> dict[str, Object]:
+    """The disks that Ceph and each pool take of each node. People may have edited the variables."""
+    found: dict[str, Object] = {}
+    for name, variables in nodes.items():
+        pools = variables.get(POOLS)
+        for pool, settings in pools.items() if isinstance(pools, dict) else ():
+            if isinstance(settings, dict) and settings.get("devices"):
+                found.setdefault(f"The pool {pool}", {})[name] = settings["devices"]
+    ceph = {name: variables.get("ceph_osd_devices") or [] for name, variables in nodes.items()}
+    return ({"Ceph": ceph} if any(ceph.values()) or not found else {}) | found
+
+
 def consequences(nodes: dict[str, Object], servers: list[NewServer], fenced: list[NewServer]) -> Iterator[str]:
     """What a yes does. `nodes` are the variables from the inventory; the BMCs of `fenced` get a user."""
     yield "- Your SSH key (a new one, if you have none) and a recovery key may log in as root."
@@ -109,11 +121,13 @@ def consequences(nodes: dict[str, Object], servers: list[NewServer], fenced: lis
     for server in servers:
         if server.facts["in_memory"] and (disks := nodes[server.name].get("installer_disks")):
             yield f"- {server.name} gets Debian on {' and '.join(PurePath(disk).name for disk in disks)}, and reboots."
-    yield "- Ceph takes these disks, and ERASES those that it doesn't have yet:"
-    for name, variables in nodes.items():
-        given = variables.get("ceph_osd_devices") or []
-        disks = [str(disk).removeprefix("/dev/disk/by-id/") for disk in (given if isinstance(given, list) else [given])]
-        yield f"    {name}: {', '.join(disks) or 'none'}"
+    for taker, by_node in taken_disks(nodes).items():
+        yield f"- {taker} takes these disks, and ERASES those that it doesn't have yet:"
+        for name, given in by_node.items():
+            disks = [
+                str(one).removeprefix("/dev/disk/by-id/") for one in (given if isinstance(given, list) else [given])
+            ]
+            yield f"    {name}: {', '.join(disks) or 'none'}"
     if away := [name for name, variables in nodes.items() if variables.get("ceph_osd_placement") == "vm"]:
         yield f"- On {some(away)}, a storage VM gets the controllers of these disks, and the node no longer sees them."
     if fenced:

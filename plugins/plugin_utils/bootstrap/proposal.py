@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from ipaddress import IPv4Address
 from pathlib import PurePath
 from typing import Any
@@ -83,6 +83,11 @@ def left_alone(server: NewServer, servers: list[NewServer], named: list[str]) ->
         for disk in server.found["disks"]
         if disk not in used and disk["use"] != SYSTEM_DISK
     ]
+
+
+def why_no_disk(server: NewServer, servers: list[NewServer], named: list[str]) -> str:
+    """Why a server has no disk to offer."""
+    return "; ".join(left_alone(server, servers, named)) or "it has only the system disk"
 
 
 def usable_bmc(server: NewServer) -> bool:
@@ -202,20 +207,30 @@ def check_lan(servers: list[NewServer], problems: Problems) -> None:
         problems.add("", "Only some servers have a bridge, or their names differ; make them alike, or remove them.")
 
 
-def check_room_for_ceph(servers: list[NewServer], named: list[str], problems: Problems) -> None:
-    """Check that there are disks for three copies of all data, and memory to run them."""
+def lacks_system_disk(server: NewServer, servers: list[NewServer]) -> bool:
+    """Whether a server needs Debian, and has no disk for it."""
+    return bool(server.facts["in_memory"]) and not system_disks(server, servers)
+
+
+def check_disks(servers: list[NewServer], named: list[str], problems: Problems) -> None:
+    """Check the disks that people have named, and that each server has one for Debian."""
     for name in named:
         matches = [disk for server in servers for disk in server.found["disks"] if is_named(disk, [name])]
         if len(matches) != 1:
             problems.add("", f"disks: {len(matches)} disks are called {name}; use a name from /dev/disk/by-id.")
         elif matches[0]["use"]:
             problems.add("", f"disks: {name} {matches[0]['use']}; if nobody needs that, erase it with wipefs --all.")
+    for server in (server for server in servers if lacks_system_disk(server, servers)):
+        reasons = why_no_disk(server, servers, named)
+        problems.add(server.name, f"no empty disk is left for Debian ({reasons}); add one, or erase one.")
+
+
+def check_room_for_ceph(servers: list[NewServer], named: list[str], problems: Problems) -> None:
+    """Check that there are disks for three copies of all data, and memory to run them."""
     without = [server for server in servers if not osd_disks(server, servers, named)]
     for server in servers:
-        reasons = "; ".join(left_alone(server, servers, named)) or "it has only the system disk"
-        if server.facts["in_memory"] and not system_disks(server, servers):
-            problems.add(server.name, f"no empty disk is left for Debian ({reasons}); add one, or erase one.")
-        elif server in without and len(servers) - len(without) < REPLICAS:
+        if server in without and len(servers) - len(without) < REPLICAS and not lacks_system_disk(server, servers):
+            reasons = why_no_disk(server, servers, named)
             problems.add(
                 server.name,
                 f"no empty disk is left for Ceph ({reasons}); add one, or have one erased with -e disks=NAME.",
@@ -234,11 +249,17 @@ def check_alike(servers: list[NewServer], problems: Problems) -> None:
         problems.add("", f"The clocks of {clocks[0][1]} and {clocks[-1][1]} are {apart:.0f} s apart; set them.")
 
 
-def check(servers: list[NewServer], named: list[str], problems: Problems) -> None:
+def check(
+    servers: list[NewServer],
+    named: list[str],
+    problems: Problems,
+    check_storage: Callable[[list[NewServer], list[str], Problems], None] = check_room_for_ceph,
+) -> None:
     """Run all checks."""
     for server in servers:
         problems.extend(server.name, check_server(server))
     if all(server.found["uplink"] for server in servers):
         check_lan(servers, problems)
-    check_room_for_ceph(servers, named, problems)
+    check_disks(servers, named, problems)
+    check_storage(servers, named, problems)
     check_alike(servers, problems)

@@ -164,3 +164,24 @@ def test_multipathd(server: Server, transport: str, taken: list[str]) -> None:
 def test_a_wwn_of_zeros_is_no_name() -> None:
     links = ["/dev/disk/by-id/wwn-0x0000000000000000", "/dev/disk/by-path/pci-0-sas-phy1"]
     assert lasting_name(links) == links[1]
+
+
+@pytest.mark.parametrize(
+    ("driver", "channel", "level", "raid"),
+    [
+        ("megaraid_sas", 2, "", True),
+        ("megaraid_sas", 0, "", False),
+        ("aacraid", 0, "", True),
+        ("aacraid", 1, "", False),
+        ("smartpqi", 1, "RAID-5", True),
+        ("smartpqi", 0, "N/A", False),
+        ("ahci", 0, "", False),
+    ],
+)
+def test_volumes_of_raid_controllers(server: Server, driver: str, channel: int, level: str, raid: bool) -> None:
+    place = f"pci0000:00/0000:18:00.0/host0/target0:{channel}:0/0:{channel}:0:0"
+    server.add("sda", f"{place}/block", {"../../raid_level": level})
+    devices = server.root / "devices"
+    (devices / place / "block/sda/device").symlink_to(devices / place)
+    (devices / "pci0000:00/0000:18:00.0/driver").symlink_to(server.root / "drivers" / driver)
+    assert attachment.is_raid_volume("sda") is raid
