@@ -142,7 +142,8 @@ def check(inventory: Inventory, problems: Problems) -> None:
                 "again (in AWX: enable the host), and remove it with playbooks/remove_node.yml if it should leave.",
             )
     store = next((one for one in map(store_of, answers(inventory)) if one.quorum), None)
-    if store:
+    # The module etcd_member knows whether etcd can do without a node.
+    if store and inventory.has_ceph:
         attempt(problems, "", check_quorum, inventory.leaving, store.voters, store.quorum)
     if inventory.limited:
         check_new(inventory, problems)

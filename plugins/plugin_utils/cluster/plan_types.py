@@ -8,7 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from typing import NotRequired, TypedDict
+from typing import NotRequired, TypedDict, final
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -83,6 +83,7 @@ class CephPlan(CephCluster, CephSettings):
     """Ceph."""
 
 
+@final
 class EtcdCluster(TypedDict):
     """The etcd that the nodes of a cluster without Ceph belong to or will form."""
 

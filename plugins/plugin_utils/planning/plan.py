@@ -134,9 +134,10 @@ def _certificates(nodes: dict[str, NodePlan]) -> list[Object]:
 
 def _storage(inventory: Inventory, store: CephCluster | EtcdCluster, devices: dict[str, list[Object]]) -> StorageParts:
     """The parts of the plan that are about Ceph or etcd, and their networks."""
+    ceph = store if "new_monitors" in store else None
     return {
-        "ceph": {**store, **PoolPlan(inventory, devices).parts()} if "new_monitors" in store else None,
-        "etcd": store if "new_members" in store else None,
+        "ceph": {**ceph, **PoolPlan(inventory, devices).parts()} if ceph else None,
+        "etcd": None if "new_monitors" in store else store,
         "adoption": adoption.plan(inventory, store["fsid"], devices),
         "disk_notes": disks.disk_notes(inventory, store["fsid"]),
         "storage_cidr": str(addresses.storage_interface(next(iter(inventory.nodes.values()))).network),
@@ -169,7 +170,7 @@ def build(
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
         "speaker": choose_speaker(
-            inventory, mons, store["new_members"] if "new_members" in store else store["new_monitors"]
+            inventory, mons, store["new_monitors"] if "new_monitors" in store else store["new_members"]
         ),
         "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "certificates": _certificates(nodes) + manager.certificates(inventory),
