@@ -52,7 +52,7 @@ seeds:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.deprecated import run_deprecated, without_digests
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 

@@ -56,7 +56,7 @@ images:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.secure_boot import SecureBootCertificates
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
 
 OPTIONS = {"name": {"type": "str", "required": True}, "pool": {"type": "str", "default": "vms"}}
 

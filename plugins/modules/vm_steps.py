@@ -62,19 +62,20 @@ said:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.calls import act
+from ansible_collections.cairn.hci.plugins.module_utils.image.file import ImageFiles
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry, run
 from ansible_collections.cairn.hci.plugins.module_utils.operations.steps import perform
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 
 # What the role's steps call. Ansible only sends a node the code that a module imports.
-RESOURCES = (DiskPlaces, Domains, Images, RestoredVms, Seeds, VmClones, Vms)
+RESOURCES = (DiskPlaces, Domains, ImageFiles, Images, RestoredVms, Seeds, VmClones, Vms)
 OPTIONS: Object = {
     "steps": {"type": "list", "elements": "dict", "required": True},
     "as_of": {"type": "float"},

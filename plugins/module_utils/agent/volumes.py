@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import attached
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import needed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -30,8 +30,8 @@ RELEASE_SECONDS = 20
 def volumes_of(xml: str) -> list[tuple[Pool, str]]:
     """Return the pool and the name of each volume of a domain. Raise ResourceError if this node lacks a pool."""
     storage, found = Storage(), []
-    for pool, name in (split(path) for _target, path in attached(xml)):
-        if pool not in storage.declared:
+    for pool, name in map(split, needed(xml)):
+        if pool not in storage.names:
             raise ResourceError(f"This node has no pool {pool}; add it to its storage_pools, and run site.yml.")
         found.append((storage[pool], name))
     return found

@@ -161,8 +161,9 @@ def is_cdrom(disk: ET.Element) -> bool:
 
 def variables_image(root: ET.Element) -> Object:
     """The image with the firmware's variables; empty if they are in a file on the node."""
-    found = root.find("os/nvram[@type='network']")
-    return {} if found is None else source_of(found)
+    found = root.find("os/nvram")
+    source = {} if found is None else source_of(found)
+    return source if "image" in source else {}
 
 
 def usb_devices(devices: list[ET.Element]) -> list[str]:

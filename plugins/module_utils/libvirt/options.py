@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import RETURNED
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
 from ansible_collections.cairn.hci.plugins.module_utils.node.pci import pci_address
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of, volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
@@ -377,8 +378,10 @@ class Normaliser:
         if path := volume_at(found.get("file") or found.get("device") or ""):
             raise self.fail(f"{what} is the volume {path}; name it with pool and image.")
         if can := self.common.get("pools", {}).get(found.get("pool")):
-            if what in {"cloud_init", "nvram", "cdroms"}:
-                raise self.fail(f"{what}: {found['pool']} is {can.title}, which only has disks; use a pool in Ceph.")
+            if what in {"cloud_init", "nvram", "cdroms"} and can is not STORED:
+                raise self.fail(f"{what}: {found['pool']} is {can.title}, which only has disks; use the pool of the seeds.")
+            if what not in {"cloud_init", "nvram", "cdroms"} and can is STORED:
+                raise self.fail(f"{what}: {found['pool']} is {can.title}, which has no disks; use one of storage_pools.")
             return found | {"place": place_of(can, f"{found['pool']}/{found['image']}")}
         key = item if item.get("ceph_secret_uuid") else self.common
         if "image" in found and key.get("ceph_secret_uuid"):

@@ -57,6 +57,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import (
     pair_nics,
     same_source,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
@@ -471,6 +472,8 @@ def set_cdroms(root: ET.Element, sources: list[Object]) -> None:
             drives.append(new_cdrom(root, number))
         if source:
             put_source(drives[number], source)
+            is_copy = source.get("file", "").startswith(f"{IMAGE_FILES}/")
+            child(drives[number], "driver", name="qemu", type="qcow2" if is_copy else "raw")
 
 
 def new_cdrom(root: ET.Element, number: int) -> ET.Element:

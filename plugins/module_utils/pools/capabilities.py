@@ -67,3 +67,5 @@ CAPABILITIES = {
     "nfs": Capabilities("a pool on NFS", "file", "qcow2", shared=True, thin=True, snapshots=True),
     "san": Capabilities("a pool on a SAN", "block", shared=True),
 }
+# Of the pool that has seeds, UEFI variables and TPMs in a cluster without Ceph. Nobody declares it.
+STORED = Capabilities("a pool in the cluster's store", "file", shared=True, thin=True, snapshots=True)

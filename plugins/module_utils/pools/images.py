@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Sto
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import image
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 Work = tuple["Object | None", Object, list[Change]]
 # The options that only a pool with linked clones and a trash of its own has.
@@ -34,21 +35,28 @@ class Images(image.Images):
 
     def open(self) -> None:
         """Connect."""
-        super().open()
-        self.storage = Storage.over(self.pools)
+        if has_ceph():
+            super().open()
+            self.storage = Storage.over(self.pools)
 
     def is_rbd(self, item: Object) -> bool:
         """Whether librbd has it."""
         return self.storage.can(item["pool"]).disk_type == "network"
 
+    def read_parents(self, items: list[Object]) -> None:
+        """Look up the snapshots from which `items` are to be cloned, which only Ceph can protect."""
+        if has_ceph():
+            super().read_parents(items)
+
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """List each pool once, then read the volumes that exist."""
-        if wanted is None and self.is_rbd(self.params):
+        if wanted is None and has_ceph() and self.is_rbd(self.params):
             return super().read(None)
         if wanted is None:
             pool = self.params["pool"]
             wanted = [{"pool": pool, "name": name} for name in self.storage[pool].volumes()]
-        found = super().read([item for item in wanted if self.is_rbd(item)])
+        # Without Ceph, an unknown pool is one that a run in check mode has not set up.
+        found = super().read([item for item in wanted if self.is_rbd(item)]) if has_ceph() else {}
         others = [item for item in wanted if not self.is_rbd(item)]
         names = {pool: self.storage[pool].volumes() for pool in {item["pool"] for item in others}}
         self.held |= {path_of(item) for item in others if item["name"] + HELD in names[item["pool"]]}
@@ -90,9 +98,12 @@ class Images(image.Images):
     def apply_all(self, work: list[Work]) -> None:
         """RBD images come first, because the others may be copies of them. Those are made one by one."""
         others = [one for one in work if not self.is_rbd(one[1])]
+        if not has_ceph() and (unknown := [one[1]["pool"] for one in work if self.is_rbd(one[1])]):
+            raise ResourceError(f"There is no pool {unknown[0]}; add it to storage_pools, and run site.yml.")
         if errors := missing_origins(work, self.storage.names, self.parents):
             raise ResourceError("\n".join(errors))
-        super().apply_all([one for one in work if self.is_rbd(one[1])])
+        if has_ceph():
+            super().apply_all([one for one in work if self.is_rbd(one[1])])
         errors = []
         for current, wanted, changes in others:
             try:

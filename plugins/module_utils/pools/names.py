@@ -23,6 +23,8 @@ TRASHED = ".cairn-trash-"
 PROOF = "cairn-proof-"
 # Has a folder for each pool of files.
 FOLDERS = "/var/lib/cairn/pools"
+# Without Ceph, each node has the images of vm_images that it needs as qcow2 files there.
+IMAGE_FILES = "/var/lib/cairn/images"
 
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"

@@ -51,3 +51,15 @@ def attached(text: str) -> list[tuple[str, str]]:
         if source is not None and target is not None and not source.get("protocol") and (path := volume_of(source)):
             found.append((target.get("dev", ""), path))
     return found
+
+
+def variables_of(root: ET.Element) -> list[str]:
+    """Return the volume with the UEFI variables of a domain, if it has one."""
+    return list(filter(None, map(volume_of, root.iterfind("os/nvram/source"))))
+
+
+def needed(text: str) -> list[str]:
+    """Return the volumes that a node must acquire for a domain: those that are attached, and then its variables."""
+    root = ET.fromstring(text)
+    variables = variables_of(root) if root.find("os/nvram[@type='file']") is not None else []
+    return [*(path for _target, path in attached(text)), *variables]

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The one way to a pool: by its name. A pool that this node's settings don't list as another kind is Ceph's.
 
+A cluster without Ceph has one more: that in its store, which is named after the home.
+
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
@@ -11,13 +13,13 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, ExitStack
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, client_here
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, STORED, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
@@ -26,11 +28,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, Pool, PoolSilent, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import SanPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, has_ceph, home_pool, open_store
 
 # The pools outside Ceph: the settings of each by name, with its `kind`.
 SETTINGS = Path("/etc/cairn/pools.json")
@@ -57,7 +60,7 @@ def capabilities() -> dict[str, Capabilities]:
     kinds = {name: settings["kind"] for name, settings in _listed().items()}
     if unknown := [name for name, kind in kinds.items() if kind not in CAPABILITIES]:
         raise ResourceError(f"The pool {unknown[0]} has the unknown kind {kinds[unknown[0]]}; run site.yml.")
-    return {name: CAPABILITIES[kind] for name, kind in kinds.items()}
+    return {name: CAPABILITIES[kind] for name, kind in kinds.items()} | ({} if has_ceph() else {home_pool(): STORED})
 
 
 def _listed() -> dict[str, Object]:
@@ -91,6 +94,11 @@ class Storage:
         self._again: dict[str, float] = {}
         self.cluster: Any = None
         self._ceph: Pools | None = None
+        # Without Ceph: the connection to the store, and the homes that are open.
+        self._connection: Connection | None = None
+        self._stores: dict[str, Store] = {}
+        self._closing = ExitStack()
+        self._stored = [name for name, can in self.capabilities.items() if can is STORED]
         self._pools: dict[str, Pool] = {}
 
     @classmethod
@@ -109,8 +117,12 @@ class Storage:
         self.close()
 
     def open(self, *, cache: bool = True) -> Storage:
-        """Connect to Ceph. Without `cache`, an open image has none."""
-        if self.params is not None and self._ceph is None:
+        """Connect to Ceph, or else to the store. Without `cache`, an open image has none."""
+        if self.params is None or self.is_open:
+            return self
+        if self._stored:
+            self._connection = self._closing.enter_context(connection(self.params))
+        else:
             # Only this node can work on its own pools, even if it has no monitor.
             usual = self.declared and self.params["client"] == ADMIN and not self.params.get("keyring")
             self.cluster = Cluster(self.params | ({"client": client_here()} if usual else {})).open()
@@ -130,42 +142,57 @@ class Storage:
         if self.params is not None and self.cluster is not None:
             self.cluster.close()
             self._ceph = None
+        self._connection = None
+        self._stores.clear()
         self._pools.clear()
+        self._closing.close()
 
     @property
     def is_open(self) -> bool:
         """Whether it is connected. In check mode, a node may have no cluster yet."""
-        return self._ceph is not None
+        return self._ceph is not None or self._connection is not None
 
     @property
     def ceph(self) -> Pools:
         """Ceph's pools, for the code that may import Ceph."""
         if self._ceph is None:
-            raise ResourceError("There is no connection to a Ceph cluster.")
+            raise ResourceError("This cluster has no Ceph." if self._stored else "There is no connection to a Ceph cluster.")
         return self._ceph
 
     @property
     def connection(self) -> Connection:
         """The open connection to the stores, which is shared with the pools in Ceph."""
-        return CephConnection(self.ceph.cluster)
+        return self._connection or CephConnection(self.ceph.cluster)
 
     def store(self, home: str) -> Store:
         """Return the store of a home, over that connection."""
-        return CephStore(self.ceph[home])
+        if self._connection is None:
+            return CephStore(self.ceph[home])
+        if home not in self._stores:
+            self._stores[home] = self._closing.enter_context(self._connection.store(home))
+        return self._stores[home]
 
     @property
     def names(self) -> set[str]:
         """The names of all pools."""
-        return set(self.declared) | (set() if self._ceph is None else self._ceph.names)
+        return {*self.declared, *self._stored} | (set() if self._ceph is None else self._ceph.names)
 
     def __getitem__(self, name: str) -> Pool:
         """Return a pool. If it does not exist, its first use raises ResourceError."""
         if name not in self._pools:
-            settings = self.declared.get(name)
-            if settings is None and name in self.capabilities:
-                raise Elsewhere(f"This node doesn't have the pool {name}; run this on the node that has the disks.")
-            self._pools[name] = KINDS[settings["kind"]](name, settings) if settings else CephPool(name, self.ceph)
+            self._pools[name] = self._new(name)
         return self._pools[name]
+
+    def _new(self, name: str) -> Pool:
+        if settings := self.declared.get(name):
+            return KINDS[settings["kind"]](name, settings)
+        if name in self._stored:
+            return StoredPool(name)
+        if name in self.capabilities:
+            raise Elsewhere(f"This node doesn't have the pool {name}; run this on the node that has the disks.")
+        if self._stored:
+            raise ResourceError(f"There is no pool {name}; add it to storage_pools, and run site.yml.")
+        return CephPool(name, self.ceph)
 
     def can(self, pool: str) -> Capabilities:
         """Return what a pool can do."""
@@ -177,6 +204,7 @@ class Storage:
         One outside Ceph that is `silent` is left out, so that it holds up no other VM.
         """
         yield from () if self._ceph is None else self._ceph.homes()
+        yield from ((name, self[name].volumes()) for name in self._stored)
         for name in sorted(self.declared):
             if time.monotonic() < self._again.get(name, 0):
                 continue

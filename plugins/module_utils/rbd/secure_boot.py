@@ -118,6 +118,11 @@ class SecureBootCertificates(RbdResource):
             read_only_image(self.pools.rbd, self.pools[item["pool"]], item["name"]) as image,
         ):
             data, used = image.read(0, min(image.size(), LARGEST)), any(image.watchers_list())
+        return self.describe(item, data, used=used)
+
+    def describe(self, item: Object, data: bytes, *, used: bool) -> Object:
+        """Describe variables, and keep what they would become."""
+        path = path_of(item)
         after = with_certificates(data, f"Image {path}")
         self.contents[path] = data, after
         year = None if after is None else 2023 if after == data else 2011
@@ -136,13 +141,20 @@ class SecureBootCertificates(RbdResource):
         return []
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
-        """Write the variables at once, which Ceph does entirely or not at all."""
+        """Write the variables."""
         path = path_of(wanted)
         if current is None:
             raise ResourceError(f"Image {path} does not exist; create it from the firmware's template first.")
         before, after = self.contents[path]
-        with self.pools.explained(path), self.pools.rbd.Image(self.pools[wanted["pool"]], wanted["name"]) as image:
+        if not (after and self.write(wanted, before, after)):
+            raise ResourceError(f"Image {path} has come into use; stop its VM, and run this again.")
+
+    def write(self, item: Object, before: bytes, after: bytes) -> bool:
+        """Replace the variables, entirely or not at all. Return False if they have changed or are in use."""
+        pools = self.pools
+        with pools.explained(path_of(item)), pools.rbd.Image(pools[item["pool"]], item["name"]) as image:
             if image.read(0, len(before)) != before or len(list(image.watchers_list())) > 1:
-                raise ResourceError(f"Image {path} has come into use; stop its VM, and run this again.")
+                return False
             image.write(after, 0)
             image.flush()
+        return True

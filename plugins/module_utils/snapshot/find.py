@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import variables_of, volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE, Elsewhere, Unsupported
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
@@ -92,9 +92,7 @@ def disks_in(text: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
             images.append(path)
         else:
             local.append(next((value for key in ("file", "dev", "name") if (value := source.get(key))), "?"))
-    # The variables of UEFI.
-    images += [source.get("name", "") for source in root.iterfind("os/nvram/source[@protocol='rbd']")]
-    return tuple(images), tuple(local)
+    return (*images, *variables_of(root)), tuple(local)
 
 
 def disk_of(vm: str, path: str) -> str:
