@@ -20,6 +20,7 @@ module:
   - local_pool
   - mirrored_vm
   - nfs_pool
+  - node_image
   - node_library
   - preflight
   - proposal

@@ -101,7 +101,7 @@ images:
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.file import ImageFiles
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 
 OPTIONS = {
     "path": {"type": "path", "required": True},
@@ -115,12 +115,11 @@ COMMON = {
     "tmp_dir": {"type": "path", "default": "/var/tmp"},
     "import_timeout": {"type": "int", "default": 3600},
 }
-ENTRY = managing(ImageFiles, OPTIONS, COMMON)
 
 
 def main() -> None:
     """Entry point."""
-    run(ENTRY)
+    run_module(ImageFiles, OPTIONS, COMMON)
 
 
 if __name__ == "__main__":

@@ -181,6 +181,7 @@ node:
       is null without isolated networks, or if Open vSwitch does not respond.
     - C(seed_addresses) contains the addresses from pools that each cloud-init seed records; it is null if C(images) is.
       C(pool_addresses) is the node's copy of them, by VM.
+    - C(image_files) contains the images that a node of a cluster without Ceph has. Other nodes lack this key.
     - C(pool_room) has the C(bytes) that each pool can hold, what is C(stored), its C(quota), and whether its OSDs are
       C(nearly_full); it is null if C(images) is.
     - C(pools) has the node's pools outside Ceph, each with C(kind), C(size), C(free) and the sizes of its C(volumes),

@@ -62,8 +62,8 @@ said:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.calls import act
-from ansible_collections.cairn.hci.plugins.module_utils.image.file import ImageFiles
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import NodeImages
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry, run
 from ansible_collections.cairn.hci.plugins.module_utils.operations.steps import perform
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms
@@ -75,7 +75,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import Vm
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 
 # What the role's steps call. Ansible only sends a node the code that a module imports.
-RESOURCES = (DiskPlaces, Domains, ImageFiles, Images, RestoredVms, Seeds, VmClones, Vms)
+RESOURCES = (DiskPlaces, Domains, Images, NodeImages, RestoredVms, Seeds, VmClones, Vms)
 OPTIONS: Object = {
     "steps": {"type": "list", "elements": "dict", "required": True},
     "as_of": {"type": "float"},

@@ -26,7 +26,7 @@ LAYERS = (
     {"module_utils/operations"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
-    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san", "module_utils/pools/stored"},
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
@@ -68,6 +68,7 @@ MAY_USE_CEPH = (
     # What is behind these three.
     "module_utils/pools/ceph/*",
     "module_utils/pools/images.py",
+    "module_utils/pools/parts.py",
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.
@@ -90,7 +91,7 @@ MAY_USE_CEPH = (
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "parts", "places", "storage"):
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 

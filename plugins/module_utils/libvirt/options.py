@@ -379,9 +379,13 @@ class Normaliser:
             raise self.fail(f"{what} is the volume {path}; name it with pool and image.")
         if can := self.common.get("pools", {}).get(found.get("pool")):
             if what in {"cloud_init", "nvram", "cdroms"} and can is not STORED:
-                raise self.fail(f"{what}: {found['pool']} is {can.title}, which only has disks; use the pool of the seeds.")
+                raise self.fail(
+                    f"{what}: {found['pool']} is {can.title}, which only has disks; use the pool of the seeds."
+                )
             if what not in {"cloud_init", "nvram", "cdroms"} and can is STORED:
-                raise self.fail(f"{what}: {found['pool']} is {can.title}, which has no disks; use one of storage_pools.")
+                raise self.fail(
+                    f"{what}: {found['pool']} is {can.title}, which has no disks; use one of storage_pools."
+                )
             return found | {"place": place_of(can, f"{found['pool']}/{found['image']}")}
         key = item if item.get("ceph_secret_uuid") else self.common
         if "image" in found and key.get("ceph_secret_uuid"):

@@ -12,8 +12,9 @@ import time
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
-from ansible_collections.cairn.hci.plugins.module_utils.look import pools
+from ansible_collections.cairn.hci.plugins.module_utils.look import pools, stored
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, contents, daemons
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
 from ansible_collections.cairn.hci.plugins.module_utils.network import links, protection
@@ -27,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node import updates as n
 from ansible_collections.cairn.hci.plugins.module_utils.ovn import switch as ovn_switch
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import report as pacemaker_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 # Packages that conflict: a node is either a cluster member or a remote node.
 INSTEAD = {"pacemaker": ("pacemaker-remote",), "pacemaker-remote": ("corosync", "pacemaker")}
@@ -60,9 +62,14 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
         return {"osd_devices": [], "osd_db_devices": [], "osd_error": str(error)}
 
 
+def store_facts(*, objects: bool) -> Object:
+    """Return what Ceph has of the VMs; without Ceph, what the store has, and the node's own images."""
+    return contents(objects=objects) if has_ceph() else stored.contents() | {"image_files": node_images.names_here()}
+
+
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
-    found = contents(objects=thorough) if params["images"] else NO_CLUSTER
+    found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
     found = found | {"pools": pools.report() if params["images"] else None}
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
@@ -125,7 +132,7 @@ def facts(params: Object) -> Object:
 def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
-    of_cluster = contents(objects=False) if params["images"] else {}
+    of_cluster = store_facts(objects=False) if params["images"] else {}
     return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 

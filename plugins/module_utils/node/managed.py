@@ -81,6 +81,7 @@ SERVICES = (
     "cairn-restore-proof.timer",
     "cairn-restore.socket",
     "cairn-schedule.timer",
+    "cairn-stored.service",
     "chrony.service",
     "corosync.service",
     "frr.service",

@@ -12,6 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, HELD, path_of, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, QemuImage, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
@@ -98,6 +99,8 @@ class Images(image.Images):
     def apply_all(self, work: list[Work]) -> None:
         """RBD images come first, because the others may be copies of them. Those are made one by one."""
         others = [one for one in work if not self.is_rbd(one[1])]
+        # A VM that has a disk counts as one whose UEFI variables have been made, if it ever gets any.
+        others.sort(key=lambda one: self.storage.can(one[1]["pool"]) is not STORED)
         if not has_ceph() and (unknown := [one[1]["pool"] for one in work if self.is_rbd(one[1])]):
             raise ResourceError(f"There is no pool {unknown[0]}; add it to storage_pools, and run site.yml.")
         if errors := missing_origins(work, self.storage.names, self.parents):

@@ -32,6 +32,8 @@ ORIGIN = "cairn.clone_of"
 HARDWARE = "cairn.hardware"
 # The instance-id in the seed of a VM that was renamed. With another one, cloud-init would repeat the first boot.
 INSTANCE = "cairn.instance"
+# In its seed: the addresses that a VM has from pools, by interface.
+ADDRESSES = "cairn.addresses"
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time. The first disk of a VM
 # has both in its notes.
 RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."

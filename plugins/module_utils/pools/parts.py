@@ -11,7 +11,7 @@ from __future__ import annotations
 import json
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import INSTANCE, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
@@ -46,7 +46,7 @@ class Seeds(seed.Seeds):
             if entry := entries[item["pool"]].get(item["name"]):
                 if INSTANCE in entry.notes:
                     self.instances[path_of(item)] = entry.notes[INSTANCE]
-                addresses = None if item.get("addresses") is None else json.loads(entry.notes.get(seed.ADDRESSES, "{}"))
+                addresses = None if item.get("addresses") is None else json.loads(entry.notes.get(ADDRESSES, "{}"))
                 digest = entry.notes.get(seed.DIGEST, "")
                 found[path_of(item)] = given(name=item["name"], pool=item["pool"], sha256=digest, addresses=addresses)
         self.hide(found.values())
@@ -74,7 +74,7 @@ class Seeds(seed.Seeds):
             pool.create(name, size)
         with pool.open(name) as volume:
             if "addresses" in wanted:
-                volume.set_note(seed.ADDRESSES, json.dumps(wanted["addresses"]))
+                volume.set_note(ADDRESSES, json.dumps(wanted["addresses"]))
             volume.grow(size)
             volume.write(0, data.ljust(volume.size(), b"\0"))
             volume.flush()

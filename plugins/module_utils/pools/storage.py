@@ -19,7 +19,12 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, Cluster, client_here
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, STORED, Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import (
+    CAPABILITIES,
+    CEPH,
+    STORED,
+    Capabilities,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
@@ -156,7 +161,9 @@ class Storage:
     def ceph(self) -> Pools:
         """Ceph's pools, for the code that may import Ceph."""
         if self._ceph is None:
-            raise ResourceError("This cluster has no Ceph." if self._stored else "There is no connection to a Ceph cluster.")
+            raise ResourceError(
+                "This cluster has no Ceph." if self._stored else "There is no connection to a Ceph cluster."
+            )
         return self._ceph
 
     @property

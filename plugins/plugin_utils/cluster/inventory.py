@@ -283,8 +283,18 @@ class Inventory:
 
     @cached_property
     def volumes(self) -> dict[str, int]:
-        """The sizes of the volumes in all pools that have answered."""
-        return self.rbd_images | {path: max(sizes.values()) for path, sizes in self.volume_nodes.items()}
+        """The sizes of the volumes in all pools that have answered. The nodes' image files count as the home's."""
+        sizes = {path: max(sizes.values()) for path, sizes in self.volume_nodes.items()}
+        return self.rbd_images | {f"{HOME}/{name}": 0 for name in self.image_nodes} | sizes
+
+    @cached_property
+    def image_nodes(self) -> dict[str, list[str]]:
+        """Without Ceph: the nodes that have each base image."""
+        found: dict[str, list[str]] = {}
+        for node in self.nodes.values():
+            for name in (node.facts or {}).get("image_files", ()):
+                found.setdefault(name, []).append(node.name)
+        return found
 
     def answered(self) -> bool:
         """Whether all nodes answered. If not, nothing can be called missing: a silent node may have it."""

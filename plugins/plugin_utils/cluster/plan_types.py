@@ -285,7 +285,7 @@ class ProtectedParts(TypedDict):
 class VmParts(ProtectedParts):
     """The parts of the plan that are about VMs."""
 
-    images: list[Object]  # options of rbd_image for the base images that are needed
+    images: list[Object]  # the base images that are needed: options of rbd_image, or without Ceph of node_image
     uploads: list[Object]  # the files among them that a node needs from the controller
     restores: list[Object]  # options of restored_vm for VMs that come from a backup
     clones: list[Object]  # options of vm_clone for VMs that come from another one

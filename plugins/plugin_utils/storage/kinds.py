@@ -126,7 +126,9 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
     for name, can in inventory.storage_pools.items():
         where, having = f"{POOLS}.{name}", [node for node in servers if name in node.pools]
         first = having[0]
-        if name in in_ceph:
+        if name == first_pool(inventory) and not inventory.has_ceph:
+            yield mistake(where, f"{where}: without Ceph, seeds and UEFI variables are in {name}; choose another name.")
+        elif name in in_ceph:
             yield mistake(where, f"{where}: Ceph has a pool of this name; choose another.")
         if other := next((node for node in having if node.pools[name]["kind"] != first.pools[name]["kind"]), None):
             yield mistake(where, f"{where}.kind differs between {first.name} and {other.name}; use two names.")

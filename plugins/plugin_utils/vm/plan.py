@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
@@ -133,11 +134,33 @@ class VmPlan:
 
     def images(self) -> list[Object]:
         """The base images, each with the protected snapshot from which disks are cloned."""
+        if not self.inventory.has_ceph:
+            return self.image_files()
         snapshot = {"pool": self.pool, "snapshots": [SNAPSHOT], "protected": [SNAPSHOT]}
         return [
             given(name=base_name(name, image), **snapshot, **self.source(name, image))
             for name, image in self.used_images().items()
         ]
+
+    def image_files(self) -> list[Object]:
+        """Without Ceph: the base images, with the nodes that have each. Some must be on all nodes that run VMs."""
+        in_drives = {name for vm in self.inventory.ordinary_vms() for name in vm.get("vm_cdroms")}
+        return [
+            given(
+                name=base_name(name, image),
+                nodes=self.inventory.image_nodes.get(base_name(name, image), []),
+                everywhere=name in in_drives or bool(image.get("preload")),
+                **self.source(name, image),
+            )
+            for name, image in self.used_images().items()
+        ]
+
+    def copied_from(self, image: str) -> Object:
+        """The options of rbd_image for a disk that is made from one of vm_images."""
+        name = base_name(image, self.inventory.images[image])
+        if self.inventory.has_ceph:
+            return {"clone_of": f"{self.pool}/{name}@{SNAPSHOT}"}
+        return {"source": f"{IMAGE_FILES}/{name}", "format": "qcow2"}
 
     def source(self, name: str, image: Object) -> Object:
         """Where a base image comes from; nothing if it is already imported."""
@@ -155,12 +178,9 @@ class VmPlan:
         """The RBD images of a VM's disks. An existing disk keeps its origin, even if vm_image has changed."""
         found, copied = [], vm_options.is_copied(vm, self.inventory)
         for disk in vm_options.vm_disks(vm, self.inventory):
-            clone = None
-            if disk["image"] and not copied and not vm_options.disk_exists(vm, disk, self.inventory):
-                clone = f"{self.pool}/{base_name(disk['image'], self.inventory.images[disk['image']])}@{SNAPSHOT}"
-            found.append(
-                given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), clone_of=clone)
-            )
+            is_made = disk["image"] and not copied and not vm_options.disk_exists(vm, disk, self.inventory)
+            content = self.copied_from(disk["image"]) if is_made else {}
+            found.append(given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), **content))
         note = self.hardware.note(vm)
         # The node that runs the VM activates a block device, in case it is plugged in again.
         blocks = [disk for disk in found if len(disk) == 2 and self.inventory.can(disk["pool"]).disk_type == "block"]
@@ -404,8 +424,12 @@ class VmPlan:
     def cdroms(self, vm: Machine) -> list[Object]:
         """What is in a VM's CD drives; the answers for its installer are in the last one."""
         images = [name and base_name(name, self.inventory.images[name]) for name in vm.get("vm_cdroms")]
-        images += [f"{vm.name}.{SEED}"] if vm.get("vm_answer_files") else []
-        return [{"pool": self.pool, "image": image} if image else {} for image in images]
+        drives = [self.medium(image) if image else {} for image in images]
+        return drives + ([{"pool": self.pool, "image": f"{vm.name}.{SEED}"}] if vm.get("vm_answer_files") else [])
+
+    def medium(self, image: str) -> Object:
+        """Where a CD drive finds a base image."""
+        return {"pool": self.pool, "image": image} if self.inventory.has_ceph else {"file": f"{IMAGE_FILES}/{image}"}
 
     def changes(self, vm: Machine) -> list[str]:
         """The sizes of a VM that differ from those on its node."""

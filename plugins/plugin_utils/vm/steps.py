@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Any, cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -43,6 +44,8 @@ class Steps:
         """Return the steps of a stage on a node, without those that have no objects."""
         kinds = (self._disks, self._disks, self._cluster, self._node, self._remove, self._remove)
         calls = dict(zip(STAGES, kinds, strict=True))[stage]("" if stage in (DISKS, REMOVE) else node)
+        if stage in (DISKS, LOCAL_DISKS) and self.plan["ceph"] is None:
+            calls = chain([("node_image", {"images": self._image_files(node, is_speaker=stage == DISKS)})], calls)
         return [self._step(module, arguments) for module, arguments in calls if next(iter(arguments.values()))]
 
     def _step(self, module: str, arguments: Object) -> Object:
@@ -61,11 +64,22 @@ class Steps:
         vms = (one["name"] if part in OF_VMS else owner(one["name"], self.plan["vms"]) for one in entries)
         return [one for one, vm in zip(entries, vms, strict=True) if holders.get(vm or "", "") == holder]
 
+    def _image_files(self, node: str, *, is_speaker: bool) -> list[Object]:
+        """Return the images that a node lacks. The speaker imports the new ones, and then the others copy theirs."""
+        used = {base_of(disk) for disk in self._held("disks", "" if is_speaker else node)}
+        speakers, found = [one["name"] for one in self.plan["monitors"]], []
+        for image in (image for image in self.plan["images"] if node not in image["nodes"]):
+            is_shared = image["everywhere"] and not (is_speaker or self.plan["nodes"][node]["witness"])
+            if is_speaker and "source" in image:
+                found.append({key: value for key, value in image.items() if key != "everywhere"})
+            elif is_shared or image["name"] in used:
+                found.append({"name": image["name"], "nodes": image["nodes"] or speakers})
+        return found
+
     def _login(self, holder: str) -> Object:
         """Return how to reach Ceph. A node without a monitor only has the key of the guests."""
-        is_admin = (
-            not holder or "external" in self.plan["ceph"] or any(one["name"] == holder for one in self.plan["monitors"])
-        )
+        ceph, monitors = self.plan["ceph"], self.plan["monitors"]
+        is_admin = not holder or ceph is None or "external" in ceph or any(one["name"] == holder for one in monitors)
         return {"timeout": self.timeout} | ({} if is_admin else {"client": "client.libvirt"})
 
     def _disks(self, holder: str) -> Iterator[tuple[str, Object]]:
@@ -73,7 +87,7 @@ class Steps:
         where = {"pool": plan["vm_pool"], "nodes": list(plan["nodes"]), **login}
         disks = self._held("disks", holder)
         # In check mode, the speaker has not really imported the base images from which a holder's disks come.
-        images = plan["images"] if not holder or (self.check_mode and disks) else []
+        images = plan["images"] if plan["ceph"] and (not holder or (self.check_mode and disks)) else []
         yield "restored_vm", {"vms": self._held("restores", holder), **login}
         yield "vm_disk", {"vms": self._held("moves", holder), **where, **self._access()}
         yield "vm_clone", {"clones": self._held("clones", holder), **where}
@@ -98,13 +112,20 @@ class Steps:
         yield "cloud_init_seed", {"seeds": [] if holder else self.plan["seeds_absent"]}
 
     def _access(self) -> Object:
-        ceph = self.plan["ceph"]
+        if (ceph := self.plan["ceph"]) is None:
+            return {}
         client = ceph["external"]["guests"] if "external" in ceph else "client.libvirt"
         return {"ceph_user": client.removeprefix("client."), "ceph_secret_uuid": self.plan["secret_uuid"]}
 
     def _common(self, node: str) -> Object:
         kind, hardware = self.plan["nodes"][node]["vm_domain_type"], {**self.plan["hardware"], **self.restored}
         return {"domain_type": kind, "new_hardware": hardware, "warn_of_defaults": False, **self._access()}
+
+
+def base_of(item: Object) -> str:
+    """Return the name of the base image that a new disk comes from, or that is in a drive. It may be anything else."""
+    path = item.get("clone_of") or item.get("source") or item.get("file") or item.get("image") or ""
+    return str(path).partition("@")[0].rpartition("/")[2]
 
 
 def owner(image: str, vms: Collection[str]) -> str | None:
@@ -141,8 +162,7 @@ def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str], images:
     of_cluster = any(spec["name"] in vms for spec in plan["ha_vms"])
     specs = [own(spec) for spec in sharing(plan["ha_vms"], vms)] if of_cluster or released else []
     used = [one for one in (*specs, *(one for there in domains.values() for one in there)) if one["name"] in vms]
-    bases = {drive.get("image") for one in used for drive in one.get("cdroms", ())}
-    bases |= {disk["clone_of"].partition("/")[2].partition("@")[0] for disk in found["disks"] if "clone_of" in disk}
+    bases = set(map(base_of, [*found["disks"], *(drive for one in used for drive in one.get("cdroms", ()))]))
     bases |= {one["name"] for one in plan["images"] if one["name"].rpartition(".")[0].removeprefix("base.") in images}
     found["images"] = [dict(image) for image in plan["images"] if image["name"] in bases]
     found["uploads"] = [one for one in plan["uploads"] if one["path"].rpartition("/")[2] in bases]

@@ -3,7 +3,7 @@
   ansible.builtin.include_role:
     name: cairn.hci.cairn
     tasks_from: library
-  when: _pools_kinds | length > 0
+  when: _pools_kinds | length > 0 or _pools_stored_here
 
 - name: Set up the local pools
   ansible.builtin.include_tasks: local.yml
@@ -26,7 +26,11 @@
 
 - name: Let libvirt acquire and release the disks of VMs
   ansible.builtin.include_tasks: hook.yml
-  when: _pools_kinds | length > 0
+  when: _pools_kinds | length > 0 or _pools_stored_here
+
+- name: Keep seeds and UEFI variables in the store
+  ansible.builtin.include_tasks: stored.yml
+  when: _pools_stored_here
 
 # Last, so that no program of the node uses a pool that is half set up.
 - name: Tell the node's programs its pools

@@ -65,4 +65,4 @@
 
 - name: Fail if VMs to remove have clones
   ansible.builtin.include_tasks: clones.yml
-  when: cairn_plan.disks_absent | length > 0 and _preflight_readers | length > 0
+  when: cairn_plan.ceph is not none and cairn_plan.disks_absent | length > 0 and _preflight_readers | length > 0

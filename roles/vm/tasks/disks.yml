@@ -3,8 +3,8 @@
 - name: Fail if the addresses from pools are unknown
   ansible.builtin.fail:
     msg: >-
-      No VM was changed: Ceph did not answer when this run began, so the addresses of {{ cairn_plan.leases.waiting | join(', ') }} are unknown.
-      Run this again.
+      No VM was changed: {{ 'Ceph' if cairn_plan.ceph else 'etcd' }} did not answer when this run began, so the addresses of
+      {{ cairn_plan.leases.waiting | join(', ') }} are unknown. Run this again.
   run_once: true
   when: cairn_plan.leases.waiting | default([]) | length > 0
 
@@ -35,7 +35,8 @@
       {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
     as_of: "{{ _vm_as_of }}"
   register: _vm_local_disks
-  when: inventory_hostname in cairn_plan.holders.values()
+  # Without Ceph, this also gives a node the images that it needs.
+  when: inventory_hostname in cairn_plan.holders.values() or (cairn_plan.ceph is none and cairn_plan.images | length > 0)
 
 # A killed run may have left them behind.
 - name: Remove the copied images
