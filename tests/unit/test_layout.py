@@ -57,6 +57,7 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
+KNOW_ALL_POOLS = ("assignment", "images", "parts", "places", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
 CEPH = re.compile(
     r"module_utils\.(ceph|rbd|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
@@ -91,7 +92,7 @@ MAY_USE_CEPH = (
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "parts", "places", "storage"):
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in KNOW_ALL_POOLS:
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 

@@ -378,14 +378,11 @@ class Normaliser:
         if path := volume_at(found.get("file") or found.get("device") or ""):
             raise self.fail(f"{what} is the volume {path}; name it with pool and image.")
         if can := self.common.get("pools", {}).get(found.get("pool")):
-            if what in {"cloud_init", "nvram", "cdroms"} and can is not STORED:
-                raise self.fail(
-                    f"{what}: {found['pool']} is {can.title}, which only has disks; use the pool of the seeds."
-                )
-            if what not in {"cloud_init", "nvram", "cdroms"} and can is STORED:
-                raise self.fail(
-                    f"{what}: {found['pool']} is {can.title}, which has no disks; use one of storage_pools."
-                )
+            is_disk, where = what not in {"cloud_init", "nvram", "cdroms"}, f"{what}: {found['pool']} is {can.title}"
+            if is_disk and can is STORED:
+                raise self.fail(f"{where}, which has no disks; use one of storage_pools.")
+            if not is_disk and can is not STORED:
+                raise self.fail(f"{where}, which only has disks; use a pool in Ceph, or without Ceph the pool vms.")
             return found | {"place": place_of(can, f"{found['pool']}/{found['image']}")}
         key = item if item.get("ceph_secret_uuid") else self.common
         if "image" in found and key.get("ceph_secret_uuid"):

@@ -160,10 +160,10 @@ class Storage:
     @property
     def ceph(self) -> Pools:
         """Ceph's pools, for the code that may import Ceph."""
+        if self._stored:
+            raise ResourceError("This needs Ceph, and this cluster has none.")
         if self._ceph is None:
-            raise ResourceError(
-                "This cluster has no Ceph." if self._stored else "There is no connection to a Ceph cluster."
-            )
+            raise ResourceError("There is no connection to a Ceph cluster.")
         return self._ceph
 
     @property

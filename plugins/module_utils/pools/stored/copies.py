@@ -120,7 +120,7 @@ class Copy:
         self._note(State(entry.id, digest_of(data), self.file.stat().st_mtime_ns, this_boot()))
 
     def _write_back(self, state: State, *, last: bool = False) -> None:
-        """Put what has changed into the store, if this node still holds the volume. After the `last` time, it doesn't."""
+        """Put what has changed into the store, if this node holds the volume. After the `last` time, it doesn't."""
         changed, data = self.file.stat().st_mtime_ns, self.file.read_bytes()
         is_new = digest_of(data) != state.digest
 
