@@ -14,10 +14,14 @@ module:
   - ceph_purge
   - ceph_release
   - debian_release
+  - etcd_authority
+  - etcd_certificate
+  - etcd_member
   - first_login
   - health_info
   - installation
   - local_pool
+  - mirrored_pool
   - mirrored_vm
   - nfs_pool
   - node_image

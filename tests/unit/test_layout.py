@@ -27,6 +27,7 @@ LAYERS = (
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
     {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san", "module_utils/pools/stored"},
+    {"module_utils/pools/mirrored"},
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
@@ -85,8 +86,8 @@ MAY_USE_CEPH = (
     "filter/maintenance.py",
     "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
-    # Seeds and the variables of UEFI are always RBD images.
-    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates", "vm_steps")),
+    # Where there is Ceph, seeds and the variables of UEFI are RBD images.
+    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates")),
 )
 
 

@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import (
     new_identity,
     whole_extents,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 KIND = "local"
@@ -48,14 +48,8 @@ class LocalPool(LvmPool):
         return LocalVolume(self, name, snapshot, read_only)
 
     def status(self) -> Status:
-        """Return its room. It has none if its metadata is full, which also makes it read-only."""
-        columns = ("lv_size", "data_percent", "metadata_percent", "lv_health_status")
-        (row,) = self.group.report("lvs", columns, self.group.path(thin.THIN))
-        if not row["data_percent"] or row["lv_health_status"] in {"partial", "failed"}:
-            state = row["lv_health_status"] or "inactive"
-            raise PoolSilent(f"The pool {self.name} is {state} on this node; see 'lvs -a {self.group.name}'.")
-        size = int(row["lv_size"])
-        return Status(size, 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100))
+        """Return its room."""
+        return Status(*thin.room(self.group, self.name))
 
     def create(self, name: str, size: int) -> None:
         """Create a thin volume."""

@@ -17,11 +17,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import copies, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
-from ....ceph import Ioctx
+from ....store import MemoryStore
 from .contract import MIB, NAME, NEW, Contract, read, write
 
 VARIABLES, SEED = "web1.nvram", "web1.seed"
@@ -31,7 +30,7 @@ class Site:
     """Nodes that share a store. `at` makes this process one of them."""
 
     def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.folder, self.patch, self.store, self.silent = folder, monkeypatch, CephStore(Ioctx()), False
+        self.folder, self.patch, self.store, self.silent = folder, monkeypatch, MemoryStore(), False
         self.pool, self.writes = StoredPool("vms"), 0
         (folder / "etcd.json").write_text(json.dumps({"fsid": "", "home": "vms", "members": {}}))
         monkeypatch.setattr(etcd, "SETTINGS", folder / "etcd.json")

@@ -26,8 +26,7 @@ def bare(cluster: World) -> World:
 
 
 def with_cd(world: World) -> None:
-    images = world.plan()["uploads"] and world.all["vm_images"]
-    images["cd"] = {"url": "https://example.com/cd.iso", "checksum": "sha256:" + "12345678" * 8}
+    world.vms["vm_images"]["cd"] = {"url": "https://example.com/cd.iso", "checksum": "sha256:" + "12345678" * 8}
     world.hosts["web1"]["vm_cdroms"] = ["cd"]
 
 
