@@ -113,6 +113,7 @@ def facts(params: Object) -> Object:
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
+        "has_ceph": has_ceph(),
         "ceph": ceph,
         "etcd": etcd_report.report(),
         **describe_osd_devices(params, pci_devices),
