@@ -115,7 +115,9 @@ def takes(live: Object, field: str, value: Any) -> bool:
     if field == "pci_devices":
         return takes_devices(live, set(value))
     if field == "cdroms":
-        return len(live["cdroms"]) == len(value)
+        # A node only gets its copy of a stored volume when the domain starts.
+        copies = [{drive["place"] for drive in drives if "place" in drive} for drives in (value, live["cdroms"])]
+        return len(live["cdroms"]) == len(value) and copies[0] <= copies[1]
     return field in LIVE_SCALARS
 
 

@@ -23,6 +23,8 @@ TRASHED = ".cairn-trash-"
 PROOF = "cairn-proof-"
 # Has a folder for each pool of files.
 FOLDERS = "/var/lib/cairn/pools"
+# In the folder of a stored volume: the copy that QEMU opens.
+RAW_COPY = "copy.raw"
 # Without Ceph, each node has the images of vm_images that it needs as qcow2 files there.
 IMAGE_FILES = "/var/lib/cairn/images"
 

@@ -16,24 +16,25 @@ from xml.etree import ElementTree as ET
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.files import DATA
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS, RAW_COPY, split
 
 
 def place_of(can: Capabilities, path: str) -> str:
     """Return the file or device of the volume `pool/name`; empty if QEMU reaches it over the network."""
-    return {"file": f"{FOLDERS}/{path}/{DATA}", "block": lvm.device_of(*split(path))}.get(can.disk_type, "")
+    file = DATA if can.format == "qcow2" else RAW_COPY
+    return {"file": f"{FOLDERS}/{path}/{file}", "block": lvm.device_of(*split(path))}.get(can.disk_type, "")
 
 
 def volume_at(place: str) -> str | None:
     """Return `pool/name` for the file or device of a volume; None for any other."""
-    match = re.fullmatch(rf"{re.escape(FOLDERS)}/([^/]+/[^/]+)/{re.escape(DATA)}", place)
+    match = re.fullmatch(rf"{re.escape(FOLDERS)}/([^/]+/[^/]+)/(?:{re.escape(DATA)}|{re.escape(RAW_COPY)})", place)
     return match[1] if match else lvm.volume_at(place)
 
 
 def renamed_place(place: str, name: str) -> str:
     """Return the place of a volume under another name."""
-    pool = split(volume_at(place) or "")[0]
-    return lvm.device_of(pool, name) if lvm.volume_at(place) else f"{FOLDERS}/{pool}/{name}/{DATA}"
+    pool, file = split(volume_at(place) or "")[0], place.rpartition("/")[2]
+    return lvm.device_of(pool, name) if lvm.volume_at(place) else f"{FOLDERS}/{pool}/{name}/{file}"
 
 
 def volume_of(source: ET.Element) -> str | None:

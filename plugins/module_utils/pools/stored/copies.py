@@ -23,9 +23,8 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
-from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.files import DATA
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import locked
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS, RAW_COPY
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.table import Entry, Table, digest_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -36,6 +35,10 @@ WRITTEN = ".nvram"
 STATE = "state.json"
 # A file is read once it has not changed for so long: the firmware needs several writes for one variable.
 QUIET_SECONDS = 0.5
+# libvirt has a file there for the process of each domain.
+PROCESSES = Path("/run/libvirt/qemu")
+# Between the hook and the start of that process.
+START_SECONDS = 900
 
 
 @dataclass(frozen=True)
@@ -65,7 +68,7 @@ class Copy:
         """Touch nothing yet."""
         self.pool, self.name = pool, name
         self.folder = Path(FOLDERS, pool, name)
-        self.file = self.folder / DATA
+        self.file = self.folder / RAW_COPY
 
     @contextmanager
     def _alone(self) -> Iterator[State | None]:
@@ -150,10 +153,15 @@ class Copy:
         if self.folder.exists():
             shutil.rmtree(self.folder)
 
+    def _is_abandoned(self) -> bool:
+        """Whether its VM has no process. The hook misses a seed that was taken out of its drive."""
+        is_old = time.time() - (self.folder / STATE).stat().st_mtime > START_SECONDS
+        return is_old and not (PROCESSES / f"{self.name.rpartition('.')[0]}.pid").exists()
+
     def tend(self) -> None:
         """Write back what the guest has changed, or remove a copy whose VM has ended without a `release`."""
         with self._alone() as state:
-            if state is None or state.boot != this_boot():
+            if state is None or state.boot != this_boot() or self._is_abandoned():
                 self._remove(state)
                 return
             changed = self.file.stat().st_mtime_ns

@@ -21,7 +21,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, QemuImage, Status, Volume, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
-from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.copies import Copy, this_node
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.copies import WRITTEN, Copy, this_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.table import RECORD, Entry, Table
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human
@@ -93,8 +93,8 @@ class StoredPool(Pool):
             volume.flush()
 
     def users(self, name: str) -> list[str]:
-        """Describe a VM of this node that has a volume. Other nodes don't count: a lost one would never let go."""
-        return [f"a VM on {this_node()}"] if self.is_acquired(name) else []
+        """Describe a VM of this node that writes to a volume. A lost node would never let go, so others don't count."""
+        return [f"a VM on {this_node()}"] if name.endswith(WRITTEN) and self.is_acquired(name) else []
 
     def refuse_used(self, name: str) -> None:
         """Raise VolumeBusy if a volume has users."""
@@ -227,7 +227,7 @@ class StoredVolume(Volume):
         return [(0, length)] if (length := len(self._content().rstrip(b"\0"))) else []
 
     def users(self) -> list[str]:
-        """Describe a VM of this node that has it."""
+        """Describe a VM of this node that writes to it."""
         return self.pool.users(self.name)
 
     def notes(self) -> dict[str, str]:

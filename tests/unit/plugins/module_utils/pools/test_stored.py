@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from ....store import MemoryStore
-from .contract import MIB, NAME, NEW, Contract, read, write
+from .contract import MIB, NEW, Contract, read, write
 
 VARIABLES, SEED = "web1.nvram", "web1.seed"
 
@@ -89,11 +89,11 @@ class TestStored(Contract):
 
     def test_the_disk_of_a_running_vm_stays(self, pool: Pool) -> None:
         """A guest has a copy, and not what QEMU's tools get."""
-        pool.acquire(NAME)
+        pool.acquire(VARIABLES)
         with pytest.raises(VolumeBusy):
-            pool.remove(NAME)
-        pool.release(NAME)
-        pool.remove(NAME)
+            pool.remove(VARIABLES)
+        pool.release(VARIABLES)
+        pool.remove(VARIABLES)
 
 
 def test_what_the_store_would_refuse_is_refused_by_name_and_changes_nothing(site: Site) -> None:
@@ -202,6 +202,19 @@ def test_a_vm_that_ends_without_a_majority_loses_nothing(site: Site, capsys: pyt
     site.pool.rename(VARIABLES, "web2.nvram")
     keeper.round(3)
     assert (read(site.pool, "web2.nvram", 0, 4), copies.copies_here("vms")) == (b"last", [])
+
+
+def test_a_copy_goes_some_time_after_its_vm(site: Site, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(copies, "PROCESSES", tmp_path)
+    site.pool.acquire(VARIABLES)
+    site.tend()
+    monkeypatch.setattr(copies, "START_SECONDS", -1)
+    (tmp_path / "web1.pid").touch()
+    site.tend()
+    assert site.pool.is_acquired(VARIABLES)
+    (tmp_path / "web1.pid").unlink()
+    site.tend()
+    assert copies.copies_here("vms") == []
 
 
 def run(module: str, arguments: dict[str, Any], *, check_mode: bool = False) -> dict[str, Any]:
