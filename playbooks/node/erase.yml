@@ -58,6 +58,25 @@
     erase_names: "{{ ansible_facts.cairn_node.domains | map(attribute='name') }}"
   when: ansible_facts.cairn_node.domains | length > 0
 
+# The volumes stay in their volume group, like those of a local pool.
+- name: Disconnect the copies of mirrored volumes
+  when: ansible_facts.cairn_node.services['cairn-mirrored.service'].enabled
+  block:
+    - name: Stop cairn-mirrored
+      ansible.builtin.systemd_service:
+        name: cairn-mirrored.service
+        state: stopped
+
+    - name: Take DRBD down
+      ansible.builtin.command: drbdsetup down all
+      changed_when: true
+
+    # Last, so that a run that is repeated comes here again.
+    - name: Disable cairn-mirrored
+      ansible.builtin.systemd_service:
+        name: cairn-mirrored.service
+        enabled: false
+
 - name: Find out whether OVN belongs to this cluster
   ansible.builtin.stat:
     path: /etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf
