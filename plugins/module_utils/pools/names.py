@@ -23,6 +23,10 @@ TRASHED = ".cairn-trash-"
 PROOF = "cairn-proof-"
 # Has a folder for each pool of files.
 FOLDERS = "/var/lib/cairn/pools"
+# In the folder of a stored volume: the copy that QEMU opens.
+RAW_COPY = "copy.raw"
+# Without Ceph, each node has the images of vm_images that it needs as qcow2 files there.
+IMAGE_FILES = "/var/lib/cairn/images"
 
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
@@ -30,6 +34,8 @@ ORIGIN = "cairn.clone_of"
 HARDWARE = "cairn.hardware"
 # The instance-id in the seed of a VM that was renamed. With another one, cloud-init would repeat the first boot.
 INSTANCE = "cairn.instance"
+# In its seed: the addresses that a VM has from pools, by interface.
+ADDRESSES = "cairn.addresses"
 # Before the name of a snapshot: the keys of its record, and of the VM's definition at that time. The first disk of a VM
 # has both in its notes.
 RECORD, DEFINITION = "cairn.snapshot.", "cairn.definition."
