@@ -4,7 +4,11 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 VENV := build/venv
-INVENTORY ?= inventories/lab/hosts
+# Not from the environment, where the name is common.
+STORAGE := ceph
+INVENTORY ?= inventories/$(or $(DEMO_$(STORAGE)),$(error STORAGE is $(STORAGE); choose ceph or mirrored))/hosts
+DEMO_ceph := lab
+DEMO_mirrored := lab-mirrored
 UML_VARIABLES = $(dir $(INVENTORY))group_vars/all/uml.yml
 LAB := python3 lab/lab.py
 # Ends a program that hangs; each test on a lab has its own limit.
@@ -47,11 +51,11 @@ help: ## list the targets
 ##### A cluster on this machine
 
 # An emulated node has KVM, but lacks features of the inventory's CPU model.
-demo: venv ## create the lab, install a cluster on it and start some VMs; LAB_DRIVER=uml gives the nodes their own kernels
+demo: venv ## create the lab, install a cluster on it and start some VMs; STORAGE=mirrored does without Ceph; LAB_DRIVER=uml gives the nodes their own kernels
 	$(MAKE) lab
-	$(if $(filter uml,$(LAB_DRIVER)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
+	$(if $(filter uml-ceph,$(LAB_DRIVER)-$(STORAGE)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
 	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
-	@echo 'Next steps: docs/handbook/first-evening.md'
+	@echo 'Next steps: docs/handbook/$(if $(filter ceph,$(STORAGE)),first-evening.md,setup/mirrored.md)'
 
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
 	$(MAKE) -j2 nodes guest-image

@@ -37,6 +37,7 @@ build_ignore:
   - execution-environment.yml
   - installer
   - inventories/lab
+  - inventories/lab-mirrored
   # The handbook's places for your own inventory, with its secrets.
   - inventories/mine
   - inventories/restored

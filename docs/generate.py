@@ -27,8 +27,9 @@ KINDS_PAGE = ROOT / "docs/handbook/setup/local-nas-san.md"
 CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/pools/capabilities.py. -->\n"
 # The rows of that table: a capability, and the words for a kind with it and without it.
 ABILITIES = (
-    ("failover", "shared", "yes", "no"),
-    ("live migration", "shared", "yes", "copies the disks"),
+    ("failover", "local", "no", "yes"),
+    ("live migration", "local", "copies the disks", "yes"),
+    ("a VM can run", "paired", "on its pair", "where the pool is"),
     ("a disk takes", "thin", "its data", "its size"),
     ("snapshots", "snapshots", "yes", "no"),
     ("a clone", "linked_clones", "shares data", "is a copy"),

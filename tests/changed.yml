@@ -139,7 +139,7 @@ first:
   - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
   - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
-  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,scheduler}.py"]}
+  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,scheduler}.py"]}
   - what: what only unit tests check
     run: [lint, types, units]
     paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{read/awx_project,job_templates}.*"]
@@ -168,7 +168,7 @@ first:
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
-  - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml]}
+  - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml, inventories/lab-mirrored]}
   - what: pools outside Ceph
     run: [test-pools]
     paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]

@@ -35,8 +35,8 @@ NO_ROOM, LACKING = 100, 10
 COPY_PRICE = 4
 # How often each possible step is tried on average, and the most tries in all.
 TRIES, MOST_TRIES = 400, 80_000
-# The loss that the search accepts at its start and at its end, in terms of what one step changes on average.
-HOT, COLD = 0.1, 0.0005
+# The loss that the search accepts at its start and at its end, in terms of the share of a node that a VM takes.
+HOT, COLD = 0.3, 0.003
 
 
 class Pair(NamedTuple):

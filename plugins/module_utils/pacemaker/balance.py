@@ -92,13 +92,13 @@ def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]
     """Yield the VMs that run on the nodes `at`, with their sizes and rules."""
     sizes = {one.get("id", "").removeprefix(VM): moves.size(one) for one in cib.iter("primitive")}
     labels, avoid = apart_labels(cib), unwelcome(cib, at, set(loads))
-    # Copying their disks would be more load than it saves.
-    pinned = {name: {node} for name, node in moves.pins(cib).items()}
+    # Copying the disks of a pinned VM would be more load than it saves.
+    limits = moves.allowed_nodes(cib) | {name: {node} for name, node in moves.pins(cib).items()}
     for names in companions(cib, at):
         # VMs that could not be joined stay where they are.
         split = len({at[name] for name in names}) > 1
         for own in [(name,) for name in names] if split else [names]:
-            allowed = [nodes for name in own if (nodes := pinned.get(name) or moves.allowed_nodes(cib, name))]
+            allowed = [limits[name] for name in own if name in limits]
             yield VmGroup(
                 own,
                 at[own[0]],

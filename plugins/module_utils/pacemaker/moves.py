@@ -130,13 +130,10 @@ def stale_copies(cib: Element) -> dict[str, str]:
     return {vm: node for _identity, vm, node in pulls(cib, STALE)}
 
 
-def allowed_nodes(cib: Element, vm: str) -> set[str] | None:
-    """Return the only nodes that may run a VM, by vm_nodes, its networks, its pools and its copies; None for all."""
-    own = {one.get("id"): one for one in cib.iterfind(f"configuration/constraints/*[@rsc='{resource_id(vm)}']")}
-    rules = (own[name] for name in (ident("nodes", vm), ident("pair", vm)) if name in own)
-    allowed = [nodes for rule in rules if (nodes := {one.get("value", "") for one in rule.iter("expression")})]
-    stale = {own[STALE + vm].get("node", "")} if STALE + vm in own else set()
-    return set.intersection(*allowed) - stale if allowed else None
+def allowed_nodes(cib: Element) -> dict[str, set[str]]:
+    """Return the VMs that only some nodes may run now, by vm_nodes, their networks, pools and copies, with those."""
+    found, stale = {vm: nodes for vm, nodes in limits(cib, "nodes").items() if nodes}, stale_copies(cib)
+    return found | {vm: (pair & found.get(vm, pair)) - {stale.get(vm, "")} for vm, pair in pairs(cib).items()}
 
 
 def pin(vm: str, node: str) -> Element:
@@ -223,7 +220,7 @@ def lacks_features(nodes: Iterable[str]) -> str:
 
 def why_not(cib: Element, running: Mapping[str, Object], vm: str, nodes: Iterable[str]) -> str:
     """Explain why none of these nodes, which can take VMs, can take this one."""
-    there, allowed = list(nodes), allowed_nodes(cib, vm)
+    there, allowed = list(nodes), allowed_nodes(cib).get(vm)
     possible = [node for node in there if allowed is None or node in allowed]
     if not possible and (pair := pairs(cib).get(vm)):
         if (stale := stale_copies(cib).get(vm)) in there:

@@ -331,7 +331,7 @@ class Vms(Domains):
         closed.difference_update(self.other_release[name])
         if closed and entry["cpu_model"] not in ("host-model", *PASSED_THROUGH):
             # Preflight can't ask a new node, which has no libvirt yet.
-            self.lacking[name] = sorted(closed & (moves.allowed_nodes(self.cib, name) or closed))
+            self.lacking[name] = sorted(closed & (moves.allowed_nodes(self.cib).get(name) or closed))
         if not follows_nodes(entry["cpu_model"], entry["domain_type"]) or home not in cpus:
             return {}
         if later := sorted(node for node in closed if cpus.get(node) == cpus[home]):

@@ -273,7 +273,7 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
         yield mistake("vm_pair", "vm_pair: none of its disks is in a mirrored pool; remove it, or use vm_nodes.")
     elif pair and not len(pair) == len(set(pair)) == 2:
         yield mistake("vm_pair", f"vm_pair has {some(pair)}; name two different nodes.")
-    for name in (name for name in pair if name not in inventory.nodes and name not in inventory.absent):
+    for name in (name for name in pair if name not in {*inventory.nodes, *inventory.absent, *inventory.leaving}):
         yield mistake("vm_pair", f"vm_pair: {inventory.lacks(name)}")
     if paired and (local := local_pools(vm, inventory)):
         yield mistake(

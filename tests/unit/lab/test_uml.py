@@ -97,7 +97,11 @@ def test_a_snapshot_of_another_driver_is_refused(existing):
 
 def test_the_guests_of_a_lab_have_a_cpu_model_that_libvirt_checks():
     root = host.REPOSITORY
-    paths = [root / "inventories/lab/hosts", *root.glob("molecule/*/hosts"), *root.glob("tests/lab/inventories/*.yml")]
+    paths = [
+        *root.glob("inventories/lab*/hosts"),
+        *root.glob("molecule/*/hosts"),
+        *root.glob("tests/lab/inventories/*.yml"),
+    ]
     groups = {
         path.parent.name if path.name == "hosts" else path.stem: yaml.safe_load(path.read_text()) for path in paths
     }

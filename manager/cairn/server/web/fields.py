@@ -55,6 +55,7 @@ LABELS = {
     "vm_console_log": "Log of the serial console",
     "vm_restart": "Restarts to apply changes",
     "vm_shutdown_timeout": "Seconds for a clean shutdown",
+    "vm_pair": "Pair of nodes",
     "vm_nodes": "Limited to nodes",
     "vm_start_after": "Starts after",
     "vm_machine": "Machine type",

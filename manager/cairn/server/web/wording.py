@@ -59,6 +59,7 @@ HELP = {
     "vm_ha": "With no, the VM belongs to one node, and goes down with it.",
     "vm_priority": "If a node fails and not all VMs fit, those with higher numbers keep running.",
     "vm_nodes": f"Empty means all nodes that have its networks. {NAMES}",
+    "vm_pair": f"The two nodes with its mirrored disks. Empty means that they are chosen. {NAMES}",
     "vm_prefer": f"The best one first. A VM that runs isn't moved. {NAMES}",
     "vm_apart": f"VMs with the same label run on different nodes. {NAMES}",
     "vm_apart_by": "A domain is a group of nodes that may fail together, such as a rack.",

@@ -51,6 +51,10 @@ class Places:
             reason = self.unusable(node)
             yield f"{reason}. {name} returns afterwards" if self.vm.home == node else reason
             return
+        if (pair := moves.pairs(self.status.cib).get(name)) and node not in pair:
+            yield f"Only {names(sorted(pair))} have copies of its disks"
+        if node == moves.stale_copies(self.status.cib).get(name):
+            yield "Its copy there is not current"
         if needs.among is not None and node not in needs.among:
             yield self.excluded(self.known.vms.get(name, {}), self.known.nodes.get(node, {}), node) or (
                 f"Only {names(sorted(needs.among))} may run it"

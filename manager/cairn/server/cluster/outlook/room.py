@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from functools import cached_property
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ident, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
 
@@ -30,19 +29,12 @@ class Room:
     @cached_property
     def vms(self) -> dict[str, VmNeeds]:
         """What each VM needs, whether it runs or not."""
-        among = dict(self._among())
+        among = {vm: frozenset(nodes) for vm, nodes in moves.allowed_nodes(self.status.cib).items()}
         return {
             vm: VmNeeds(vm, *amounts(one), among=among.get(vm))
             for one in self.status.cib.iterfind("configuration/resources/primitive")
             if (vm := vm_of(one.get("id", ""))) is not None
         }
-
-    def _among(self) -> Iterator[tuple[str, frozenset[str]]]:
-        """Yield the VMs that only some nodes can run."""
-        start = ident("nodes", "")
-        for one in self.status.cib.iterfind("configuration/constraints/rsc_location"):
-            if one.get("id", "").startswith(start):
-                yield one.get("id", "")[len(start) :], frozenset(e.get("value", "") for e in one.iter("expression"))
 
     @cached_property
     def places(self) -> dict[str, str]:

@@ -229,7 +229,7 @@ def settings(view: View, name: str) -> dict[str, Any]:
     values, fields = declared.vms[name], vm_fields(view.parts.settings.collection)
     get = {key: values.get(key, field.default) for key, field in fields.items()}
     lower = [vm for vm, other in declared.vms.items() if other.get("vm_priority", 0) < get["vm_priority"]]
-    nodes = f"Only {get['vm_node']}" if get["vm_node"] else names(get["vm_nodes"]) or "All"
+    nodes = f"Only {get['vm_node']}" if get["vm_node"] else names(get["vm_pair"] or get["vm_nodes"]) or "All"
     prefer = f", {names(get['vm_prefer'])} preferred" if get["vm_prefer"] else ""
     texts = {
         "Flavour": (get["vm_flavour"] or "none", ""),

@@ -1,0 +1,9 @@
+---
+major_changes:
+  - A pool of the kind ``mirrored`` keeps the disks of each VM on a pair of nodes with DRBD, on Debian 13. The VM migrates and fails over within its
+    pair, which is chosen for it, or named in ``vm_pair``.
+minor_changes:
+  - balance_info - With ``pools``, it also plans to move the copies of VMs in a mirrored pool. ``playbooks/balance.yml`` does that unless you pass
+    ``move_copies=false``.
+  - playbooks/bootstrap.yml proposes a mirrored pool without Ceph for volumes of RAID controllers, and for two servers with a witness. With
+    ``confirm=true`` it still installs Ceph, unless you pass ``storage=mirrored``.
