@@ -55,6 +55,9 @@ action_groups:
     - debian_release
     - domain
     - domain_info
+    - etcd_authority
+    - etcd_certificate
+    - etcd_member
     - first_login
     - ha_info
     - health_info
@@ -69,6 +72,7 @@ action_groups:
     - mirrored_pool
     - mirrored_vm
     - nfs_pool
+    - node_image
     - node_info
     - node_library
     - outdated_info
@@ -95,6 +99,7 @@ action_groups:
     - settle
     - site_run
     - status
+    - storage_info
     - support_archive
     - support_info
     - tiny_guest
