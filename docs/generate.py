@@ -279,9 +279,10 @@ def kinds_page() -> str:
     known = runpy.run_path(str(ROOT / "plugins/module_utils/pools/capabilities.py"))["CAPABILITIES"]
     kinds = ["ceph", *roles()["pools"]["storage_pools"]["options"]["kind"]["choices"]]
     lines = [["", *kinds], ["---"] * (len(kinds) + 1)]
-    lines += [
-        [title, *(yes if getattr(known[kind], name) else no for kind in kinds)] for title, name, yes, no in ABILITIES
-    ]
+    for title, name, yes, no in ABILITIES:
+        cells = {kind: yes if getattr(known[kind], name) else no for kind in kinds}
+        cells |= {kind: "within its pair" for kind in kinds if name == "shared" and known[kind].paired}
+        lines.append([title, *cells.values()])
     return with_table(KINDS_PAGE, CAPABILITIES, lines)
 
 

@@ -15,25 +15,26 @@ import os
 import sys
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from threading import Event, Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils import command, library
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import pairs
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, handler, table
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.node import Node, stop_secondaries
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, pairing, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.node import SWEEP_SECONDS, Node, stop_secondaries
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import declared
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
 
-# Between two looks for a waiting handler, between two looks for a change, and between two rounds without one.
+# Between two looks for a waiting handler, and for a change; between two rounds while something is left to do.
 HANDLER_SECONDS = 0.1
 LOOK_SECONDS = 0.5
-CALM_SECONDS = 5.0
-# Between two looks at Pacemaker's constraints while no record changes.
+BUSY_SECONDS = 3.0
+# Between two looks at Pacemaker's constraints while no record changes, and after a failure.
 CONSTRAINTS_SECONDS = 60.0
+CONSTRAINTS_RETRY_SECONDS = 10.0
 RETRY_SECONDS = 1.0
 
 
@@ -82,10 +83,11 @@ class Service:
     def __init__(self) -> None:
         """Touch nothing yet."""
         self.node, self.changed, self.followed = Node(), Event(), False
+        self.noted: dict[str, object] = {}
 
     def follow_records(self) -> None:
         """Bring the constraints up to date when a record has changed."""
-        self.changed.wait(CONSTRAINTS_SECONDS if self.followed else 2 * CALM_SECONDS)
+        self.changed.wait(CONSTRAINTS_SECONDS if self.followed else CONSTRAINTS_RETRY_SECONDS)
         self.changed.clear()
         self.followed = False
         with suppress(NotInstalled):
@@ -95,21 +97,28 @@ class Service:
     def follow_table(self) -> None:
         """Run a round whenever the table or DRBD has changed, for as long as the store answers."""
         seen: object = None
-        placed: object = None
         due = 0.0
         with table.opened() as store:
             while library.is_current():
-                now = store.revision(table.TABLE), drbd.states()
+                now = store.revision(table.TABLE), drbd.states(), pools()
                 if now == seen and time.monotonic() < due:
                     time.sleep(LOOK_SECONDS)
                     continue
-                entries = self.node.round(pools()).entries.values()
-                seen, due = now, time.monotonic() + CALM_SECONDS
-                if (nodes := {one.path: (one.record.pair, one.record.current) for one in entries}) != placed:
-                    placed = nodes
-                    self.changed.set()
+                self.note(self.node.round(pools()).entries.values())
+                seen, due = now, time.monotonic() + (BUSY_SECONDS if self.node.is_busy else SWEEP_SECONDS)
                 time.sleep(HANDLER_SECONDS)
         sys.exit(0)
+
+    def note(self, entries: Iterable[table.Entry]) -> None:
+        """Have the labels and the constraints follow, if this node's volumes or their nodes have changed."""
+        own = [one for one in entries if one.made.get(self.node.name) and one.stage == table.READY]
+        noted: dict[str, object] = {one.identity: (one.path, pairing.copies_of([one])) for one in own}
+        if noted != self.noted:
+            self.changed.set()
+        for entry in own:
+            if noted[entry.identity] != self.noted.get(entry.identity):
+                disks.label(entry)
+        self.noted = noted
 
     def run(self) -> None:
         """Serve until there is a newer library."""

@@ -189,13 +189,17 @@ class VmFinder:
         return found
 
     def is_here(self, vm: FoundVm) -> bool:
-        """Whether this node has the local disks of a VM. A migration may have left old copies of them."""
+        """Whether this node has the local disks of a VM. A migration or an outage may have left old copies."""
         local = [path for path in vm.images if not self.storage.can(split(path)[0]).shared]
         if local and vm.node not in (None, self.own):
             return False
         listed = [(self.storage.volumes(pool), name) for pool, name in map(split, local)]
         identities = {there.get(name) or there.get(name + HELD) for there, name in listed}
-        return None not in identities and (not local or identities.isdisjoint(stale_volumes()))
+        if None in identities or (local and not identities.isdisjoint(stale_volumes())):
+            return False
+        # A VM that runs here reads from its peer what this node's copy lacks.
+        pairs = (self.storage[pool].pairs().get(vm.name) for pool in dict(map(split, local)) if vm.node is None)
+        return all(self.own in copies.current for copies in pairs if copies)
 
     def require_here(self, vm: FoundVm) -> None:
         """Raise Elsewhere unless this node has the local disks of a VM."""

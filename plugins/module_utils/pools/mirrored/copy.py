@@ -41,16 +41,16 @@ def awaited_file(volume: str) -> Path:
     return RUN / "awaited" / volume
 
 
-def openers(device: Path) -> set[int]:
-    """Return the processes that have a device open, also for reading."""
-    found = set()
+def openers() -> dict[Path, set[int]]:
+    """Return the processes that have each DRBD device open, also for reading."""
+    found: dict[Path, set[int]] = {}
     for process in filter(str.isdigit, os.listdir("/proc")):
         with suppress(OSError):
             for number in os.listdir(f"/proc/{process}/fd"):
                 # Never follow the link: it may lead to a share that hangs.
                 with suppress(OSError):
-                    if os.readlink(f"/proc/{process}/fd/{number}") == str(device):
-                        found.add(int(process))
+                    if (target := os.readlink(f"/proc/{process}/fd/{number}")).startswith(drbd.DEVICES):
+                        found.setdefault(Path(target), set()).add(int(process))
     return found
 
 
@@ -153,7 +153,7 @@ class LocalCopy:
         with open(lvm.lock_file(self.needed), "rb") as file:
             if not lvm.try_lock(file.fileno()):
                 return True
-        return self.is_awaited() or bool(openers(self.device))
+        return self.is_awaited() or self.device in openers()
 
     def give_up(self) -> None:
         """Make it secondary, unless it is needed. Call it in its `turn`."""

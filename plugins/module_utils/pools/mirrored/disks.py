@@ -9,17 +9,30 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, locked
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import DATA, METADATA, LocalCopy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
 
 # The part of a thin pool that is promised to nobody. It hands out whole chunks, and takes them back with a delay.
 RESERVE = 0.01
+# Has a file for each copy, with its volume as it was last known. It is for people who have lost the store.
+LABELS = Path("/var/lib/cairn/mirrored")
+
+
+def label(entry: Entry) -> None:
+    """Write down whose data a copy has. A full system disk must not stop the service."""
+    current = " ".join(entry.record.current)
+    text = f"{names.group_of(entry.pool)}/{DATA}{entry.identity} is {entry.path}, current on {current}\n"
+    with suppress(OSError):
+        LABELS.mkdir(parents=True, exist_ok=True)
+        write_atomically(LABELS / entry.identity, text.encode(), 0o644)
 
 
 class Disks:
@@ -83,3 +96,4 @@ class Disks:
         with self.changing() as group:
             if doomed := sorted(self.sizes(copy).keys() & group.logicals().keys()):
                 group.run("lvremove", *map(group.path, doomed))
+        (LABELS / copy.entry.identity).unlink(missing_ok=True)

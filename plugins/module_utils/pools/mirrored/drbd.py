@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import wh
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 PROC = Path("/proc/drbd")
+DEVICES = "/dev/drbd"
 HELPER = Path("/sys/module/drbd/parameters/usermode_helper")
 # /usr/sbin/drbdsetup is that of DRBD 9, and would only start this one.
 SETUP = "/usr/lib/drbd/drbdsetup-84"
@@ -29,7 +30,7 @@ NUMBERS = range(11000, 15000)
 BYTES_PER_BITMAP_BYTE = 32768
 DISKLESS, INCONSISTENT = "Diskless", "Inconsistent"
 STANDALONE, CONNECTED = "StandAlone", "Connected"
-# The peer's disk is unknown in all states but those of an established connection.
+# The peer's role in all states but those of an established connection.
 UNKNOWN_ROLE = "Unknown"
 
 DISK_OPTIONS = (
@@ -99,7 +100,7 @@ class Link:
 
 def device(number: int) -> Path:
     """Return the block device."""
-    return Path(f"/dev/drbd{number}")
+    return Path(f"{DEVICES}{number}")
 
 
 def resource(number: int) -> str:

@@ -12,13 +12,13 @@ Private to the collection.
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, table
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import RUN, LocalCopy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import RUN, LocalCopy, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.custody import Verdict
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -33,6 +33,12 @@ EXIT_CODES = {Verdict.GRANTED: 4, Verdict.REFUSED: 1}
 def split_brains() -> set[int]:
     """Return the numbers of the volumes whose copies have both changed, as DRBD found when they last met."""
     return {int(path.name) for path in SPLIT.glob("[0-9]*")}
+
+
+def forget_split_brains(numbers: Iterable[int]) -> None:
+    """Note that some volumes have none any more."""
+    for number in split_brains().intersection(numbers):
+        (SPLIT / str(number)).unlink(missing_ok=True)
 
 
 def _reply(pipe: Path, verdict: Verdict) -> None:
@@ -59,7 +65,7 @@ def _decide(entry: table.Entry | None, pools: Mapping[str, Object]) -> Verdict:
         say(error, problem=True)
         return Verdict.UNDECIDED
     if verdict is Verdict.GRANTED:
-        say(f"{entry.path}: this node goes on without the copy on {entry.record.other(os.uname().nodename)}.")
+        say(f"{entry.path}: this node goes on without the copy on {entry.record.other(own_node())}.")
     return verdict
 
 

@@ -29,8 +29,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 
 # Between two attempts to connect copies that have refused each other.
 RECONNECT_SECONDS = 5.0
-# Between two attempts to use a disk that has failed. Each one can start a resync.
-REATTACH_SECONDS = 60.0
+# Between two attempts to attach a disk. Each success starts a resync, so the pause doubles until one of those ends.
+FIRST_ATTACH_SECONDS = 5.0
+LAST_ATTACH_SECONDS = 600.0
 # Between two looks at the pools' room, and for volumes that a killed process has left primary.
 SWEEP_SECONDS = 30.0
 # For so long, a round waits for a process that is acquiring a volume.
@@ -45,7 +46,11 @@ class Node:
         self.name = own_node()
         # When each thing that is repeated at a pace may happen again, and what was last said about each subject.
         self._again: dict[object, float] = {}
-        self._said: dict[object, str] = {}
+        self._said: dict[str, str] = {}
+        # By the ID of a volume: how long it waits if its disk fails again.
+        self._pauses: dict[str, float] = {}
+        # Whether the last round has found something to do.
+        self.is_busy = True
 
     def is_due(self, what: object, seconds: float) -> bool:
         """Whether something may happen now. If so, it may not again for `seconds`."""
@@ -71,19 +76,42 @@ class Node:
     def round(self, pools: Mapping[str, Object]) -> Contents:
         """Take the next step for each copy, and return the table as it was. `pools` are their settings."""
         # Before the table: two primaries are allowed only after the record has said so.
-        links, contents = drbd.links(), table.read()
-        disks = {name: Disks(name) for name in pools}
+        links, contents, states = drbd.links(), table.read(), drbd.states()
         own = [one for one in contents.entries.values() if self.name in one.made and one.pool in pools]
         # What a VM may be waiting for comes first, and nothing is made before there is room for it.
         own.sort(key=lambda one: (one.stage == NEW, self.name in one.record.pair and not one.made[self.name]))
         sweep = self.is_due("sweep", SWEEP_SECONDS)
+        opened = openers() if sweep else {}
+        handler.forget_split_brains(number for number, state in states.items() if state.connected)
+        self.is_busy = False
         for entry in own:
-            copy = LocalCopy(entry, pools[entry.pool]["peers"])
-            self.attempt(entry.path, partial(self.follow, copy, disks[entry.pool], links.get(entry.number), sweep))
+            copy, link = LocalCopy(entry, pools[entry.pool]["peers"]), links.get(entry.number)
+            state = states.get(entry.number, drbd.State())
+            idle = sweep and state.primary and copy.device not in opened
+            if state.disk == state.peer_disk == rules.UP_TO_DATE:
+                self._pauses.pop(entry.identity, None)
+            if idle or not self.is_settled(copy, state, link):
+                self.is_busy = True
+                self.attempt(entry.path, partial(self.follow, copy, Disks(entry.pool), link))
         for name in pools:
-            if sweep or (name, self.name) not in contents.rooms:
-                self.attempt(name, partial(self.report_room, disks[name], contents))
+            if sweep or not contents.rooms.get((name, self.name)):
+                self.is_busy = True
+                self.attempt(name, partial(self.report_room, Disks(name), contents))
         return contents
+
+    def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
+        """Whether there is nothing to do for a copy, as usual. That starts no program."""
+        entry, record = copy.entry, copy.entry.record
+        return (
+            entry.stage == READY
+            and self.name in record.pair
+            and entry.made[self.name] >= entry.reserved
+            and state.disk == rules.UP_TO_DATE
+            and not state.frozen
+            and link is not None
+            and link == self.link_of(copy)
+            and rules.tended(record, copy.view_of(state, link)) is None
+        )
 
     def report_room(self, disks: Disks, contents: Contents) -> None:
         """Tell the other nodes how much room this one has. A pool that can't be read has none."""
@@ -94,7 +122,7 @@ class Node:
             if contents.rooms.get(key) != room:
                 table.amend(lambda now: now.rooms.update({key: room}))
 
-    def follow(self, copy: LocalCopy, disks: Disks, link: drbd.Link | None, sweep: bool) -> None:
+    def follow(self, copy: LocalCopy, disks: Disks, link: drbd.Link | None) -> None:
         """Take the next steps for one copy."""
         entry, record = copy.entry, copy.entry.record
         if entry.stage == REMOVED or self.name not in record.pair:
@@ -104,19 +132,19 @@ class Node:
             self.abandon(copy)
             return
         if entry.stage == READY:
-            self.tend(copy, link, sweep)
+            self.tend(copy)
+            if copy.entry.record.pair != record.pair:
+                return  # The next round begins with the new pair.
         self.keep_disk(copy, disks)
         self.keep_link(copy, link)
         if entry.stage == NEW and record.owner == self.name:
             self.skip_first_sync(copy)
 
-    def tend(self, copy: LocalCopy, link: drbd.Link | None, sweep: bool) -> None:
+    def tend(self, copy: LocalCopy) -> None:
         """Bring the record up to date, and give up what a killed process has left."""
-        state = drbd.state(copy.number)
-        if rules.tended(copy.entry.record, copy.view_of(state, link)) or (sweep and state.primary):
-            with suppress(PoolSilent), copy.turn(TURN_SECONDS):
-                copy.give_up()
-                custody.tend(copy)
+        with suppress(PoolSilent), copy.turn(TURN_SECONDS):
+            custody.tend(copy)
+            copy.give_up()
 
     def has_lost(self, copy: LocalCopy) -> bool:
         """Whether this node is primary, although its peer has gone on without it."""
@@ -139,7 +167,7 @@ class Node:
                 return
             copy.drop()
             copy.hide()
-            users = openers(copy.device)
+            users = openers().get(copy.device, set())
             for process in users:
                 with suppress(ProcessLookupError):
                     os.kill(process, signal.SIGKILL)
@@ -165,16 +193,19 @@ class Node:
         if not state.primary and state != drbd.State():
             # A secondary without its disk is of no use, and would let a stale peer call itself up to date.
             drbd.down(copy.number)
-        if made and not self.is_due((entry.identity, "attach"), REATTACH_SECONDS):
+        if not self.is_due((entry.identity, made), FIRST_ATTACH_SECONDS):
             return
         if made and not disks.has(copy):
             self.note_loss(copy)
         if not copy.entry.made[self.name]:
             disks.make(copy)
             self.note_size(copy, 0)
-        elif state.primary and not state.connected:
+        elif state.primary and not state.connected and entry.record.current != (self.name,):
             return  # Only the peer can tell what the disk has missed.
         drbd.attach(copy.number, *disks.activate(copy))
+        pause = self._pauses.get(entry.identity, FIRST_ATTACH_SECONDS)
+        self._again[entry.identity, copy.entry.made[self.name]] = time.monotonic() + pause
+        self._pauses[entry.identity] = min(2 * pause, LAST_ATTACH_SECONDS)
 
     def note_size(self, copy: LocalCopy, before: int) -> None:
         """Note that the copy has the size that its entry had asked for, unless it must be made anew meanwhile."""
@@ -195,9 +226,7 @@ class Node:
 
     def keep_link(self, copy: LocalCopy, link: drbd.Link | None) -> None:
         """Make sure that the copy is connected to its peer, or looks for it."""
-        number, record, state = copy.number, copy.entry.record, drbd.state(copy.number)
-        if state.connected:
-            (handler.SPLIT / str(number)).unlink(missing_ok=True)
+        record, state = copy.entry.record, drbd.state(copy.number)
         wanted = self.link_of(copy)
         if state.connection != drbd.STANDALONE and link and replace(link, two_primaries=False) == wanted:
             if link.two_primaries and not record.beside and not (state.primary and state.peer_primary):
@@ -253,7 +282,7 @@ class Node:
                 copy.drop()
                 copy.hide()
         if is_unwanted(copy.entry):
-            (handler.SPLIT / str(copy.number)).unlink(missing_ok=True)
+            handler.forget_split_brains([copy.number])
             disks.delete(copy)
             table.amend(forget)
 

@@ -16,9 +16,10 @@ import random
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, field, fields, replace
 from typing import TypeVar
 
+from ansible_collections.cairn.hci.plugins.module_utils import formats
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED, UNFINISHED
@@ -26,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, Store, StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
-TABLE = "cairn.mirrored"
+TABLE, FORMAT = "cairn.mirrored", "mirrored_volume"
 # Begin the keys: volume/NUMBER, room/POOL/NODE and pair/POOL/VM.
 VOLUME, ROOM, PAIR = "volume/", "room/", "pair/"
 # The longest pause after somebody else has written first.
@@ -67,12 +68,13 @@ class Entry:
     @classmethod
     def from_text(cls, text: str) -> Entry:
         """Return an entry as `to_text` has written it."""
-        stored = json.loads(text)
-        return cls(**stored | {"record": Record.from_json(stored["record"])})
+        stored = formats.understood(FORMAT, json.loads(text), "The record of a mirrored volume")
+        known = {one.name: stored[one.name] for one in fields(cls) if one.name in stored}
+        return cls(**known | {"record": Record.from_json(stored["record"])})
 
     def to_text(self) -> str:
         """Return it for the store."""
-        return json.dumps(asdict(self) | {"record": self.record.to_json()}, sort_keys=True)
+        return json.dumps(formats.versioned(FORMAT, asdict(self) | {"record": self.record.to_json()}), sort_keys=True)
 
     @property
     def key(self) -> str:

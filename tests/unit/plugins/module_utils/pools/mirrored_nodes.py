@@ -1,0 +1,220 @@
+"""Three nodes with a mirrored pool. All of our code is real; LVM and DRBD are small models, and the store is in memory.
+
+A resync takes no time, and both copies are one file. histories/ has the model that can lose data.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from contextlib import nullcontext
+from dataclasses import dataclass, field
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group, names
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import copy, disks, drbd, handler, node, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import pool as pools
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
+
+from ....ceph import Ioctx
+
+POOL, ROOM = "twice", 200 << 20
+PEERS = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
+SETTINGS = {POOL: {"kind": "mirrored", "peers": PEERS}}
+
+
+@dataclass
+class Device:
+    """A device of DRBD on one node."""
+
+    primary: bool = False
+    disk: str = "Diskless"
+    data: str = ""
+    link: drbd.Link | None = None
+    frozen: bool = False
+
+
+@dataclass
+class Machine:
+    """A node. `written` has the logical volumes of the copies that are not blank."""
+
+    service: node.Node
+    up: bool = True
+    devices: dict[int, Device] = field(default_factory=dict)
+    logicals: dict[str, int] = field(default_factory=dict)
+    written: set[str] = field(default_factory=set)
+    commands: list[str] = field(default_factory=list)
+
+
+class Nodes:
+    """Code runs on the node that `on` has chosen. While it waits, the services of all nodes that are up work."""
+
+    def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.folder, self.patch, self.name, self.now = folder, monkeypatch.setattr, "node1", 0.0
+        self.store: Store | None = CephStore(Ioctx())
+        self.cut: set[str] = set()
+        clock = SimpleNamespace(monotonic=lambda: self.now, sleep=self.work)
+        self.patch(os, "uname", lambda: SimpleNamespace(nodename=self.name))
+        self.patch(table, "open_store", self.open_store)
+        self.patch(node, "time", clock)
+        self.patch(pools, "time", clock)
+        self.patch(pools, "wait", self.wait)
+        self.patch(names, "device_of", lambda pool, name: str(folder / f"{self.name}-{pool}" / name))
+        self.patch(drbd, "DEVICES", str(folder / "drbd"))
+        self.patch(drbd, "_proc", self.proc)
+        self.patch(drbd, "run", self.drbd)
+        self.patch(drbd, "size", lambda number: drbd.device(number).stat().st_size)
+        self.patch(group.Group, "run", lambda _group, *words: self.lvm(*words))
+        self.patch(group.Group, "logicals", lambda _group: self.logicals())
+        self.patch(group.Group, "activate", lambda _group, name: Path(name))
+        self.patch(thin, "room", lambda _group, _pool: (ROOM, ROOM))
+        self.patch(thin, "extents", lambda _group, _name, size: [(0, size)])
+        self.machines = {}
+        for name in PEERS:
+            self.on(name)
+            self.machines[name] = Machine(node.Node())
+        self.on("node1")
+
+    def on(self, name: str) -> pools.MirroredPool:
+        """Go to a node, and return its pool."""
+        self.name, run = name, self.folder / name
+        for module, setting in ((group, "LOCKS"), (copy, "RUN"), (disks, "LABELS"), (handler, "SPLIT")):
+            self.patch(module, setting, run / setting)
+        return pools.MirroredPool(POOL, SETTINGS[POOL])
+
+    @property
+    def here(self) -> Machine:
+        return self.machines[self.name]
+
+    def open_store(self) -> Any:
+        if self.store is None:
+            raise StoreSilent("No majority.")
+        return nullcontext(self.store)
+
+    def work(self, seconds: float = 1) -> None:
+        """Let some time pass, and each service run a round."""
+        self.now, before = self.now + seconds, self.name
+        try:
+            for name in (name for name, machine in self.machines.items() if machine.up):
+                self.on(name)
+                self.here.service.round(SETTINGS)
+        finally:
+            self.on(before)
+
+    def settle(self, seconds: float = 60) -> None:
+        for _round in range(6):
+            self.work(seconds / 6)
+
+    def wait(self, condition: Callable[[], bool], seconds: float) -> bool:
+        for _round in range(10):
+            if condition():
+                return True
+            self.work(seconds / 10)
+        return False
+
+    def power_off(self, name: str) -> None:
+        self.machines[name].up = False
+        self.machines[name].devices.clear()
+
+    def boot(self, name: str) -> None:
+        self.on(name)
+        self.here.up, self.here.service = True, node.Node()
+
+    # -- LVM
+
+    def logicals(self) -> dict[str, group.Logical]:
+        return {name: group.Logical(name, size) for name, size in self.here.logicals.items()}
+
+    def lvm(self, tool: str, *words: str) -> None:
+        self.here.commands.append(tool)
+        if tool == "lvcreate":
+            self.here.logicals[words[1]] = int(words[3].removesuffix("b"))
+        elif tool == "lvextend":
+            self.here.logicals[words[2].partition("/")[2]] = int(words[1].removesuffix("b"))
+        else:
+            for name in (path.partition("/")[2] for path in words):
+                assert all(one.data != name or one.disk == "Diskless" for one in self.here.devices.values())
+                del self.here.logicals[name]
+                self.here.written.discard(name)
+
+    # -- DRBD
+
+    def peer(self, number: int) -> tuple[Machine, Device] | None:
+        """Return the other end of a device's connection."""
+        link = self.here.devices[number].link
+        for name, machine in self.machines.items():
+            other = machine.devices.get(number)
+            if link and other and other.link and (other.link.own, other.link.peer) == (link.peer, link.own):
+                return None if self.cut & {name, self.name} else (machine, other)
+        return None
+
+    def proc(self) -> str:
+        lines = []
+        for number, own in self.here.devices.items():
+            peer, roles = self.peer(number), ("Secondary", "Primary")
+            ends = [(self.here, own), *([peer] if peer else [])]
+            if peer and any(one.disk in ("UpToDate", "Consistent") for _machine, one in ends):
+                for machine, one in (end for end in ends if end[1].disk != "Diskless"):
+                    one.disk, one.frozen = "UpToDate", False
+                    machine.written.add(one.data)
+            state = "Connected" if peer else "WFConnection" if own.link else "StandAlone"
+            role, disk = (roles[peer[1].primary], peer[1].disk) if peer else ("Unknown", "DUnknown")
+            flag = "s" if own.frozen else "r"
+            lines.append(f"{number}: cs:{state} ro:{roles[own.primary]}/{role} ds:{own.disk}/{disk} C {flag}-----")
+        return "\n".join(lines)
+
+    def show(self) -> str:
+        text = ""
+        for number, link in ((number, one.link) for number, one in self.here.devices.items() if one.link):
+            ends = {"this": link.own, "remote": link.peer}
+            hosts = "".join(f" _{host}_host {{ address {end.replace(':', ' ', 1)}; }}" for host, end in ends.items())
+            both = " allow-two-primaries yes;" if link.two_primaries else ""
+            text += f"resource cairn-{number} {{{both}{hosts}\n}}\n"
+        return text
+
+    def drbd(self, tool: str, *words: str, seconds: float = 0) -> str:
+        if tool != drbd.SETUP or words[0] in ("show", "get-gi", "new-resource"):
+            return {"show": self.show(), "get-gi": "1:0"}.get(words[0], "")
+        self.here.commands.append(words[0])
+        number = int(words[1][-5:])
+        if words[0] == "down":
+            if self.here.devices.pop(number, Device()).primary:
+                raise AssertionError("A primary was taken down.")
+        else:
+            own = self.here.devices.setdefault(number, Device())
+            self.setup(words[0], number, own, words[2:])
+        return ""
+
+    def setup(self, verb: str, number: int, own: Device, words: tuple[str, ...]) -> None:
+        peer = self.peer(number)
+        if verb == "attach":
+            own.data, own.disk = words[0], "Consistent" if words[0] in self.here.written else "Inconsistent"
+        elif verb == "detach":
+            own.disk = "Diskless"
+        elif verb in ("connect", "disconnect"):
+            own.link = drbd.Link(*words[:2]) if verb == "connect" else None
+        elif verb == "net-options":
+            for one in (own, *([peer[1]] if peer else [])):
+                assert one.link
+                one.link = drbd.Link(one.link.own, one.link.peer, words[-1].endswith("yes"))
+        elif verb in ("new-current-uuid", "resize"):
+            assert peer
+            own.disk = "UpToDate"
+            with drbd.device(number).open("wb" if verb == "new-current-uuid" else "ab") as file:
+                file.truncate(min(self.here.logicals[own.data], peer[0].logicals[own.data]))
+        elif verb == "primary":
+            if peer and peer[1].primary and not (own.link and own.link.two_primaries):
+                raise CommandFailed((verb,), "Multiple primaries not allowed by config")
+            own.primary, own.disk = True, "UpToDate"
+        elif verb == "secondary":
+            if own.frozen:
+                raise CommandFailed((verb,), "Device is held open by someone")
+            own.primary = False
+        elif verb == "resume-io":
+            own.frozen = False
