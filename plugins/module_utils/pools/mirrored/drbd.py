@@ -122,8 +122,9 @@ def parse_states(text: str) -> dict[int, State]:
     """Return the state of each of our devices, from /proc/drbd. Pure."""
     found = {}
     for line in re.finditer(r"(?m)^ *(\d+): cs:(\w+)(?: ro:(\w+)/(\w+) ds:(\w+)/(\w+) . (.))?", text):
-        if int(line[1]) in NUMBERS:
-            found[int(line[1])] = State(*line.groups()[1:6], frozen=line[7] == "s") if line[3] else State()
+        number, connection, role, peer_role, disk, peer_disk, flag = line.groups()
+        if int(number) in NUMBERS:
+            found[int(number)] = State(connection, role, peer_role, disk, peer_disk, flag == "s") if role else State()
     return found
 
 

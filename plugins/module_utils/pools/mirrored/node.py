@@ -173,7 +173,6 @@ class Node:
                     os.kill(process, signal.SIGKILL)
             if users:
                 say(f"{copy.entry.path}: {copy.entry.record.owner} has it now, so what used it here was killed.")
-                return
             try:
                 copy.demote()
             except ResourceError:

@@ -6,7 +6,7 @@ A resync takes no time, and both copies are one file. histories/ has the model t
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -19,14 +19,37 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group, names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import copy, disks, drbd, handler, node, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import pool as pools
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
-
-from ....ceph import Ioctx
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
 POOL, ROOM = "twice", 200 << 20
 PEERS = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
 SETTINGS = {POOL: {"kind": "mirrored", "peers": PEERS}}
+
+
+class Table:
+    """The store. `meanwhile` happens before the next write."""
+
+    def __init__(self) -> None:
+        self.records: dict[str, str] = {}
+        self.meanwhile: list[Callable[[], object]] = []
+        self.number = 0
+
+    def entries(self, _table: str) -> dict[str, str]:
+        return dict(self.records)
+
+    def get(self, _table: str, keys: Collection[str]) -> dict[str, str]:
+        return {key: self.records[key] for key in keys if key in self.records}
+
+    def revision(self, _table: str) -> int:
+        return self.number
+
+    def put(self, _table: str, records: dict[str, str], remove: Collection[str] = (), *, if_revision: int) -> None:
+        if self.meanwhile:
+            self.meanwhile.pop()()
+        if if_revision != self.number:
+            raise Outdated("Outdated.")
+        self.records = {key: text for key, text in (self.records | records).items() if key not in remove}
+        self.number += 1
 
 
 @dataclass
@@ -57,7 +80,7 @@ class Nodes:
 
     def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         self.folder, self.patch, self.name, self.now = folder, monkeypatch.setattr, "node1", 0.0
-        self.store: Store | None = CephStore(Ioctx())
+        self.store: Table | None = Table()
         self.cut: set[str] = set()
         clock = SimpleNamespace(monotonic=lambda: self.now, sleep=self.work)
         self.patch(os, "uname", lambda: SimpleNamespace(nodename=self.name))
@@ -208,8 +231,13 @@ class Nodes:
             own.disk = "UpToDate"
             with drbd.device(number).open("wb" if verb == "new-current-uuid" else "ab") as file:
                 file.truncate(min(self.here.logicals[own.data], peer[0].logicals[own.data]))
-        elif verb == "primary":
-            if peer and peer[1].primary and not (own.link and own.link.two_primaries):
+        else:
+            self.change_role(verb, own, peer[1] if peer else None)
+
+    @staticmethod
+    def change_role(verb: str, own: Device, peer: Device | None) -> None:
+        if verb == "primary":
+            if peer and peer.primary and not (own.link and own.link.two_primaries):
                 raise CommandFailed((verb,), "Multiple primaries not allowed by config")
             own.primary, own.disk = True, "UpToDate"
         elif verb == "secondary":

@@ -181,6 +181,18 @@ def test_neither_node_promises_more_than_it_has(running: Nodes) -> None:
     assert "by-hand" in running.here.logicals
 
 
+def test_two_nodes_do_not_take_the_same_room_or_number(running: Nodes) -> None:
+    def elsewhere() -> None:
+        running.on("node2").create("web1.disk1", 100 * MIB)
+        running.on("node1")
+
+    assert running.store
+    running.store.meanwhile.append(elsewhere)
+    with pytest.raises(ResourceError, match="can take only"):
+        running.on("node1").create("web1.disk2", 100 * MIB)
+    assert [one.name for one in table.read().entries.values()] == [DISK, "web1.disk1"]
+
+
 def test_a_volume_is_not_created_without_its_second_node(nodes: Nodes) -> None:
     nodes.work()
     nodes.power_off("node2")
@@ -259,15 +271,14 @@ def test_the_volumes_of_a_vm_are_handed_over_together(running: Nodes) -> None:
     assert record().owner == "node1"
 
 
-def test_a_target_that_has_lost_is_killed_before_its_requests_are_let_go(
+def test_a_target_that_has_lost_is_killed_and_catches_up(
     running: Nodes, user: subprocess.Popen[bytes]
 ) -> None:
     running.on("node2").acquire(DISK, incoming=True)
     running.cut.add("node2")
     running.here.devices[NUMBER].frozen = True
     running.work()
-    assert (user.wait(10), running.here.commands[-1]) == (-9, "primary")
-    running.work()
+    assert user.wait(10) == -9
     assert running.here.commands[-4:] == ["secondary", "disconnect", "detach", "resume-io"]
     running.cut.clear()
     running.settle()
