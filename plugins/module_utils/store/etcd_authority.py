@@ -39,13 +39,18 @@ CERTIFICATE_OPTIONS: Object = {
 CERTIFICATE_COMMON: Object = {"authority": {"type": "str", "required": True, "no_log": True}}
 
 
-def own_authority() -> Object:
-    """Return this node's copy; empty if it has none. A damaged one counts as none, so another node's replaces it."""
+def parsed(text: str) -> Object:
+    """Return the authority in a text; empty if there is none."""
     try:
-        found = json.loads(AUTHORITY.read_bytes())
-    except (FileNotFoundError, ValueError):
+        found = json.loads(text)
+    except ValueError:
         return {}
     return found if isinstance(found, dict) and found.keys() >= {"fsid", "serial", "certificate", "key"} else {}
+
+
+def own_authority() -> Object:
+    """Return this node's copy; empty if it has none. A damaged one counts as none, so another node's replaces it."""
+    return parsed(read_text(AUTHORITY))
 
 
 def write(path: Path, text: str, mode: str, owner: tuple[str, str] | None = None) -> None:
@@ -112,12 +117,9 @@ class EtcdCertificate(Resource):
 
     def open(self) -> None:
         """Check the authority. In check mode, there may be none yet."""
-        try:
-            self.authority: Object = json.loads(self.params["authority"] or "{}")
-        except ValueError:
-            raise ResourceError("authority must be the secret that etcd_authority returns.") from None
+        self.authority = parsed(self.params["authority"])
         if not (self.authority or self.check_mode):
-            raise ResourceError("authority is empty; give the secret that etcd_authority returns.")
+            raise ResourceError("authority must be the secret that etcd_authority returns.")
         own = own_authority()
         if self.authority:
             refuse_foreign(own, self.authority["fsid"])
