@@ -24,6 +24,7 @@ module:
   - mirrored_pool
   - mirrored_vm
   - nfs_pool
+  - node_image
   - node_library
   - preflight
   - proposal

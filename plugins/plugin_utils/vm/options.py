@@ -445,7 +445,7 @@ def dropped_pools(inventory: Inventory) -> list[str]:
 
 def check_pools(inventory: Inventory, problems: Problems) -> None:
     """Check that no pool with images is removed, and that VMs have a pool for their disks."""
-    for name in dropped_pools(inventory):
+    for name in dropped_pools(inventory) if inventory.has_ceph else ():
         problems.add(
             "", mistake("ceph_pools", f"ceph_pools: {name} still has images; list it until they are moved or removed.")
         )

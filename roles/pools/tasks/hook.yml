@@ -12,5 +12,5 @@
     name: libvirtd.service
     state: reloaded
   when:
-    - _pools_hook is changed or not cairn_node.pools | default({}, true)
+    - _pools_hook is changed or (_pools_kinds | length > 0 and not cairn_node.pools | default({}, true))
     - not (ansible_check_mode and 'libvirt-daemon-system' in cairn_node.missing_packages)
