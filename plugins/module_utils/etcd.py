@@ -35,6 +35,8 @@ CLIENT_PORT = 2379
 PEER_PORT = 2380
 # How long the first member has to answer. Each one that doesn't doubles the time for the next.
 FIRST_ATTEMPT_SECONDS = 1.0
+# A large request gets a second more for so many bytes.
+BYTES_PER_SECOND = 2**20
 # The pause after an attempt that has failed at once, as during an election.
 PAUSE_SECONDS = 0.1
 # With this, a member without a leader fails at once instead of waiting for one.
@@ -43,6 +45,9 @@ NEEDS_LEADER = {"Grpc-Metadata-Hasleader": "true"}
 PASSING = frozenset({1, 2, 4, 14})
 # What a learner answers to most requests, before etcd 3.5 with another code.
 LEARNER = "not supported for learner"
+# When each member has last failed this process. All its clients share that, because the guard's may only have the time
+# for one attempt.
+FAILED_AT: dict[str, float] = {}
 
 Message = dict[str, Any]
 
@@ -171,7 +176,6 @@ class Client:
     def __init__(self, seconds: float, addresses: Sequence[str] = ()) -> None:
         """Without `addresses`, each new connection looks up the members, so a daemon follows their changes."""
         self.seconds, self._addresses = seconds, list(addresses)
-        self._turn = 0
         self._idle: list[http.client.HTTPSConnection] = []
 
     def close(self) -> None:
@@ -183,8 +187,8 @@ class Client:
     def _connection(self) -> http.client.HTTPSConnection:
         with suppress(IndexError):
             return self._idle.pop()
-        addresses = self._addresses or member_addresses()
-        return http.client.HTTPSConnection(addresses[self._turn % len(addresses)], CLIENT_PORT, context=tls_context())
+        address = min(self._addresses or member_addresses(), key=lambda one: FAILED_AT.get(one, 0))
+        return http.client.HTTPSConnection(address, CLIENT_PORT, context=tls_context())
 
     def _post(self, connection: http.client.HTTPSConnection, path: str, body: bytes, seconds: float) -> Message:
         """Ask one member once."""
@@ -206,7 +210,8 @@ class Client:
     def call(self, path: str, request: Message | None = None, *, deadline: float | None = None) -> Message:
         """Send a request, such as `kv/range`, to one member after the other. So it may be carried out several times."""
         deadline = time.monotonic() + self.seconds if deadline is None else deadline
-        body, patience = json.dumps(request or {}).encode(), FIRST_ATTEMPT_SECONDS
+        body = json.dumps(request or {}).encode()
+        patience = FIRST_ATTEMPT_SECONDS + len(body) / BYTES_PER_SECOND
         failures: dict[str, Exception] = {}
         while (left := deadline - time.monotonic()) > 0:
             connection = self._connection()
@@ -218,7 +223,7 @@ class Client:
             except (OSError, ValueError, http.client.HTTPException) as error:
                 connection.close()
                 self.close()
-                self._turn += 1
+                FAILED_AT[connection.host] = time.monotonic()
                 # With TLS 1.3, the connection may be reset before the member's verdict on a certificate was read.
                 if not is_distrust(failures.get(connection.host)):
                     failures[connection.host] = error

@@ -145,8 +145,8 @@ def needed(path: Path, found: set[str]) -> set[str]:
 @pytest.mark.parametrize(
     ("program", "shared"),
     [
-        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power")),
-        *((f"agent.{name}", ["basics.py"]) for name in ("lookout", "tpm")),
+        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power", "tpm")),
+        ("agent.lookout", ["basics.py"]),
         ("agent.fence_cairn_bmc", []),
         ("node.redfish", ["node/redfish.py"]),
     ],

@@ -5,27 +5,32 @@
 
 It may hold the keys of the VM's disks. swtpm writes it to a folder on the node; a live migration takes it along, but
 after the loss of the node, it would be gone. So the resource agent runs this whenever the state has changed. In the
-cluster, it is the RBD image VM.tpm: a line with the length, then the content of swtpm's file.
+cluster, it is the volume VM.tpm in the home: a line with the length, then the content of swtpm's file.
 """
 
 from __future__ import annotations
 
 import argparse
 import hashlib
+import importlib
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import uncached_image
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say, settings
 
 FOLDERS = Path("/var/lib/libvirt/swtpm")
 STATE, SAVED = "tpm2/tpm2-00.permall", "saved"
-# Seconds for each operation of Ceph. The agent's monitor waits for a save, and tries again.
+# Seconds for each operation of the storage. The agent's monitor waits for a save, and tries again.
 SAVE_SECONDS, FETCH_SECONDS = 10, 40
 MARK = b"cairn-tpm "
+# The modules' code, which a cluster with Ceph need not load for this.
+PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 
 
 class Failure(Exception):
@@ -33,11 +38,25 @@ class Failure(Exception):
 
 
 @contextmanager
+def stored_image(pool: str, name: str, seconds: int) -> Iterator[Any]:
+    """Open a volume in etcd like an RBD image. Raise FileNotFoundError if it does not exist."""
+    names = ("resource", "store.opener", "pools.pool", "pools.stored.pool")
+    errors, opener, pools, stored = (importlib.import_module(f"{PACKAGE}.{one}") for one in names)
+    try:
+        with opener.open_store(seconds), stored.StoredPool(pool).open(name) as volume:
+            yield SimpleNamespace(size=volume.size, read=volume.read, write=lambda data, at: volume.write(at, data))
+    except pools.VolumeMissing as error:
+        raise FileNotFoundError(name) from error
+    except errors.ResourceError as error:
+        raise Failure(error) from error
+
+
+@contextmanager
 def image(name: str, seconds: int) -> Iterator[Any]:
     """Open the image that has the state of a VM's TPM. A single write is atomic."""
     pool = settings()["pool"]
     try:
-        with uncached_image(pool, f"{name}.tpm", seconds) as found:
+        with (stored_image if etcd.in_use() else uncached_image)(pool, f"{name}.tpm", seconds) as found:
             yield found
     except FileNotFoundError as error:
         raise Failure(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error

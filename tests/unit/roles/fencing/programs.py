@@ -24,6 +24,7 @@ PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 NAMES = (
     "ceph_mark",
     "ceph_disks",
+    "etcd_mark",
     "mark",
     "processes",
     "unfence",

@@ -12,8 +12,9 @@ from contextlib import closing, suppress
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd
-from ansible_collections.cairn.hci.plugins.module_utils.agent import guard, mark, unfence, vm
+from ansible_collections.cairn.hci.plugins.module_utils.agent import guard, mark, tpm, unfence, vm
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd as store_etcd
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report, opener
@@ -73,6 +74,18 @@ def test_the_agent_reads_a_definition(store, monkeypatch):
     assert vm.definition(vm.records_in_etcd, "web1") == ("<domain/>", "")
     with pytest.raises(vm.Failure, match="no VM web2"):
         vm.definition(vm.records_in_etcd, "web2")
+
+
+def test_the_state_of_a_tpm_follows_its_vm(connect, monkeypatch, tmp_path):
+    monkeypatch.setattr(tpm, "settings", lambda: {"pool": "vms"})
+    (file := tmp_path / "old" / tpm.STATE).parent.mkdir(parents=True)
+    file.write_bytes(b"keys\0")
+    with pytest.raises(tpm.Failure, match=r"no image vms/win1.tpm"):
+        tpm.save("win1", tmp_path / "old")
+    StoredPool("vms").create("win1.tpm", 2**20)
+    tpm.save("win1", tmp_path / "old")
+    tpm.fetch("win1", tmp_path / "new")
+    assert (tmp_path / "new" / tpm.STATE).read_bytes() == b"keys\0"
 
 
 def test_a_client_without_a_certificate_gets_nothing(single):
@@ -201,6 +214,7 @@ def test_a_call_outlasts_the_leader_that_it_talks_to(make_cluster, fault):
     cluster = make_cluster(3, 3)
     lost = leader(cluster)
     addresses = [node.address for node in sorted(cluster.nodes, key=lambda node: node is not lost)]
+    etcd.FAILED_AT.clear()
     with closing(etcd.Client(SECONDS, addresses)) as client:
         store = EtcdStore(client, "vms")
         with store.lock("held"):
@@ -209,6 +223,14 @@ def test_a_call_outlasts_the_leader_that_it_talks_to(make_cluster, fault):
             store.put("t", {"a": "1"}, if_revision=revision)
             assert (store.entries("t"), refused(store.lock("held"))) == ({"a": "1"}, True)
         assert not refused(store.lock("held"))
+
+
+def test_a_guard_that_starts_while_its_own_member_hangs_finds_another(make_cluster):
+    first, *_others = make_cluster(3, 3).nodes
+    etcd.FAILED_AT.clear()
+    first.signal(signal.SIGSTOP)
+    storage = guard.Storage("10.0.0.1", 1)
+    assert wait(lambda: storage.fenced() is False, SECONDS)
 
 
 def test_without_a_majority_nothing_is_answered_and_nothing_hangs(make_cluster):

@@ -69,8 +69,8 @@ def test_all_is_renewed_a_year_before_its_end(nodes, monkeypatch):
 
 def test_only_a_replacement_changes_the_token(nodes):
     steps = [nodes[0].authority(replace="announce", replace_before=int(time.time()) - 3600)]
-    for step in ("announce", "sign", "finish"):
-        steps.append(nodes[0].authority(replace=step, replace_before=int(time.time()) + 60))
+    later = int(time.time()) + 60
+    steps += [nodes[0].authority(replace=step, replace_before=later) for step in ("announce", "sign", "finish")]
     assert [one["serial"] for one in steps] == [1, 2, 3, 4]
     assert [one["token"] == steps[0]["token"] for one in steps] == [True, True, False, False]
 
