@@ -112,12 +112,14 @@
   roles:
     - cairn.hci.base
     - cairn.hci.network
-    - {role: cairn.hci.ceph, when: cairn_plan.ceph is not none}
-    - {role: cairn.hci.etcd, when: cairn_plan.ceph is none}
-    - cairn.hci.libvirt
-    - cairn.hci.ovn
-    - {role: cairn.hci.pools, when: storage_pools | default(none) is mapping}
-    - {role: cairn.hci.ha, when: cairn_plan.ha is not none}
+  # Not among the roles: Ansible evaluates delegate_to even in a task that it skips.
+  tasks:
+    - name: Run the other roles that know the nodes
+      ansible.builtin.include_role:
+        name: cairn.hci.{{ node_role }}
+        rolespec_validate: false # The role preflight has checked the variables.
+      loop: "{{ ['etcd' if cairn_plan.ceph is none else 'ceph', 'libvirt', 'ovn', 'pools'] + ([] if cairn_plan.ha is none else ['ha']) }}"
+      loop_control: {loop_var: node_role}
 
 - name: Remove the node from Pacemaker
   hosts: "{{ query('cairn.hci.decided', '_removal.speaker') }}"

@@ -65,9 +65,9 @@
     - name: Renew the keys of Ceph's clients
       cairn.hci.ceph_key:
         client: mon.
-        keyring: /var/lib/ceph/mon/ceph-{{ cairn_plan.ceph.seed }}/keyring
+        keyring: /var/lib/ceph/mon/ceph-{{ rotate_monitor }}/keyring
         ceph_keys: "{{ rotate_clients | cairn.hci.named({'renew_before': rotate_before | int}) }}"
-      delegate_to: "{{ cairn_plan.ceph.seed }}"
+      delegate_to: "{{ rotate_monitor }}"
       run_once: true
       register: rotate_renewed
       when: cairn_plan.ceph is not none and ansible_facts.cairn_node.ceph.external is none
@@ -150,9 +150,9 @@
     - name: Invalidate the old keys
       cairn.hci.ceph_key:
         client: mon.
-        keyring: /var/lib/ceph/mon/ceph-{{ cairn_plan.ceph.seed }}/keyring
+        keyring: /var/lib/ceph/mon/ceph-{{ rotate_monitor }}/keyring
         ceph_keys: "{{ rotate_clients | cairn.hci.named({'end_old_secret': true}) }}"
-      delegate_to: "{{ cairn_plan.ceph.seed }}"
+      delegate_to: "{{ rotate_monitor }}"
       run_once: true
       when: cairn_plan.ceph is not none and not ansible_check_mode and ansible_facts.cairn_node.ceph.external is none
 

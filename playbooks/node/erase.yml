@@ -146,6 +146,20 @@
     fsid: "{{ ansible_facts.cairn_node.ceph.fsid }}"
   when: ansible_facts.cairn_node.ceph.fsid is not none
 
+- name: Stop cairn-stored
+  ansible.builtin.systemd_service:
+    name: cairn-stored.service
+    state: stopped
+    enabled: false
+  when: ansible_facts.cairn_node.services['cairn-stored.service'].enabled
+
+- name: Remove the images, and the copies of seeds and UEFI variables
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop: [/var/lib/cairn/images, /var/lib/cairn/pools/vms]
+  when: not ansible_facts.cairn_node.has_ceph
+
 - name: Erase etcd with all its records
   ansible.builtin.include_role:
     name: cairn.hci.etcd

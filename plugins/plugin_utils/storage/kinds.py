@@ -250,11 +250,12 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
             ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
             ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
+        example = f", such as {first_pool(inventory)}" if inventory.has_ceph else ""
         for variable, _refused, lack in (wish for wish in wishes if wish[1]):
             yield mistake(
                 variable,
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
-                f"{variable} from this VM, or put the disk into another pool, such as {first_pool(inventory)}.",
+                f"{variable} from this VM, or put the disk into another pool{example}.",
             )
         if fault := can.cache_fault(disk["pool"], disk.get("cache")):
             yield mistake(where, f"{where}.cache: {fault}")

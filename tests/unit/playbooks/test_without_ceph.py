@@ -33,12 +33,15 @@ ASKS = re.compile(r"has_ceph|cairn_plan\.ceph is not none|cairn_node\.ceph\.\w+ 
 def ceph_tasks(entries: list[Any], folder: Path) -> Iterator[str]:
     """Yield the names of the tasks that would use Ceph in a cluster without it."""
     for entry in entries:
+        # Ansible evaluates this even in a task that it skips.
+        assert not re.match(r"{{ cairn_plan\.(ceph|etcd)\.", entry.get("delegate_to", "")), entry["name"]
         if ASKS.search(str(entry.get("when"))) or "storage_vm" in str([entry.get("when"), entry.get("hosts")]):
             if entry.get("ansible.builtin.meta") == "end_play":
                 return
             continue
+        yield from (role for role in map(str, entry.get("roles", ())) if re.search(r"\.(ceph|etcd)\b", role))
         inner = [one for key in ("pre_tasks", "tasks", "block", "rescue", "always") for one in entry.get(key, ())]
-        yield from ceph_tasks(inner + [one for one in entry.get("roles", ()) if isinstance(one, dict)], folder)
+        yield from ceph_tasks(inner, folder)
         file = entry.get("ansible.builtin.import_tasks") or entry.get("ansible.builtin.include_tasks")
         file = file or entry.get("ansible.builtin.import_playbook")
         if isinstance(file, str) and file != "site.yml":

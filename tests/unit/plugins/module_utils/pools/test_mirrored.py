@@ -271,9 +271,7 @@ def test_the_volumes_of_a_vm_are_handed_over_together(running: Nodes) -> None:
     assert record().owner == "node1"
 
 
-def test_a_target_that_has_lost_is_killed_and_catches_up(
-    running: Nodes, user: subprocess.Popen[bytes]
-) -> None:
+def test_a_target_that_has_lost_is_killed_and_catches_up(running: Nodes, user: subprocess.Popen[bytes]) -> None:
     running.on("node2").acquire(DISK, incoming=True)
     running.cut.add("node2")
     running.here.devices[NUMBER].frozen = True
