@@ -83,12 +83,16 @@ class ActionModule(ActionBase):
             return list(judge.judge_benchmark(plan, answers)) if step in plan["parts"] else []
         if not judge.is_due(step, plan):
             return []
-        if step == "image":
-            if not answers.get("checksum"):
-                return [from_error("guests", "image", judge.complaint(answers), "Fix that, and run this again.")]
-            plan["image"] = answers["path"]
-        without_disk = list(judge.judge_disks(plan, self._task.args["built"], answers)) if step == "pools" else []
-        return without_disk + self.in_module(step, plan, variables)
+        return self.imported(plan, variables) if step == "image" else self.in_module(step, plan, variables)
+
+    def imported(self, plan: Object, variables: Object) -> list[Object]:
+        """Return the results of the image and of its copies. No guest starts if one is missing that all checks need."""
+        built = self._task.args["built"]
+        if not (own := built[plan["speaker"]]).get("checksum"):
+            return [from_error("guests", "image", judge.complaint(own), "Fix that, and run this again.")]
+        plan["image"] = own["path"]
+        found = list(judge.judge_disks(plan, built, self._task.args["answers"]))
+        return found if failures(found, "guests") else found + self.in_module("image", plan, variables)
 
     def in_module(self, step: str, plan: Object, variables: Object) -> list[Object]:
         """Run a step on its host. A lost connection or a crash is a result, too, so that the run goes on."""

@@ -30,13 +30,13 @@ options:
     description: The state that the step before has returned.
     type: dict
   answers:
-    description: What other tasks have registered for V(probes), V(benchmark), V(image), V(pools) and V(tidying).
+    description: What other tasks have registered for V(probes), V(benchmark), V(image) and V(tidying).
     type: dict
   listeners:
     description: What the listener on each node's ports for migration has registered, for the step V(probes).
     type: dict
   built:
-    description: What each node has registered when it built the guests' image, for the step V(pools).
+    description: What each node has registered when it built the guests' image, for the step V(image).
     type: dict
   only:
     description: The parts to try, for the step V(plan); all by default.

@@ -63,7 +63,7 @@ options:
     description: The file that V(disks) copies.
     type: str
   guests:
-    description: The guests for which V(disks) makes a disk, by its pool.
+    description: The disks that V(disks) makes, each with its C(pool) and C(pair), by guest.
     type: dict
     default: {}
   keep_image:
@@ -97,7 +97,7 @@ found:
   type: dict
   sample: {bmc: null, packets: {node2: 1500}, ports: {node2: [49152]}, pools: []}
 errors:
-  description: Why a disk could not be made, by pool; empty if it was.
+  description: Why a disk could not be made, by guest; empty if it was.
   returned: by V(disks)
   type: dict
 tidy:

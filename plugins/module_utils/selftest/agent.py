@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 
 BOOT_SECONDS, COMMAND_SECONDS, ANSWER_SECONDS = 600, 120, 30
 RECORDS, RECORD_BYTES = "/data/witness", 32
-STORAGE_REMEDY = "See 'ceph health detail', and check the nodes' memory and disks before you trust them with data."
+STORAGE_REMEDY = "See playbooks/status.yml, and check the nodes' memory and disks before you trust them with data."
 
 
 class Records(NamedTuple):
@@ -59,7 +59,7 @@ class Agent:
 
         if not wait(answers, BOOT_SECONDS, pause=0.5):
             cause = f"The guest on {self.node} runs, but has not booted within {BOOT_SECONDS} s."
-            raise Fault("guest_silent", cause, f"See 'ceph status', and the load and 'dmesg' of {self.node}.")
+            raise Fault("guest_silent", cause, f"See playbooks/status.yml, and the load and 'dmesg' of {self.node}.")
         return self
 
     def shell(self, script: str) -> str:

@@ -97,17 +97,21 @@ def back_up(guests: Guests, settings: Settings) -> str:
 
 
 def restore_guest(guests: Guests, before: Records) -> str:
-    """Start a guest from the backup, and complete its disk while it runs."""
-    name, store = guests.name("restored"), guests.finder.store
+    """Start a guest from the backup, and in Ceph complete its disk while it runs."""
+    name, store = guests.new_copy("restored"), guests.finder.store
     apply(RestoredVms, [{"name": name, "vm": guests.main, "point": None, "over": False, "disks": None}])
     agent, path = guests.copy_agent(name), f"{guests.pool}/{name}.disk0"
-    with store.lock(f"restore/{path}", fetch.PATIENCE):
-        fetch.copy(guests.finder.storage, store, path)
+    if not guests.disk(name):
+        with store.lock(f"restore/{path}", fetch.PATIENCE):
+            fetch.copy(guests.finder.storage, store, path)
     return agent.expect(before)
 
 
 def check_backup(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the results of backup and restore."""
+    if why := guests.out_of_reach():
+        yield from skip_part("backup", "out_of_reach", why)
+        return
     settings, before = read_settings(), guests.main_agent().records()
     made = timed("backup", lambda: back_up(guests, settings))
     if made["code"] == "store_locked":

@@ -19,7 +19,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
@@ -29,7 +28,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 # Ceph keeps the watch of a guest that has lost its node for 30 s.
 BUSY_SECONDS = 90
 IMAGE: Object = {"state": "present", "format": "auto", "flatten": False, "trash": False}
-SEED: Object = {"state": "present", "file": None, "files": None, "user_data": None}
 
 
 @contextmanager
@@ -72,11 +70,6 @@ def guest_options(storage: Storage, fsid: str) -> Object:
 def create_images(pool: str, items: list[Object]) -> None:
     """Do what the module rbd_image does."""
     apply(Images, [IMAGE | {"pool": pool} | item for item in items], tmp_dir="/var/tmp", import_timeout=600)
-
-
-def create_seeds(items: list[Object]) -> None:
-    """Do what the module cloud_init_seed does."""
-    apply(Seeds, [SEED | item for item in items])
 
 
 def remove_image(storage: Storage, pool: str, name: str) -> None:

@@ -17,10 +17,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, journal
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups, others_restore
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import remove_image
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import remove_image
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 AGAIN = "Fix that, and run playbooks/selftest.yml -e only=cleanup."

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drains a node, cuts its power under the main guest and one on each other shared pool, and returns it to service.
+"""Drains a node, cuts its power under a guest of each pool that can fail over, and returns it to service.
 
 A constraint that draws the guest to the node says that the drain is ours. It is one of those that undrain.yml removes,
 so a node that somebody has returned and drained again is left alone.
@@ -12,7 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
@@ -27,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent, Records
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION, apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import has_osds, set_noout
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
     failures_of,
@@ -46,12 +45,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skipped,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import await_return, set_away
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 OURS = f"{moves.DRAINED}selftest..own"
 BAN = "cairn-selftest-ban"
 # If everything dies while the node is reserved for the guest, it takes VMs again after that long.
 BAN_LASTS = timedelta(minutes=30)
-DRAIN_SECONDS, FAILOVER_SECONDS, BOOT_SECONDS, OSD_SECONDS = 3600, 600, 1800, 300
+DRAIN_SECONDS, FAILOVER_SECONDS, BOOT_SECONDS = 3600, 600, 1800
 # A BMC may still switch a node off after the fence agent has given up.
 LATE_SECONDS = 120
 # The others must find the node without power, or they take its loss for a pause. Their fence powers it on sooner.
@@ -109,7 +110,7 @@ def drain_node(guests: Guests, node: str) -> str:
         if drain.availability(cli.query(), node) != "drained":
             change_cib(gone=[OURS])
         raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
-    set_noout(node, "present")
+    set_away(node, away=True)
     await_moves(begin)
     return f"VMs moved beside the guest: {sum(home == node for home in vms.values()) - 1}"
 
@@ -222,14 +223,14 @@ def survival(guests: Guests, before: Before, begin: float, started: float | None
     return f"runs on {agent.node} after {started:.1f} s, answers after {booted:.0f} s, {agent.expect(before.records)}"
 
 
-def cut_power(guests: Guests, node: str, others: Sequence[Place]) -> Iterator[Object]:
+def cut_power(guests: Guests, node: str, others: Mapping[str, Place]) -> Iterator[Object]:
     """Cut the power of a drained node under the main guest and these others, and yield the result of each."""
-    subjects = {guests.main: node} | {one.name: f"{node}, {one.pool}" for one in others}
+    subjects = {guests.main: node} | {one.name: f"{node}, {pool}" for pool, one in others.items()}
     names = list(subjects)
     change_cib(put=[ban_others(node, names, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
     try:
         if others:
-            guests.start(others)
+            guests.start(list(others.values()))
         before = {name: bring(guests, name, node) for name in names}
         refuse_harm(guests, node, names)
         begin = time.monotonic()
@@ -263,17 +264,18 @@ def undrain_node(guests: Guests, node: str) -> str:
         change_cib(gone=[BAN, OURS], standby={node: "on"})
         cause = f"{node} is not back within {BOOT_SECONDS // 60} minutes, and stays drained."
         raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
-    osds_are_up, begin = wait(partial(has_osds, guests.finder.storage, node), OSD_SECONDS, pause=2), time.time()
+    fault, begin = await_return(guests.finder.storage, node), time.time()
     change_cib(gone=[BAN])
     set_availability(guests, node, "returning")
     try:
         await_moves(begin)
     finally:
-        set_noout(node, "absent")
+        set_away(node, away=False)
         vms = set_availability(guests, node, "active")["vms"]
-    if not osds_are_up:
-        raise Fault("osds_down", f"OSDs of {node} stay down.", "See docs/handbook/maintenance/replace-disk.md.")
-    return f"OSDs up, VMs back: {sum(not name.startswith(guests.plan['run']) for name in vms)}"
+    if fault:
+        raise fault
+    back = sum(not name.startswith(guests.plan["run"]) for name in vms)
+    return f"{'OSDs' if has_ceph() else 'storage'} up, VMs back: {back}"
 
 
 def return_nodes(guests: Guests) -> Iterator[Object]:

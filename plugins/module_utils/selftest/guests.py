@@ -24,11 +24,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import ceph, isolated
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import MAIN, Disk
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 MEMORY = "128MiB"
@@ -37,15 +40,15 @@ PRIORITY = -999_999
 SHUTDOWN_SECONDS = 30
 # A guest has that many interfaces at most.
 NICS = 8
+SEED: Object = {"state": "present", "file": None, "files": None, "user_data": None}
 
 
 class Place(NamedTuple):
-    """A guest, the node where it should start, its networks, and the pool outside Ceph that has its disk, if any."""
+    """A guest, the node where it should start, and its networks."""
 
     name: str
     node: str
     networks: Sequence[Object] = ()
-    pool: str = ""
 
 
 class GuestVms(Vms):
@@ -96,17 +99,31 @@ class Guests:
         self.finder, self.plan, self.pool = finder, plan, finder.pool
         self.base = self.name("base")
         # The guest that migrates, and whose disk is copied.
-        self.main = self.name("main")
+        self.main = self.name(MAIN)
 
     def name(self, role: object) -> str:
         """Return the name of a guest of this run."""
         return f"{self.plan['run']}-{role}"
 
+    def disk(self, guest: str) -> Disk | None:
+        """Return the disk of a guest, if that is outside Ceph."""
+        found: Disk | None = self.plan["disks"].get(guest)
+        return found
+
+    def new_copy(self, role: str) -> str:
+        """Return the name of a guest whose disk is about to be copied from that of the main one, and beside it."""
+        name = self.name(role)
+        if disk := self.disk(self.main):
+            self.plan["disks"] = {**self.plan["disks"], name: disk}
+            if disk["pair"]:
+                self.finder.storage[disk["pool"]].assign(name, disk["pair"])
+        return name
+
     @property
     def options(self) -> Object:
         """Return the options that all guests share."""
         return {
-            **ceph.guest_options(self.finder.storage, self.plan["fsid"]),
+            **(ceph.guest_options(self.finder.storage, self.plan["fsid"]) if has_ceph() else {}),
             "domain_type": self.plan["domain_type"],
             "warn_of_defaults": False,
         }
@@ -119,8 +136,8 @@ class Guests:
 
     def domain(self, place: Place) -> Object:
         """Return the options of a guest's domain."""
-        name = place.name
-        pool, image = (place.pool, mark.volume_of(name)) if place.pool else (self.pool, f"{name}.disk0")
+        name, disk = place.name, self.disk(place.name)
+        pool, image = (disk["pool"], mark.volume_of(name)) if disk else (self.pool, f"{name}.disk0")
         return {
             "name": name,
             "uuid": mark.guest_uuid(name),
@@ -139,20 +156,22 @@ class Guests:
     def rules(self, place: Place) -> Object:
         """Return where Pacemaker may run a guest. It is not bound to its node, whose drain it would block."""
         able = set(self.plan["members"]).intersection(*(network["nodes"] for network in place.networks))
-        able &= set(self.plan["pools"][place.pool]["nodes"]) if place.pool else able
-        limit: Object = {} if able == set(self.plan["members"]) else {"nodes": sorted(able)}
-        if place.pool and not self.plan["pools"][place.pool]["shared"]:
-            limit["disks_on"] = place.node
-        return {"prefer": [place.node], "priority": PRIORITY, **limit}
+        tie: Object = {}
+        if disk := self.disk(place.name):
+            pool = self.plan["pools"][disk["pool"]]
+            able &= set(pool["nodes"])
+            tie = {"pair": disk["pair"]} if disk["pair"] else {} if pool["shared"] else {"disks_on": disk["node"]}
+        limit = {} if able == set(self.plan["members"]) else {"nodes": sorted(able)}
+        return {"prefer": [place.node], "priority": PRIORITY, **limit, **tie}
 
     def prepare(self, places: Sequence[Place], *, disks: bool = True) -> None:
         """Create what guests need. Their seeds have no keys and no addresses."""
-        if disks:
+        if disks and not self.plan["main_pool"]:
             clones = [{"name": f"{one.name}.disk0", "clone_of": f"{self.base}@base"} for one in places]
             ceph.create_images(self.pool, clones)
-        empty = {"pool": self.pool, "network_config": {"version": 2, "ethernets": {}}}
-        ceph.create_seeds(
-            [empty | {"name": f"{one.name}.seed", "meta_data": {"local-hostname": one.name}} for one in places]
+        empty = SEED | {"pool": self.pool, "network_config": {"version": 2, "ethernets": {}}}
+        apply(
+            Seeds, [empty | {"name": f"{one.name}.seed", "meta_data": {"local-hostname": one.name}} for one in places]
         )
         for one in places:
             isolated.add_ports({mac_of(one.name, net): net["network"] for net in one.networks if net["isolated"]})
@@ -181,14 +200,23 @@ class Guests:
         if self.main not in self.finder.find([self.main]):
             nodes = self.plan["nodes"]
             common = [network for network in self.plan["networks"] if set(nodes) <= set(network["nodes"])]
-            place = Place(self.main, nodes[0], common[:NICS])
+            disk = self.disk(self.main)
+            place = Place(self.main, disk["node"] if disk else nodes[0], common[:NICS])
             self.prepare([place])
             self.start([place])
         return self.agent(self.main)
 
+    def out_of_reach(self) -> str:
+        """Return why this node can't copy the disk of the main guest, which is started for that; empty if it can."""
+        node, disk = self.main_agent().node, self.disk(self.main)
+        if disk and {node, disk["node"]} != {self.plan["speaker"]}:
+            return f"Outside Ceph, the guest must run on {self.plan['speaker']} for that, but it is on {node}."
+        return ""
+
     def copy_agent(self, name: str) -> Agent:
         """Start a guest without networks whose disk is there already, and return its agent."""
-        place = Place(name, self.plan["nodes"][-1])
+        disk = self.disk(name)
+        place = Place(name, disk["node"] if disk else self.plan["nodes"][-1])
         self.prepare([place], disks=False)
         self.start([place])
         return self.agent(name)

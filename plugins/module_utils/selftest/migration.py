@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Migrates the main guest once around the nodes, so that each sends and receives it.
 
+In a mirrored pool, a guest only reaches two nodes. There, that of each node migrates to the next one instead.
+
 Private to the collection.
 """
 
@@ -17,7 +19,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration impo
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import node_guest, reach
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
     WARNING,
     Fault,
@@ -75,24 +78,44 @@ def broken_paths(earlier: Sequence[Object]) -> set[tuple[str, ...]]:
     return {tuple(path) for one in failures(earlier, "ports", "packets") for path in one["paths"]}
 
 
+def try_path(guests: Guests, agent: Agent, to: str, earlier: Sequence[Object]) -> Object:
+    """Return the result of one migration. None is tried on a path that is known to be broken."""
+    subject = f"{agent.node} to {to}"
+    if (agent.node, to) in broken_paths(earlier):
+        return skipped("migration", subject, "path_broken", "A check of this path has failed.")
+    if why := failing_moves({agent.name: (agent.node, to)}).get(agent.name):
+        remedy = "VMs that must migrate between these nodes need a vm_cpu_model that both have."
+        return record("migration", subject, WARNING, "cpu_differs", why, remedy=remedy)
+    try:
+        return held("migration", subject, move_guest(guests, agent, to))
+    except ResourceError as error:
+        return from_error("migration", subject, error)
+
+
+def within_pairs(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
+    """Migrate the guest of each node to the second node of its pair."""
+    plan = guests.plan
+    for node in plan["nodes"]:
+        place = Place(node_guest(plan, node), node)
+        disk = guests.disk(place.name)
+        if not (others := [other for other in tour(reach(plan, disk), node) if other != node] if disk else []):
+            yield skipped("migration", node, "one_node", "No other node can take its guest.")
+            continue
+        guests.prepare([place])
+        guests.start([place])
+        yield try_path(guests, guests.agent(place.name), others[0], earlier)
+        guests.remove([place.name])
+
+
 def check_migration(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
-    """Yield the result of each migration. None is tried on a path that is known to be broken."""
-    broken, nodes = broken_paths(earlier), guests.plan["nodes"]
+    """Yield the result of each migration."""
+    disk = guests.disk(guests.main)
+    nodes = reach(guests.plan, disk) if disk else guests.plan["nodes"]
     if len(nodes) < 2:
         yield skipped("migration", "", "one_node", "Fewer than two nodes can take a guest.")
-        return
-    for to in tour(nodes, guests.main_agent().node):
-        agent = guests.agent(guests.main)
-        subject = f"{agent.node} to {to}"
-        if to == agent.node:
-            continue
-        if (agent.node, to) in broken:
-            yield skipped("migration", subject, "path_broken", "A check of this path has failed.")
-        elif why := failing_moves({agent.name: (agent.node, to)}).get(agent.name):
-            remedy = "VMs that must migrate between these nodes need a vm_cpu_model that both have."
-            yield record("migration", subject, WARNING, "cpu_differs", why, remedy=remedy)
-        else:
-            try:
-                yield held("migration", subject, move_guest(guests, agent, to))
-            except ResourceError as error:
-                yield from_error("migration", subject, error)
+    elif disk and disk["pair"]:
+        yield from within_pairs(guests, earlier)
+    else:
+        for to in tour(nodes, guests.main_agent().node):
+            if (agent := guests.agent(guests.main)).node != to:
+                yield try_path(guests, agent, to, earlier)

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.benchmark.network import
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import node_guest
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import NICS, Guests, Place, mac_of
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import network_results
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
@@ -120,8 +121,8 @@ def check_networks(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Objec
     for first in range(0, max(len(networks), 1), NICS):
         some = networks[first : first + NICS]
         places = [
-            Place(guests.name(f"{first}n{number}"), node, [one for one in some if node in one["nodes"]])
-            for number, node in enumerate(plan["nodes"])
+            Place(node_guest(plan, node, first), node, [one for one in some if node in one["nodes"]])
+            for node in plan["nodes"]
         ]
         agents, results = start_guests(guests, places)
         yield from (one for one in results if not first or one["subject"] not in agents)

@@ -13,55 +13,42 @@ from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import Disk, pool_guest, reach
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import broken_paths, move_guest, tour
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import HELD, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import HELD, failures, skipped
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
 
 CHECK = "pool_guests"
 
 
-def assign_disks(plan: Object) -> dict[str, dict[str, str]]:
-    """Return the guests whose disks each node makes, by pool. The speaker comes first, as it has the image. Pure."""
-    found: dict[str, dict[str, str]] = {}
-    for number, (pool, one) in enumerate(plan["pools"].items()):
-        if able := [node for node in plan["nodes"] if node in one["nodes"]]:
-            maker = next((node for node in (plan["speaker"], *found) if node in able), able[0])
-            found.setdefault(maker, {})[pool] = f"{plan['run']}-pool{number}"
-    return found
-
-
-def places(plan: Object) -> list[Place]:
-    """Return the guests that have got their disks, each on the node that has made it. Pure."""
-    found = [Place(name, node, pool=pool) for node, own in plan["disks"].items() for pool, name in own.items()]
-    return [one for one in found if one.pool in plan.get("filled", ())]
-
-
-def try_guest(guests: Guests, place: Place, earlier: Sequence[Object]) -> str:
+def try_guest(guests: Guests, name: str, disk: Disk, earlier: Sequence[Object]) -> str:
     """Let a guest write, and migrate it once if it can. Return the figures."""
-    plan = guests.plan
-    guests.prepare([place], disks=False)
+    guests.prepare([place := Place(name, disk["node"])], disks=False)
     guests.start([place])
-    agent = guests.agent(place.name)
-    others = [node for node in tour(plan["nodes"], agent.node) if node != agent.node]
-    for to in [node for node in others if node in plan["pools"][place.pool]["nodes"]] if plan["ha"] else ():
-        if (agent.node, to) not in broken_paths(earlier) and not failing_moves({place.name: (agent.node, to)}):
+    agent = guests.agent(name)
+    others = [node for node in tour(reach(guests.plan, disk), agent.node) if node != agent.node]
+    for to in others if guests.plan["ha"] else ():
+        if (agent.node, to) not in broken_paths(earlier) and not failing_moves({name: (agent.node, to)}):
             return f"from {agent.node} to {to} in {move_guest(guests, agent, to)}"
     return f"{agent.records().last} records on {agent.node}, from where it can't migrate"
 
 
 def check_pools(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
-    """Yield the result of each pool."""
-    assigned = {pool for own in guests.plan["disks"].values() for pool in own}
-    for pool in sorted(guests.plan["pools"].keys() - assigned):
-        yield skipped(CHECK, pool, "node_unusable", "None of its nodes takes a guest now.")
-    for place in places(guests.plan):
-        yield timed(CHECK, partial(try_guest, guests, place, earlier), place.pool)
-        guests.remove([place.name])
+    """Yield the result of each pool, unless it has failed already when its guest's disk was made."""
+    for pool in guests.plan["pools"]:
+        if disk := guests.disk(name := pool_guest(guests.plan, pool)):
+            yield timed(CHECK, partial(try_guest, guests, name, disk, earlier), pool)
+            guests.remove([name])
+        elif not any(one["subject"] == pool for one in failures(earlier, CHECK)):
+            yield skipped(CHECK, pool, "node_unusable", "Too few of its nodes take a guest now.")
 
 
-def movable(plan: Object, earlier: Sequence[Object]) -> list[Place]:
-    """Return the guests that take part in the power cut, on its node: those that have held on a shared pool. Pure."""
-    good = {one["subject"] for one in earlier if one["check"] == CHECK and one["state"] == HELD}
-    found = [one for one in places(plan) if one.pool in good and plan["pools"][one.pool]["shared"]]
-    return [one._replace(node=plan["cut_power"]) for one in found]
+def movable(plan: Object, earlier: Sequence[Object]) -> dict[str, Place]:
+    """Return the guests that lose power beside the main one, by pool: all that have held, and can fail over. Pure."""
+    node, found = plan["cut_power"], {}
+    for pool in (one["subject"] for one in earlier if one["check"] == CHECK and one["state"] == HELD):
+        name = pool_guest(plan, pool)
+        if pool != plan["main_pool"] and (plan["pools"][pool]["shared"] or node in plan["disks"][name]["pair"]):
+            found[pool] = Place(name, node)
+    return found

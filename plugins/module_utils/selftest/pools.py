@@ -15,7 +15,7 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Pool,
     PoolSilent,
@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import Disk
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human
@@ -65,14 +66,17 @@ def probe_pools(names: Iterable[str]) -> list[Object]:
     return found
 
 
-def make_disks(image: str, guests: Mapping[str, str]) -> dict[str, str]:
-    """Copy the image into pools, for the guest of each. Return why that has failed for a pool; empty if it hasn't."""
+def make_disks(image: str, guests: Mapping[str, Disk]) -> dict[str, str]:
+    """Copy the image for each guest. Return why that has failed for a guest; empty if it hasn't."""
     errors = dict.fromkeys(guests, "")
-    for pool, guest in guests.items():
+    for guest, disk in guests.items():
         try:
-            copying.fill(Storage()[pool], mark.volume_of(guest), QemuImage(image, "qcow2"), {})
+            pool = Storage()[disk["pool"]]
+            if disk["pair"]:
+                pool.assign(guest, disk["pair"])
+            copying.fill(pool, mark.volume_of(guest), QemuImage(image, "qcow2"), {})
         except ResourceError as error:
-            errors[pool] = str(error)
+            errors[guest] = str(error)
     return errors
 
 
@@ -80,7 +84,7 @@ def remove_from(pool: Pool) -> bool:
     """Remove the disks of all runs' guests from a pool, and return whether there were any."""
 
     def ours() -> list[str]:
-        return [name for name in pool.volumes() if mark.is_volume(name.removesuffix(UNFINISHED))]
+        return [name for name in pool.volumes() if mark.is_volume(name.removesuffix(UNFINISHED).removesuffix(HELD))]
 
     def are_gone() -> bool:
         for name in ours():
@@ -95,6 +99,9 @@ def remove_from(pool: Pool) -> bool:
     pool.status()
     if found := bool(ours()):
         wait(are_gone, BUSY_SECONDS, f"A guest's disk in {pool.name} is still in use", pause=2)
+    # The pair of a guest whose disk was never finished.
+    for guest in filter(mark.GUEST.fullmatch, pool.pairs() if pool.can.paired else ()):
+        pool.assign(guest, ())
     return found
 
 

@@ -14,9 +14,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import check_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import MEMORY, NICS, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import check_storage
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 
 # A node has the main guest and a copy of it at the same time.
@@ -50,6 +50,8 @@ def unusable_nodes(guests: Guests) -> dict[str, str]:
         found = {node: why_no_guest(states.get(node, {}), moves.room(cib, node, running)) for node in nodes}
     else:
         found = {node: why_no_guest({"online": True}, free_memory(guests, node)) for node in nodes}
+    having = {node for one in guests.plan["pools"].values() for node in one["nodes"]}
+    found |= {node: "It has no pool." for node in nodes if guests.plan["main_pool"] and node not in having}
     return {node: why for node, why in found.items() if why}
 
 
@@ -59,6 +61,8 @@ def refuse_without_room(guests: Guests, unusable: Mapping[str, str]) -> None:
     if unusable.keys() >= set(plan["nodes"]):
         cause = "No node can take a guest. " + " ".join(f"{node}: {why}" for node, why in unusable.items())
         raise Fault("no_room", cause, "Make room on a node, or return one to service.")
+    if plan["main_pool"]:
+        return  # Each node finds that out when it makes its disks.
     need = SHARED_BYTES + GUEST_BYTES * len(plan["nodes"]) * (1 + len(plan["networks"]) // NICS)
     try:
         guests.finder.storage[guests.pool].refuse_overfill(need, "The self-test")
@@ -67,8 +71,8 @@ def refuse_without_room(guests: Guests, unusable: Mapping[str, str]) -> None:
 
 
 def check_cluster(guests: Guests) -> Iterator[Object]:
-    """Yield the state of Ceph and Pacemaker."""
-    yield check_ceph(guests.finder.storage)
+    """Yield the state of the storage and of Pacemaker."""
+    yield from check_storage(guests.finder.storage)
     if guests.plan["ha"]:
         states = cli.nodes(cli.monitor())
         away = [node for node in guests.plan["answering"] if not states.get(node, {}).get("online")]

@@ -15,9 +15,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import STORAGE_REMEDY, Records
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import SHUTDOWN_SECONDS, Guests
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import FAILED, Fault, from_error, held, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
+    FAILED,
+    Fault,
+    from_error,
+    held,
+    skip_part,
+    skipped,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
+from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 SNAPSHOT = "selftest"
 LATER = "/data/after-the-snapshot"
@@ -61,8 +69,8 @@ def roll_back(guests: Guests, before: Records) -> str:
 
 def clone_guest(guests: Guests, before: Records) -> str:
     """Start a clone of the snapshot."""
-    name = guests.name("clone")
-    disks = [{"name": "disk0", "pool": guests.pool, "size": None}]
+    name, other = guests.new_copy("clone"), guests.plan["main_pool"]
+    disks = [{"name": mark.disk_of(name) if other else "disk0", "pool": other or guests.pool, "size": None}]
     wanted = {"name": name, "vm": guests.main, "snapshot": SNAPSHOT, "disks": disks}
     apply(VmClones, [wanted], pool=guests.pool, nodes=guests.plan["answering"])
     return guests.copy_agent(name).expect(before)
@@ -70,6 +78,9 @@ def clone_guest(guests: Guests, before: Records) -> str:
 
 def check_snapshots(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the results of snapshot, rollback and clone."""
+    if why := guests.out_of_reach():
+        yield from skip_part("snapshots", "out_of_reach", why)
+        return
     before = guests.main_agent().records()
     yield (taken := timed("snapshot", lambda: take_snapshot(guests)))
     if taken["state"] == FAILED and taken["code"] != "not_frozen":

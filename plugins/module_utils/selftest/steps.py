@@ -26,10 +26,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest import (
     snapshots,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.ceph import silence_explained
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import clean_up, remove_backups
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import assign_disks
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, from_error, held, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import silence_explained
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
@@ -48,13 +49,14 @@ def begin(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
         room.refuse_without_room(guests, unusable)
         yield from (skipped("guests", node, "node_unusable", why) for node, why in unusable.items())
         plan |= {"nodes": [node for node in plan["nodes"] if node not in unusable], "room": True}
-        plan["disks"] = pool_guests.assign_disks(plan)
+        plan["disks"] = assign_disks(plan)
 
 
 def import_image(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
-    """Note the run in the journal, and import the image of its guests."""
+    """Note the run in the journal, and import the image of the guests in Ceph."""
     journal.note_run(guests.finder.store, guests.plan["run"])
-    guests.import_base(guests.plan["image"])
+    if not guests.plan["main_pool"]:
+        guests.import_base(guests.plan["image"])
     guests.plan["imported"] = True
     yield held("guests", "image", "built from Debian's packages")
 

@@ -36,9 +36,14 @@ def is_guest(name: str, identity: str) -> bool:
     return bool(GUEST.fullmatch(name)) and identity == guest_uuid(name)
 
 
+def disk_of(guest: str) -> str:
+    """Return what a guest's disk is called outside Ceph. That is a mark of its run, which clones and backups keep."""
+    return f"disk{guest_uuid(owner_of(guest)[0])[:8]}"
+
+
 def volume_of(guest: str) -> str:
-    """Return the name of a guest's disk outside Ceph. It has the mark, so each node knows such disks by itself."""
-    return f"{guest}.{guest_uuid(guest)[:8]}"
+    """Return the volume of that disk. By its name, each node knows it without the journal."""
+    return f"{guest}.{disk_of(guest)}"
 
 
 def is_volume(name: str) -> bool:

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text, slow_findings
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import bmc_result
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import pool_guest
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import Path, packet_results, port_results
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
     PARTS,
@@ -104,20 +105,22 @@ def judge_benchmark(plan: Object, answer: Object) -> Iterator[Object]:
         more = f" {len(errors) - 1} more could not be measured." if len(errors) > 1 else ""
         remedy = "Fix the other failures first; playbooks/benchmark.yml shows all."
         yield failed("benchmark", "", "not_measured", errors[0] + more, remedy)
-    if plan["external"]:
+    if plan.get("main_pool"):
+        yield skipped("benchmark", "disks", "no_ceph", "Only Ceph's disks are measured.")
+    elif plan["external"]:
         yield skipped("benchmark", "disks", "external_ceph", "They belong to the external Ceph cluster.")
 
 
 def judge_disks(plan: Object, built: Mapping[str, Object], answers: Mapping[str, Object]) -> Iterator[Object]:
-    """Yield a failure for each pool in which no guest has got its disk, and note the others as `filled`."""
-    plan["filled"] = []
-    for node, own in plan["disks"].items():
+    """Yield a failure for each disk that was not made, and take it out of the plan."""
+    of_pools = {pool_guest(plan, pool) for pool in plan["pools"]}
+    for guest, disk in list(plan["disks"].items()):
+        node = disk["node"]
         last = answers.get(node, {}) if built.get(node, {}).get("checksum") else built.get(node, {})
-        for pool in own:
-            if why := last["errors"][pool] if "errors" in last else complaint(last):
-                yield from_error("pool_guests", pool, f"{node} can't make the guest's disk: {why}")
-            else:
-                plan["filled"].append(pool)
+        if why := last["errors"][guest] if "errors" in last else complaint(last):
+            plan["disks"] = {name: one for name, one in plan["disks"].items() if name != guest}
+            check, subject = ("pool_guests", disk["pool"]) if guest in of_pools else ("guests", node)
+            yield from_error(check, subject, f"{node} can't make a guest's disk in {disk['pool']}: {why}")
 
 
 def judge_tidying(answers: Mapping[str, Object]) -> Iterator[Object]:

@@ -22,8 +22,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skip_part,
     skipped,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, is_remote, known
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
+    Inventory,
+    Machine,
+    default_pool,
+    is_remote,
+    known,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers as declared_receivers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.networks import guest_networks, storage_network
 
 CLEANUP = "cleanup"
@@ -154,11 +161,30 @@ def probes(inventory: Inventory, servers: Sequence[Machine], parts: Sequence[str
 
 
 def guest_pools(inventory: Inventory, servers: Sequence[Machine]) -> dict[str, Object]:
-    """Return the pools outside Ceph, each with its nodes and whether they share it."""
+    """Return the pools outside Ceph, each with its nodes and how they reach a disk."""
     return {
-        pool: {"nodes": [node.name for node in servers if pool in node.pools], "shared": can.shared}
+        pool: {"nodes": [one.name for one in servers if pool in one.pools], "shared": can.shared, "paired": can.paired}
         for pool, can in sorted(inventory.storage_pools.items())
     }
+
+
+def main_pool(inventory: Inventory, cut_power: str) -> str:
+    """Return the guests' pool if there is no Ceph: the default one, unless only another allows the failover."""
+    if inventory.has_ceph:
+        return ""
+    cut = inventory.nodes[cut_power].pools if cut_power else {}
+    able = [pool for pool in (default_pool(inventory), *cut) if pool in cut and not inventory.can(pool).local]
+    return next(iter(able), default_pool(inventory))
+
+
+def beyond_pool(inventory: Inventory, pool: str, cut_power: str) -> dict[str, tuple[str, str]]:
+    """Return the parts that guests in this pool can't try."""
+    can, found = inventory.can(pool), {}
+    if not can.snapshots:
+        found["snapshots"] = ("no_snapshots", f"{pool} is {can.title}, which has no snapshots.")
+    if cut_power and (can.local or pool not in inventory.nodes[cut_power].pools):
+        found["failover"] = ("no_failover", f"{cut_power} has no pool from which a VM could fail over.")
+    return found
 
 
 def chosen_parts(request: Request) -> list[str]:
@@ -171,12 +197,16 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
     """Return the `plan` of a run, and the `results` that are known before it begins."""
     servers = [node for node in inventory.nodes.values() if node.facts and not node.get("ha_witness")]
     cannot, chosen = impossible(inventory, servers, request), chosen_parts(request)
+    if pool := main_pool(inventory, request.cut_power):
+        cannot |= beyond_pool(inventory, pool, request.cut_power)
     if not any(node.pools for node in servers):
         cannot["pools"] = ("no_pools", "All pools are in Ceph.")
         # Most clusters have none, and miss nothing.
         chosen = [part for part in chosen if part != "pools" or part in request.only]
     parts = [part for part in chosen if part not in cannot]
-    speaker = inventory.nodes[next(name for name in speakers if name != request.cut_power)]
+    # Outside Ceph, only a node that has the guest's disk can copy it.
+    others = [inventory.nodes[name] for name in speakers if name != request.cut_power]
+    speaker = next((node for node in others if pool in node.pools), others[0])
     networks, of_networks = guest_networks(inventory, servers)
     results = [*silent_nodes(inventory)] if chosen else []
     results += [one for part in chosen if part in cannot for one in skip_part(part, *cannot[part])]
@@ -190,13 +220,14 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
         "guests": bool(set(parts) & set(WITH_GUESTS)),
         "ha": bool(inventory.cluster("ha_enabled")),
         "external": bool(inventory.cluster("ceph_external")),
-        "fsid": (speaker.facts or {})["ceph"]["fsid"],
+        "fsid": store_of(speaker.facts or {}).fsid,
         "domain_type": speaker.get("libvirt_domain_type"),
         "answering": [name for name, node in inventory.nodes.items() if node.facts],
         "members": [name for name in inventory.nodes if name not in inventory.witnesses],
         "nodes": [node.name for node in servers],
         "storage_vms": inventory.storage_vms,
-        "pools": guest_pools(inventory, servers) if "pools" in parts else {},
+        "pools": guest_pools(inventory, servers),
+        "main_pool": pool,
         "disks": {},
         "networks": networks,
         "storage": storage_network(servers, {node.name: address_of(node, "storage") for node in servers}),

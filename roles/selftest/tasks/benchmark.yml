@@ -15,6 +15,7 @@
     probes: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_started.endpoints', default={}))) }}"
     token: "{{ _selftest_plan.run }}"
     nodes: "{{ [] if _selftest_plan.external else ansible_play_hosts }}"
+    storage: "{{ not _selftest_plan.main_pool }}"
   delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_measured
   run_once: true

@@ -1,6 +1,10 @@
 ---
 - name: Import the image
-  cairn.hci.selftest: {step: image, state: "{{ _selftest_run.state }}", answers: "{{ hostvars[_selftest_plan.speaker]._selftest_built }}"}
+  cairn.hci.selftest:
+    step: image
+    state: "{{ _selftest_run.state }}"
+    built: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_built'))) }}"
+    answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_copied'))) }}"
   delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_run
 
@@ -15,11 +19,7 @@
   register: _selftest_run
 
 - name: Run a guest on each pool outside Ceph
-  cairn.hci.selftest:
-    step: pools
-    state: "{{ _selftest_run.state }}"
-    built: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_built'))) }}"
-    answers: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_copied'))) }}"
+  cairn.hci.selftest: {step: pools, state: "{{ _selftest_run.state }}"}
   delegate_to: "{{ _selftest_plan.speaker }}"
   register: _selftest_run
 

@@ -1,5 +1,5 @@
 ---
-# These tasks never fail: the steps image and pools make results of what they have registered.
+# These tasks never fail: the step image makes results of what they have registered.
 - name: Build the image of the tiny guest
   cairn.hci.tiny_guest:
     path: /var/cache/cairn-selftest/guest.qcow2
@@ -8,15 +8,15 @@
   failed_when: false
   ignore_unreachable: true
   ignore_errors: true
-  when: _selftest_plan.room is defined and (inventory_hostname == _selftest_plan.speaker or inventory_hostname in _selftest_plan.disks)
+  when: _selftest_plan.room is defined and (inventory_hostname == _selftest_plan.speaker or _selftest_disks | length > 0)
 
 - name: Copy the image into the pools outside Ceph
   cairn.hci.selftest_probe:
     step: disks
     image: "{{ _selftest_built.path }}"
-    guests: "{{ _selftest_plan.disks[inventory_hostname] }}"
+    guests: "{{ _selftest_disks }}"
   register: _selftest_copied
   failed_when: false
   ignore_unreachable: true
   ignore_errors: true
-  when: inventory_hostname in _selftest_plan.disks and _selftest_built.checksum | default('', true) | length > 0
+  when: _selftest_disks | length > 0 and _selftest_built.checksum | default('', true) | length > 0

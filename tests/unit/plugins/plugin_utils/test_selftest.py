@@ -69,17 +69,39 @@ def test_each_node_tries_its_own_pools(running):
     assert planned(running, only=["pools"])[1] == {("pools", ""): "no_pools", ("pool_guests", ""): "no_pools"}
     running.hosts["node2"] |= {"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/nvme1n1"]}}}
     assert [own["pools"] for own in planned(running)[0]["probes"].values()] == [[], ["fast"], []]
-    assert planned(running, only=["bmc"], cut_power="node3")[0]["pools"] == {
-        "fast": {"nodes": ["node2"], "shared": False}
-    }
+    assert "pools" in planned(running, only=["bmc"], cut_power="node3")[0]["parts"]
 
 
-def test_a_pool_without_a_guests_disk_fails_with_the_first_cause():
-    plan = {"disks": {"node1": {"nas": "a", "san": "b"}, "node2": {"fast": "c"}, "node3": {"slow": "d"}}}
-    built = {"node1": {"checksum": "1"}, "node2": {"msg": "No mirror."}, "node3": {"checksum": "1"}}
-    copied = {"node1": {"errors": {"nas": "", "san": "Full."}}, "node2": {"skipped": True}, "node3": {"msg": "Lost."}}
-    found = {one["subject"]: one["text"].split(": ")[1] for one in judge.judge_disks(plan, built, copied)}
-    assert (found, plan["filled"]) == ({"san": "Full.", "fast": "No mirror.", "slow": "Lost."}, ["nas"])
+def test_a_disk_that_was_not_made_fails_with_the_first_cause():
+    guests = {"r-pool0": ("fast", "node2"), "r-pool1": ("nas", "node1"), "r-main": ("nas", "node1")}
+    disks = {guest: {"pool": pool, "node": node} for guest, (pool, node) in guests.items()}
+    plan = {"run": "r", "pools": {"fast": {}, "nas": {}}, "disks": disks}
+    built = {"node1": {"checksum": "1"}, "node2": {"msg": "No mirror."}}
+    copied = {"node1": {"errors": {"r-pool1": "", "r-main": "Full."}}, "node2": {"skipped": True}}
+    found = [
+        (one["check"], one["subject"], one["text"].split(": ")[1]) for one in judge.judge_disks(plan, built, copied)
+    ]
+    assert found == [("pool_guests", "fast", "No mirror."), ("guests", "node1", "Full.")]
+    assert list(plan["disks"]) == ["r-pool1"]
+
+
+@pytest.mark.parametrize(
+    ("kinds", "cut", "pool", "codes"),
+    [
+        (["mirrored"], "node2", "mirrored", {"no_snapshots"}),
+        (["local"], "node2", "local", {"no_failover"}),
+        (["local", "mirrored"], "", "local", {"no_consent"}),
+        (["local", "mirrored"], "node2", "mirrored", {"no_snapshots"}),
+    ],
+)
+def test_without_ceph_the_guests_are_in_a_pool_that_suits_the_request(running, kinds, cut, pool, codes):
+    del running.nodes["ceph_osd_devices"]
+    running.nodes["storage_pools"] = {kind: {"kind": kind, "devices": [f"/dev/{kind}"]} for kind in kinds}
+    running.nodes["storage_default_pool"] = kinds[0]
+    for name in NODES:
+        running.facts[name]["etcd"] = {"fsid": "1", "member": name, "running": True, "members": NODES, "quorum": NODES}
+    plan, known = planned(running, cut_power=cut)
+    assert (plan["main_pool"], plan["fsid"], set(known.values())) == (pool, "1", codes)
 
 
 def test_a_remote_node_asks_no_bmc_and_keeps_its_power(running):
