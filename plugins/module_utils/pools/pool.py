@@ -240,6 +240,10 @@ class Pool(ABC):
         """With the capability `paired`: choose the nodes for the volumes of a VM that has none yet, its owner first."""
         raise self.unsupported(f"give {vm} a pair of nodes")
 
+    def unassign(self, vm: str) -> None:
+        """Forget that choice for a VM that will get no volumes."""
+        return
+
     def pairs(self) -> dict[str, Copies]:
         """With that capability: the nodes of each VM. Those that are `current` have all writes to all its volumes."""
         return {}

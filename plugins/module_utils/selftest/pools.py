@@ -100,8 +100,8 @@ def remove_from(pool: Pool) -> bool:
     if found := bool(ours()):
         wait(are_gone, BUSY_SECONDS, f"A guest's disk in {pool.name} is still in use", pause=2)
     # The pair of a guest whose disk was never finished.
-    for guest in filter(mark.GUEST.fullmatch, pool.pairs() if pool.can.paired else ()):
-        pool.assign(guest, ())
+    for guest in filter(mark.GUEST.fullmatch, pool.pairs()):
+        pool.unassign(guest)
     return found
 
 

@@ -123,6 +123,10 @@ class MirroredPool(Pool):
             raise ResourceError(f"{vm}: its pair must be two nodes with the pool {self.name}, not {', '.join(pair)}.")
         table.amend(lambda contents: pairing.assign(contents, self.name, vm, tuple(pair)))
 
+    def unassign(self, vm: str) -> None:
+        """Forget the nodes of a VM that has no volumes."""
+        table.amend(lambda contents: contents.assigned.pop((self.name, vm), None))
+
     def follows(self, entry: Entry, done: Callable[[Entry | None], bool]) -> bool:
         """Wait until the nodes' services have done something to a volume. Return False if they take too long."""
         with table.opened():
