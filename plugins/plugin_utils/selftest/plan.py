@@ -205,8 +205,10 @@ def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], r
         chosen = [part for part in chosen if part != "pools" or part in request.only]
     parts = [part for part in chosen if part not in cannot]
     # Outside Ceph, only a node that has the guest's disk can copy it.
-    others = [inventory.nodes[name] for name in speakers if name != request.cut_power]
-    speaker = next((node for node in others if pool in node.pools), others[0])
+    others = [name for name in speakers if name != request.cut_power]
+    speaker = inventory.nodes[
+        next((name for name in others if pool and pool in inventory.nodes[name].pools), others[0])
+    ]
     networks, of_networks = guest_networks(inventory, servers)
     results = [*silent_nodes(inventory)] if chosen else []
     results += [one for part in chosen if part in cannot for one in skip_part(part, *cannot[part])]

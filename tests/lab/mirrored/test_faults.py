@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -19,6 +18,7 @@ from tests.lab.pools.test_faults import BYSTANDER_SECONDS, READ_MUCH, WRITE_MUCH
 pytestmark = LAB
 MINUTE = 60
 SECOND_LOST_SECONDS = 10
+DRBD_PORTS = "11000-14999"
 GROUP = f"cairn-{POOL}"
 # As if somebody had removed Pacemaker's ban.
 ACQUIRE = f"""{WITH_POOL}
@@ -39,11 +39,10 @@ lvs --noheadings --options data_percent {GROUP}/+pool | grep 100
 
 def cut_replication(cluster, node, peer):
     """Keep DRBD on a node from its peer, and nothing else, so that nobody is fenced for it."""
-    ports = ", ".join(set(re.findall(r"ipv4 [\d.]+:(\d+)", cluster.run(node, "drbdsetup show all"))))
     addresses = ", ".join(
         address for address, name in cluster.addresses.items() if name == peer and address != "127.0.0.1"
     )
-    block(cluster, node, *(f"ip saddr {{ {addresses} }} tcp {end} {{ {ports} }} drop" for end in ("sport", "dport")))
+    block(cluster, node, *(f"ip saddr {{ {addresses} }} tcp {end} {DRBD_PORTS} drop" for end in ("sport", "dport")))
 
 
 def await_fenced(cluster, node):

@@ -40,7 +40,7 @@ def test_a_running_vm_gets_another_second_node_and_fails_over_to_it(site, writin
     primary, secondary = nodes_of(writing, vm)
     (third,) = writing.nodes.keys() - {primary, secondary}
     with survived(writing):
-        site.succeed("vm/pair", vm=vm, to=third)
+        site.succeed("vm/pair", vms=vm, to=third)
     assert records(writing)[vm][0] == {primary, third}
     with survived(writing, primary) as runs:
         start = time.monotonic()
