@@ -120,7 +120,8 @@ class Node:
 class Cluster:
     """`ha` is the plan of high availability. `happened` has the first time of each drastic step."""
 
-    def __init__(self, programs, ha, seed):
+    def __init__(self, programs, ha, seed, *, in_etcd=False):
+        self.in_etcd = in_etcd
         self.programs, self.ha, self.random, self.kernel = programs, ha, random.Random(seed), Kernel()
         self.draw, self.lines, self.happened = self.random.uniform, [f"seed {seed}"], {}
         self.nodes = [Node(self, number) for number in range(1, len(ha["members"]) + 1)]

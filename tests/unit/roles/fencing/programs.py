@@ -81,6 +81,30 @@ class Rados:
         return nullcontext(Names(stat=nothing))
 
 
+class Etcd:
+    """A client of etcd, whose members come and go like the monitors. Its keys stop no write."""
+
+    def __init__(self, seconds):
+        self.seconds = seconds
+
+    close = nothing
+
+    def keys(self):
+        if not here().cluster.ceph.reach(here(), self.seconds):
+            raise TimeoutError(errno.ETIMEDOUT, "no majority of etcd has answered")
+        return here().cluster.ceph.blocklist
+
+    def entry(self, key):
+        return key in self.keys()
+
+    def change(self, _head, operations):
+        keys = self.keys()
+        for change, key in operations:
+            change(keys, key)
+        here().cluster.log(f"the marks are {sorted(keys)}")
+        sleep(0.1)
+
+
 class Thread:
     def __init__(self, target, args=(), **_options):
         self.work, self.task = partial(target, *args), None
@@ -174,6 +198,14 @@ def corosync_conf(**_options):
 
 
 RADOS = Names(Rados=Rados, Error=TimeoutError, TimedOut=TimeoutError, ObjectNotFound=FileNotFoundError)
+ETCD = Names(
+    Client=Etcd,
+    MISSING=False,
+    in_use=lambda: here().cluster.in_etcd,
+    settings=lambda: {"members": here().cluster.nodes},
+    put=lambda key, _value: (set.add, key),
+    delete=lambda key: (set.discard, key),
+)
 # Each program gets those that it has a name for.
 SURROUNDINGS = {
     "time": Names(
@@ -186,6 +218,7 @@ SURROUNDINGS = {
     "ThreadPoolExecutor": lambda: nullcontext(Names(submit=submit)),
     "os": Names(
         kill=lambda guest, _signal: here().guests.discard(guest),
+        uname=lambda: Names(nodename=here().name),
         getpid=lambda: getcurrent().pid,
         getppid=lambda: getcurrent().creator.pid if getcurrent().creator.alive else 1,
         waitpid=lambda pid, _options: (pid, kernel().join(kernel().tasks[pid])),
@@ -202,6 +235,7 @@ SURROUNDINGS = {
     "EXTERNAL": Names(exists=bool),
     "SETTINGS": Names(read_bytes=settings),
     "rados": RADOS,
+    "etcd": ETCD,
     "say": nothing,
     "COROSYNC": Names(read_text=corosync_conf),
     # What reads /proc, forks, or talks to a socket.

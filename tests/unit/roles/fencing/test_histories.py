@@ -19,6 +19,7 @@ from tests.unit.roles.fencing.cluster import Cluster
 SCALE = int(os.environ.get("HISTORIES", "1"))
 PAUSES = ("silence", "silence", "freeze", "storage", "management", "corosync")
 FAULTS = (*PAUSES, "power", "power", "dead BMC", "slow BMC", "sluggish BMC", "lying BMC", "guard", "pacemaker")
+WITHOUT_CEPH = {"ceph_osd_devices": [], "storage_pools": {"nas": {"kind": "nfs", "server": "nas", "path": "/vms"}}}
 # Nodes, whether they have BMCs, and variables. `with` gives them a watchdog.
 CLUSTERS = {
     "usual": (3, True, {}),
@@ -27,6 +28,8 @@ CLUSTERS = {
     "patient": (3, True, {"ha_silence_seconds": 20}),
     "watchdog": (3, True, {"ha_storage_fencing": "with"}),
     "only a watchdog": (3, False, {"ha_storage_fencing": "with"}),
+    "etcd": (3, True, WITHOUT_CEPH),
+    "etcd and watchdogs": (5, False, WITHOUT_CEPH | {"ha_storage_fencing": "with"}),
 }
 
 
@@ -40,7 +43,7 @@ def plan(kind):
     world.nodes |= {"ha_storage_fencing": "alone", **variables}
     for name in () if bmcs else world.groups["nodes"]:
         del world.hosts[name]["ha_bmc"]
-    return world.plan()["ha"]
+    return world.plan()
 
 
 def pauses(cluster):
@@ -88,6 +91,13 @@ def loss(cluster):
     cluster.require(after.get("restarted", 99) <= limit, f"the failover takes more than {limit} s")
 
 
+def outage(cluster):
+    """All links are out, or the store has no majority, for minutes. That restarts nothing."""
+    kind, count = cluster.random.choice((("silence", 3), ("storage", 3), ("storage", 2)))
+    cluster.play([(1, kind, cluster.random.sample(cluster.nodes, count), cluster.draw(30, 150))])
+    cluster.require(cluster.happened.keys() <= {"down"}, f"after an outage: {', '.join(cluster.happened)}")
+
+
 def power_cut(cluster):
     """The slowest server is left to boot, and the VMs don't wait for it."""
     cluster.random.choice(cluster.nodes).boot_seconds = 50
@@ -102,13 +112,14 @@ HISTORIES = {
     anything: (120, list(CLUSTERS)),
     unguarded: (20, ["no BMC"]),
     loss: (30, ["usual", "no BMC"]),
+    outage: (20, ["usual", "etcd"]),
     power_cut: (10, ["usual", "five"]),
 }
 
 
 def run(history, kind, loaded):
     for seed in range(SCALE * HISTORIES[history][0]):
-        history(Cluster(loaded, plan(kind), f"{kind} {seed}"))
+        history(Cluster(loaded, plan(kind)["ha"], f"{kind} {seed}", in_etcd=plan(kind)["ceph"] is None))
 
 
 @pytest.mark.parametrize(("history", "kind"), [(one, kind) for one, of in HISTORIES.items() for kind in of[1]])
@@ -119,6 +130,7 @@ def test_histories(history, kind):
 MUTATIONS = [
     ("unfence", "                end_guests()\n", "", unguarded, "no BMC", "can write"),
     ("ceph_mark", "pool.submit(self._ask, **block)", "pool.submit(int)", anything, "no BMC", "can write"),
+    ("etcd_mark", "[etcd.delete(MARKS + address)]", "[]", anything, "etcd", "does not heal"),
     ("guard", "and fenced is not False and", "and False and", anything, "no BMC", "can be reached"),
     ("guard", "lost = -math.inf if quorum.held else quorum.seen.since", "lost = 0", pauses, "usual", "after a pause"),
     ("guard", "quorum, storage) if alone else None", "quorum, storage) and None", anything, "no BMC", "old copy"),
