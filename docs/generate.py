@@ -27,8 +27,9 @@ KINDS_PAGE = ROOT / "docs/handbook/setup/local-nas-san.md"
 CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/pools/capabilities.py. -->\n"
 # The rows of that table: a capability, and the words for a kind with it and without it.
 ABILITIES = (
-    ("failover", "shared", "yes", "no"),
-    ("live migration", "shared", "yes", "copies the disks"),
+    ("failover", "local", "no", "yes"),
+    ("live migration", "local", "copies the disks", "yes"),
+    ("a VM can run", "paired", "on its pair", "where the pool is"),
     ("a disk takes", "thin", "its data", "its size"),
     ("snapshots", "snapshots", "yes", "no"),
     ("a clone", "linked_clones", "shares data", "is a copy"),
@@ -279,9 +280,10 @@ def kinds_page() -> str:
     known = runpy.run_path(str(ROOT / "plugins/module_utils/pools/capabilities.py"))["CAPABILITIES"]
     kinds = ["ceph", *roles()["pools"]["storage_pools"]["options"]["kind"]["choices"]]
     lines = [["", *kinds], ["---"] * (len(kinds) + 1)]
-    lines += [
-        [title, *(yes if getattr(known[kind], name) else no for kind in kinds)] for title, name, yes, no in ABILITIES
-    ]
+    for title, name, yes, no in ABILITIES:
+        cells = {kind: yes if getattr(known[kind], name) else no for kind in kinds}
+        cells |= {kind: "within its pair" for kind in kinds if name == "shared" and known[kind].paired}
+        lines.append([title, *cells.values()])
     return with_table(KINDS_PAGE, CAPABILITIES, lines)
 
 
