@@ -99,7 +99,8 @@ def back_up(guests: Guests, settings: Settings) -> str:
 def restore_guest(guests: Guests, before: Records) -> str:
     """Start a guest from the backup, and in Ceph complete its disk while it runs."""
     name, store = guests.new_copy("restored"), guests.finder.store
-    apply(RestoredVms, [{"name": name, "vm": guests.main, "point": None, "over": False, "disks": None}])
+    disks = guests.disks_of_copy(name)
+    apply(RestoredVms, [{"name": name, "vm": guests.main, "point": None, "over": False, "disks": disks}])
     agent, path = guests.copy_agent(name), f"{guests.pool}/{name}.disk0"
     if not guests.disk(name):
         with store.lock(f"restore/{path}", fetch.PATIENCE):

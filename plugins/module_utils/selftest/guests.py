@@ -119,6 +119,12 @@ class Guests:
                 self.finder.storage[disk["pool"]].assign(name, disk["pair"])
         return name
 
+    def disks_of_copy(self, name: str) -> list[Object]:
+        """Return the disks of a clone or a restored guest. Without Ceph, they don't belong in the home."""
+        disk = self.disk(name)
+        own = {"name": mark.disk_of(name), "pool": disk["pool"]} if disk else {"name": "disk0", "pool": self.pool}
+        return [{**own, "size": None}]
+
     @property
     def options(self) -> Object:
         """Return the options that all guests share."""

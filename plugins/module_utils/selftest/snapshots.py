@@ -25,7 +25,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
 )
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
-from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 SNAPSHOT = "selftest"
 LATER = "/data/after-the-snapshot"
@@ -69,9 +68,8 @@ def roll_back(guests: Guests, before: Records) -> str:
 
 def clone_guest(guests: Guests, before: Records) -> str:
     """Start a clone of the snapshot."""
-    name, other = guests.new_copy("clone"), guests.plan["main_pool"]
-    disks = [{"name": mark.disk_of(name) if other else "disk0", "pool": other or guests.pool, "size": None}]
-    wanted = {"name": name, "vm": guests.main, "snapshot": SNAPSHOT, "disks": disks}
+    name = guests.new_copy("clone")
+    wanted = {"name": name, "vm": guests.main, "snapshot": SNAPSHOT, "disks": guests.disks_of_copy(name)}
     apply(VmClones, [wanted], pool=guests.pool, nodes=guests.plan["answering"])
     return guests.copy_agent(name).expect(before)
 

@@ -32,7 +32,8 @@ def test_a_larger_node_is_added_and_gets_copies(site, monkeypatch, record_proper
             site.succeed("site")
         assert records(cluster) == before
         with survived(cluster):
-            done = site.play("balance", apply=True)
+            # Three tiny VMs are within the usual tolerance.
+            done = site.play("balance", apply=True, tolerance=1)
             assert not done.status, done.text
         moved = [vm for vm, (pair, _current) in records(cluster).items() if NEW in pair]
         assert moved

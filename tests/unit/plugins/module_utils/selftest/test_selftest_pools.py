@@ -92,6 +92,14 @@ def test_a_disk_is_made_on_a_node_that_has_its_pool_and_takes_guests(changes, pl
     assert shown == {f"{RUN}-{role}": place for role, place in places.items()}
 
 
+@pytest.mark.parametrize(("main", "pool"), [("nas", "nas"), ("", "vms")])
+def test_a_restored_guest_gets_its_disk_where_the_main_one_has_it(main, pool):
+    guests = guests_of(main_pool=main)
+    (disk,) = guests.disks_of_copy(name := guests.new_copy("restored"))
+    (attached,) = guests.domain(Place(name, "node1"))["disks"]
+    assert (disk["pool"], attached["pool"], attached["image"]) == (pool, pool, f"{name}.{disk['name']}")
+
+
 def test_a_guest_is_tied_to_the_nodes_of_its_disk():
     local, shared, paired = (guests_of().rules(Place(f"{RUN}-pool{number}", "node2")) for number in range(3))
     assert (local["nodes"], local["disks_on"]) == (["node2", "node3"], "node2")
