@@ -4,7 +4,11 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 VENV := build/venv
-INVENTORY ?= inventories/lab/hosts
+# Not from the environment, where the name is common.
+STORAGE := ceph
+INVENTORY ?= inventories/$(or $(DEMO_$(STORAGE)),$(error STORAGE is $(STORAGE); choose ceph or mirrored))/hosts
+DEMO_ceph := lab
+DEMO_mirrored := lab-mirrored
 UML_VARIABLES = $(dir $(INVENTORY))group_vars/all/uml.yml
 LAB := python3 lab/lab.py
 # Ends a program that hangs; each test on a lab has its own limit.
@@ -19,7 +23,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
-  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools)
+  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 MOLECULE := $(QUICK) $(LIMITED) molecule
@@ -47,11 +51,11 @@ help: ## list the targets
 ##### A cluster on this machine
 
 # An emulated node has KVM, but lacks features of the inventory's CPU model.
-demo: venv ## create the lab, install a cluster on it and start some VMs; LAB_DRIVER=uml gives the nodes their own kernels
+demo: venv ## create the lab, install a cluster on it and start some VMs; STORAGE=mirrored does without Ceph; LAB_DRIVER=uml gives the nodes their own kernels
 	$(MAKE) lab
-	$(if $(filter uml,$(LAB_DRIVER)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
+	$(if $(filter uml-ceph,$(LAB_DRIVER)-$(STORAGE)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
 	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
-	@echo 'Next steps: docs/handbook/first-evening.md'
+	@echo 'Next steps: docs/handbook/$(if $(filter ceph,$(STORAGE)),first-evening.md,setup/mirrored.md)'
 
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
 	$(MAKE) -j2 nodes guest-image
@@ -119,8 +123,8 @@ types: venv ## run mypy
 	mypy $(OURS)
 	mypy roles
 
-# The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
+# The unit tests use Pacemaker's scheduler (offline), OVN's database, etcd, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/etcd /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
 	$(UNIT_TESTS)
@@ -131,12 +135,13 @@ collection-units: venv $(TOOLS)
 manager-units: venv $(TOOLS)
 	$(PYTEST) tests/unit/manager
 
-# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus and OVN.
+# One recipe for all of them, because two apt processes would block each other. The tests don't need the services of Prometheus, OVN and etcd.
 $(TOOLS) &:
 	$(APT) update
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
+	[ -e /usr/bin/etcd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask etcd
 	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
-	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
+	$(APT) install --no-install-recommends curl etcd-server iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
 
 # test_alert_delivery.py unpacks Debian 13's Alertmanager and ntfy by itself.
 test-servers: venv $(TOOLS) build/certbot/.stamp ## test LDAP, ACME, alerts and a large upload against real servers on this machine; as root
@@ -251,6 +256,7 @@ test-removal: venv ## test servers that are removed and replaced
 test-disks: venv ## test snapshots, clones, imports and disks that move
 test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
+test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User Mode Linux
 test-mirror: venv ## test a second cluster
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
@@ -320,7 +326,7 @@ bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=b
 
 bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
 
-bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal; needs no lab
+bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab
 
 /usr/bin/hbal:
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools

@@ -55,6 +55,9 @@ action_groups:
     - debian_release
     - domain
     - domain_info
+    - etcd_authority
+    - etcd_certificate
+    - etcd_member
     - first_login
     - ha_info
     - health_info
@@ -66,8 +69,10 @@ action_groups:
     - local_pool
     - migration
     - migration_info
+    - mirrored_pool
     - mirrored_vm
     - nfs_pool
+    - node_image
     - node_info
     - node_library
     - outdated_info
@@ -94,6 +99,7 @@ action_groups:
     - settle
     - site_run
     - status
+    - storage_info
     - support_archive
     - support_info
     - tiny_guest
@@ -110,6 +116,7 @@ action_groups:
     - vm_export
     - vm_info
     - vm_migration
+    - vm_pair
     - vm_power
     - vm_rename
     - vm_snapshot

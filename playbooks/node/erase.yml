@@ -58,6 +58,25 @@
     erase_names: "{{ ansible_facts.cairn_node.domains | map(attribute='name') }}"
   when: ansible_facts.cairn_node.domains | length > 0
 
+# The volumes stay in their volume group, like those of a local pool.
+- name: Disconnect the copies of mirrored volumes
+  when: ansible_facts.cairn_node.services['cairn-mirrored.service'].enabled
+  block:
+    - name: Stop cairn-mirrored
+      ansible.builtin.systemd_service:
+        name: cairn-mirrored.service
+        state: stopped
+
+    - name: Take DRBD down
+      ansible.builtin.command: drbdsetup down all
+      changed_when: true
+
+    # Last, so that a run that is repeated comes here again.
+    - name: Disable cairn-mirrored
+      ansible.builtin.systemd_service:
+        name: cairn-mirrored.service
+        enabled: false
+
 - name: Find out whether OVN belongs to this cluster
   ansible.builtin.stat:
     path: /etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf
@@ -114,16 +133,38 @@
     state: absent
   loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json, /etc/cairn/pools.json]
 
-- name: Stop cairn-guard, which would keep asking the external cluster
+- name: Stop cairn-guard, which would keep asking an external Ceph, or the others' etcd
   ansible.builtin.systemd_service:
     name: cairn-guard.service
     state: stopped
-  when: ansible_facts.cairn_node.ceph.external is not none and ansible_facts.cairn_node.services['cairn-guard.service'].running
+  when:
+    - not ansible_facts.cairn_node.has_ceph or ansible_facts.cairn_node.ceph.external is not none
+    - ansible_facts.cairn_node.services['cairn-guard.service'].running
 
 - name: Erase the storage with all its data
   cairn.hci.ceph_purge:
     fsid: "{{ ansible_facts.cairn_node.ceph.fsid }}"
   when: ansible_facts.cairn_node.ceph.fsid is not none
+
+- name: Stop cairn-stored
+  ansible.builtin.systemd_service:
+    name: cairn-stored.service
+    state: stopped
+    enabled: false
+  when: ansible_facts.cairn_node.services['cairn-stored.service'].enabled
+
+- name: Remove the images, and the copies of seeds and UEFI variables
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop: [/var/lib/cairn/images, /var/lib/cairn/pools/vms]
+  when: not ansible_facts.cairn_node.has_ceph
+
+- name: Erase etcd with all its records
+  ansible.builtin.include_role:
+    name: cairn.hci.etcd
+    tasks_from: erase
+  when: ansible_facts.cairn_node.etcd.fsid is not none or ansible_facts.cairn_node.etcd.member is not none
 
 - name: Remove the other nodes from /etc/hosts
   ansible.builtin.blockinfile:

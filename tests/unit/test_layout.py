@@ -26,7 +26,8 @@ LAYERS = (
     {"module_utils/operations"},
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
-    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san", "module_utils/pools/stored"},
+    {"module_utils/pools/mirrored"},
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
@@ -57,6 +58,7 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
+KNOW_ALL_POOLS = ("assignment", "images", "parts", "places", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
 CEPH = re.compile(
     r"module_utils\.(ceph|rbd|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
@@ -68,6 +70,7 @@ MAY_USE_CEPH = (
     # What is behind these three.
     "module_utils/pools/ceph/*",
     "module_utils/pools/images.py",
+    "module_utils/pools/parts.py",
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.
@@ -83,14 +86,14 @@ MAY_USE_CEPH = (
     "filter/maintenance.py",
     "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
-    # Seeds and the variables of UEFI are always RBD images.
-    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates", "vm_steps")),
+    # Where there is Ceph, seeds and the variables of UEFI are RBD images.
+    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates")),
 )
 
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in KNOW_ALL_POOLS:
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
@@ -142,7 +145,8 @@ def needed(path: Path, found: set[str]) -> set[str]:
 @pytest.mark.parametrize(
     ("program", "shared"),
     [
-        *((f"agent.{name}", ["basics.py"]) for name in ("fence_cairn_storage", "guard", "lookout", "power", "tpm")),
+        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power", "tpm")),
+        ("agent.lookout", ["basics.py"]),
         ("agent.fence_cairn_bmc", []),
         ("node.redfish", ["node/redfish.py"]),
     ],

@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import attached
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import needed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -30,8 +30,8 @@ RELEASE_SECONDS = 20
 def volumes_of(xml: str) -> list[tuple[Pool, str]]:
     """Return the pool and the name of each volume of a domain. Raise ResourceError if this node lacks a pool."""
     storage, found = Storage(), []
-    for pool, name in (split(path) for _target, path in attached(xml)):
-        if pool not in storage.declared:
+    for pool, name in map(split, needed(xml)):
+        if pool not in storage.names:
             raise ResourceError(f"This node has no pool {pool}; add it to its storage_pools, and run site.yml.")
         found.append((storage[pool], name))
     return found
@@ -73,7 +73,7 @@ def refusal(vm: str, xml: str) -> str:
     deadline = time.monotonic() + RELEASE_SECONDS
     try:
         volumes = volumes_of(xml)
-        if local := [f"{pool.name}/{name}" for pool, name in volumes if not pool.can.shared]:
+        if local := [f"{pool.name}/{name}" for pool, name in volumes if pool.can.local]:
             disks.claim_own(vm, local)
         while True:
             try:
@@ -95,7 +95,7 @@ def hook(vm: str, operation: str, xml: str) -> None:
     if operation == "migrate" and arriving:
         # libvirt looks for the disks that it should fill before `prepare`.
         disks.receive(vm, arriving)
-        acquire([(pool, name) for pool, name in volumes if not pool.can.shared], incoming=True)
+        acquire([(pool, name) for pool, name in volumes if pool.can.local], incoming=True)
     elif operation == "prepare":
         acquire(volumes, incoming=mark is not None)
     elif operation == "release":

@@ -27,11 +27,13 @@ def room(pool: Pool) -> Object:
 def contents(pool: Pool) -> Object:
     """Return its room, and the size of each volume but those that a migration has left or is filling."""
     found, sizes = room(pool), pool.sizes()
-    if sizes and not pool.can.shared:
+    if sizes and pool.can.local:
         with suppress(StoreSilent):
             stale = stale_volumes()
             own = {name for name, identity in pool.volumes().items() if identity not in stale}
             sizes = {name: size for name, size in sizes.items() if name in own}
+    if pool.can.paired:
+        found["pairs"] = {vm: asdict(copies) for vm, copies in pool.pairs().items()}
     return found | {"volumes": sizes}
 
 

@@ -25,11 +25,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cib_migrations,
     cli,
     drain,
+    etcd,
     moves,
     ownership,
     sleep,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.pairs import copy_blockers
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Change,
@@ -38,6 +40,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     remove,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 STATES = ("online", "standby", "maintenance", "unclean")
 
@@ -152,6 +155,9 @@ class ClusterNodes(Resource):
             found[min(self.leaving)] += failing_moves(moving).values()
         down = self.leaving | {name for name, one in shown.items() if one.get("standby")}
         found[min(self.leaving)] += self.storage_blockers(down)
+        if moves.pairs(self.cib):
+            at = {vm: node for vm, now in self.running.items() if (node := moves.running_on(now))}
+            found[min(self.leaving)] += copy_blockers(down, at)
         return found
 
     def domains(self, node: str) -> dict[str, list[str]]:
@@ -168,7 +174,7 @@ class ClusterNodes(Resource):
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if the storage can't do without these nodes."""
-        return ceph.blockers(self.params, down)
+        return ceph.blockers(self.params, down) if has_ceph() else etcd.blockers(down)
 
     # -- planning and acting
 

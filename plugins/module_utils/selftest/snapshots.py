@@ -15,7 +15,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import STORAGE_REMEDY, Records
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import SHUTDOWN_SECONDS, Guests
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import FAILED, Fault, from_error, held, skipped
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
+    FAILED,
+    Fault,
+    from_error,
+    held,
+    skip_part,
+    skipped,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
 
@@ -61,15 +68,17 @@ def roll_back(guests: Guests, before: Records) -> str:
 
 def clone_guest(guests: Guests, before: Records) -> str:
     """Start a clone of the snapshot."""
-    name = guests.name("clone")
-    disks = [{"name": "disk0", "pool": guests.pool, "size": None}]
-    wanted = {"name": name, "vm": guests.main, "snapshot": SNAPSHOT, "disks": disks}
+    name = guests.new_copy("clone")
+    wanted = {"name": name, "vm": guests.main, "snapshot": SNAPSHOT, "disks": guests.disks_of_copy(name)}
     apply(VmClones, [wanted], pool=guests.pool, nodes=guests.plan["answering"])
     return guests.copy_agent(name).expect(before)
 
 
 def check_snapshots(guests: Guests, _earlier: Sequence[Object]) -> Iterator[Object]:
     """Yield the results of snapshot, rollback and clone."""
+    if why := guests.out_of_reach():
+        yield from skip_part("snapshots", "out_of_reach", why)
+        return
     before = guests.main_agent().records()
     yield (taken := timed("snapshot", lambda: take_snapshot(guests)))
     if taken["state"] == FAILED and taken["code"] != "not_frozen":
