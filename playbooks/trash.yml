@@ -14,8 +14,11 @@
     - name: Get the unused images
       cairn.hci.rbd_trash_info:
         nodes: "{{ groups['nodes'] }}"
+      # Without Ceph, each node has other volumes.
+      loop: "{{ [inventory_hostname] if ansible_facts.cairn_node.has_ceph else _asked.speakers }}"
+      delegate_to: "{{ item }}"
       register: trash_found
 
     - name: Show the unused images
       ansible.builtin.debug:
-        msg: "{{ trash_found.unused | cairn.hci.trash_table }}"
+        msg: "{{ trash_found.results | map(attribute='unused') | ansible.builtin.combine(list_merge='append_rp') | cairn.hci.trash_table }}"

@@ -73,6 +73,8 @@
         vm_tpm: "{{ import_vm.vm_tpm | default(omit) }}"
         vm_machine: "{{ import_vm.vm_machine | default(omit) }}"
         vm_disks: "{{ import_vm.vm_disks }}"
+        # Without Ceph, its disks may be in a pool that only some nodes reach. The one that copies them must be among these.
+        vm_prefer: "{{ omit if ansible_facts.cairn_node.has_ceph else [import_from.host if import_from.kind == 'node' else inventory_hostname] }}"
         vm_nics: "{{ import_vm.vm_nics }}"
       changed_when: false
       when: vm not in groups['vms'] | default([])
@@ -103,6 +105,14 @@
     - name: Check that this node can create the disks
       cairn.hci.verb:
         checks: [import_node]
+
+    - name: Choose the pair of nodes for disks in a mirrored pool
+      cairn.hci.vm_pair:
+        pairs: "{{ import_pairs }}"
+      vars:
+        import_pairs: "{{ cairn_plan.new_pairs | selectattr('name', 'equalto', vm) }}"
+      delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
+      when: import_pairs | length > 0
 
     # Before the old machine is stopped.
     - name: Check that the disks can be created

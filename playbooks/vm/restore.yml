@@ -95,6 +95,6 @@
         # It gives a copy its own machine ID.
         restore_origin: "{{ (_asked.name == vm) | ternary({}, {'vm_from': 'backup:' ~ vm}) }}"
         restore_said:
-          - "{{ _asked.name }} runs from the backup of {{ restore_from.at[:16] }} UTC; disks in Ceph are still being copied."
+          - "{{ _asked.name }} runs from the backup of {{ restore_from.at[:16] }} UTC{{ '; disks in Ceph are still being copied' if cairn_plan.ceph }}."
           - "To keep it, add this to the inventory:"
       when: over | default('', true) | length == 0

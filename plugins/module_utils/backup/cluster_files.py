@@ -26,6 +26,7 @@ Backup of the cluster's configuration
 
 inventory/   the inventory of the last run of site.yml; it is all that a new cluster needs
 ceph/        configuration, keys and certificates, to compare, or to repair the old cluster
+etcd/        instead, without Ceph: all records and secrets, for the same
 vms/         the definitions of the VMs for libvirt; if there is addresses.json, copy it to /etc/cairn on a new server,
              so that the VMs get the same addresses from their pools
 pacemaker/   the configuration of Pacemaker

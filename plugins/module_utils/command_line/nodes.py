@@ -33,7 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, tell, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import is_admin
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, is_admin
 
 STORAGE_UNIT = "cairn-storage-vm.service"
 # For the start or the stop of a storage VM.
@@ -97,7 +97,8 @@ def drain(given: Namespace) -> Answer:
         make(node, "drained", leave_vms=given.leave_vms)
         if problems := waiter.wait(given.timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
-        set_noout(node, "present")
+        if has_ceph():
+            set_noout(node, "present")
         if vm := storage_vm_of(node):
             stop_storage_vm(node, vm)
     return Answer({"name": node, "state": "drained", "moved": waiter.lines}, [f"{node}: drained"])
@@ -114,8 +115,9 @@ def undrain(given: Namespace) -> Answer:
         own = make(node, "returning")["returning_vms"]
         if problems := waiter.wait(given.timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
-        await_osds(node)
-        set_noout(node, "absent")
+        if has_ceph():
+            await_osds(node)
+            set_noout(node, "absent")
         if away := sorted(set(own) - set(make(node, "active")["vms"])):
             warn(f"Not moved back, because they are off, or of free capacity or rules: {', '.join(away)}.")
     return Answer({"name": node, "state": "online", "moved": waiter.lines}, [f"{node}: in service"])

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     table,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
+from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
@@ -41,7 +42,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
 
 # For one connection, and for all answers of one round.
@@ -227,24 +229,32 @@ def list_tasks(given: Namespace) -> Answer:
     return Answer(found, task_lines(found))
 
 
+def etcd_health() -> Object:
+    """Return the state of the store of a cluster without Ceph, in the shape of Ceph's."""
+    found = etcd_report.report()
+    health = f"{len(found['quorum'])} of {len(found['members'])} members of etcd are in quorum"
+    return {"health": health, "checks": [one.text for one in etcd_problems(found)]}
+
+
 def status(_given: Namespace) -> Answer:
     """Show the cluster, and what needs somebody."""
-    picture = Picture(Ceph=partial(ceph_health, CONNECT_SECONDS), Tasks=tasks, Pools=rooms)
-    ceph, doing = picture.answers.get("Ceph", {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
+    store, ask = ("Ceph", partial(ceph_health, CONNECT_SECONDS)) if has_ceph() else ("etcd", etcd_health)
+    picture = Picture(**{store: ask}, Tasks=tasks, Pools=rooms)
+    storage, doing = picture.answers.get(store, {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
     vms, nodes, moving = picture.vms(), picture.nodes(), picture.ha.get("migrations", {})
-    problems = [*picture.troubles(), *(f"Ceph: {one}" for one in ceph["checks"])]
+    problems = [*picture.troubles(), *(f"Ceph: {one}" if has_ceph() else one for one in storage["checks"])]
     pools = seen_pools({os.uname().nodename: picture.answers.get("Pools", {})})
     problems += [one.text for one in pool_problems(pools)]
     running = sum(one["state"] in ("running", "paused", "migrating") for one in vms)
     parts = [
         problems or ["Everything runs."],
-        [f"VMs      {running} of {len(vms)} run", f"Storage  {ceph['health']}"],
+        [f"VMs      {running} of {len(vms)} run", f"Storage  {storage['health']}"],
         node_lines(nodes),
         table("Pool,Kind,Node,Size,Free", map(pool_cells, pools)) if pools else [],
         [progress.progress_line(vm, one) for vm, one in sorted(moving.items())],
         task_lines(doing) if doing else [],
     ]
-    data = {"problems": problems, "quorum": picture.ha.get("quorum"), "storage": ceph["health"], "nodes": nodes}
+    data = {"problems": problems, "quorum": picture.ha.get("quorum"), "storage": storage["health"], "nodes": nodes}
     lines = [line for part in parts if part for line in ("", *part)]
     data["pools"] = [asdict(one) for one in pools]
     return Answer(data | {"vms": vms, "migrations": moving, "tasks": doing}, lines[1:])

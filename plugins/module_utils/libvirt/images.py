@@ -19,9 +19,9 @@ from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any, BinaryIO
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source, check_source
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source, check_source, qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect_to, explained
-from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import measure
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import convert, measure
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES, UNFINISHED, check_name
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import QemuImage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError
@@ -36,6 +36,15 @@ SPARE_BYTES = 512 * MIB
 def names_here() -> list[str]:
     """Return the images that this node has."""
     return sorted(path.name for path in Path(IMAGE_FILES).glob("*") if not path.name.endswith(UNFINISHED))
+
+
+def sizes_here() -> dict[str, int]:
+    """Return the bytes that each takes."""
+    found = {}
+    for name in names_here():
+        with suppress(FileNotFoundError):
+            found[name] = Path(IMAGE_FILES, name).stat().st_size
+    return found
 
 
 def refuse_overfill(name: str, need: int) -> None:
@@ -66,21 +75,43 @@ def new_file(name: str) -> Iterator[Path | None]:
         with unfinished.open("rb") as file:
             os.fsync(file.fileno())
         unfinished.replace(path)
+    except OSError as error:
+        raise ResourceError(f"{path}: {error.strerror}.") from error
     finally:
         unfinished.unlink(missing_ok=True)
         os.close(folder)
 
 
+def add(name: str, source: QemuImage) -> None:
+    """Give this node an image that QEMU can read, unless it has one of this name."""
+    with new_file(name) as path:
+        if path:
+            size, data = measure(source)
+            refuse_overfill(name, data)
+            qemu_img("create", "-q", "-f", "qcow2", str(path), str(size))
+            convert(source, QemuImage(str(path), "qcow2"), f"Importing {name}")
+
+
 def offered(connection: Any, name: str) -> Any:
-    """Return an image of another node as a volume of its libvirt."""
+    """Return an image of a node as a volume of its libvirt. Raise libvirt's error if the node lacks it."""
     xml = f"<pool type='dir'><name>{POOL}</name><target><path>{IMAGE_FILES}</path></target></pool>"
     # It may exist. Any other failure shows in the next line.
     with suppress(binding().libvirtError):
         connection.storagePoolCreateXML(xml)
     pool = connection.storagePoolLookupByName(POOL)
-    if name not in pool.listVolumes():
-        pool.refresh()
+    pool.refresh()
     return pool.storageVolLookupByName(name)
+
+
+def find(connection: Any, name: str) -> Any:
+    """Return the same; None if the node lacks it."""
+    libvirt = binding()
+    try:
+        return offered(connection, name)
+    except libvirt.libvirtError as error:
+        if error.get_error_code() not in (libvirt.VIR_ERR_NO_STORAGE_POOL, libvirt.VIR_ERR_NO_STORAGE_VOL):
+            raise
+    return None
 
 
 def download(node: str, name: str, file: BinaryIO) -> None:
@@ -114,18 +145,13 @@ class NodeImages(Resource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Import one image, or copy it."""
-        try:
-            with new_file(wanted["name"]) as path:
-                if path:
-                    self.convert(wanted, path) if wanted["source"] else self.copy(wanted, path)
-        except OSError as error:
-            raise ResourceError(f"{IMAGE_FILES}/{wanted['name']}: {error.strerror}.") from error
-
-    def convert(self, wanted: Object, path: Path) -> None:
-        """Write an image from its source."""
-        with closing(Source(wanted, self.params["tmp_dir"], self.params["import_timeout"])) as source:
-            refuse_overfill(wanted["name"], measure(QemuImage(source.path, source.format))[1])
-            source.qemu_img("convert", "-f", source.format, "-O", "qcow2", source.path, str(path))
+        if wanted["source"]:
+            with closing(Source(wanted, self.params["tmp_dir"], self.params["import_timeout"])) as source:
+                add(wanted["name"], QemuImage(source.path, source.format))
+            return
+        with new_file(wanted["name"]) as path:
+            if path:
+                self.copy(wanted, path)
 
     def copy(self, wanted: Object, path: Path) -> None:
         """Write an image from the first node that can send it."""

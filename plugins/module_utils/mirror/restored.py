@@ -18,6 +18,8 @@ def keep_owner(storage: Storage, home: str, vm: str, paths: list[str]) -> None:
 
     Otherwise, the VM would count as a new one, which gives way to an old copy.
     """
+    if not storage.can(home).mirroring:
+        return
     disks = read_side(storage.ceph[home], vm).get(vm, [])
     last = max(disks, key=lambda disk: disk.term, default=None)
     if last is not None and last.site:

@@ -228,6 +228,8 @@ class Storage:
 
     def configuration(self) -> dict[str, str]:
         """Return what the pools know and the inventory doesn't, as files for the backup of the cluster."""
+        if self._connection is not None:
+            return self._connection.dump()
         return {} if self._ceph is None else configuration_files(self.cluster)
 
     def volumes(self, pool: str) -> dict[str, str]:

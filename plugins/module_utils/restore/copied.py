@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import errno
 import http.client
 from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
@@ -26,22 +27,49 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.server import PA
 PIECE_BYTES = 1 << 20
 
 
+class ServedDisk:
+    """A disk of a backup, as this node's server shows it. That reads ahead, and outwaits the repository."""
+
+    def __init__(self, url: str, chunks: Chunks) -> None:
+        """Ask nothing yet."""
+        self.url, self.size = urlsplit(url), chunks.size
+        self.offset = Qcow2(chunks, lambda _at, length: bytes(length)).data_at
+
+    def connect(self) -> closing[http.client.HTTPConnection]:
+        """Return a connection for one thread."""
+        return closing(http.client.HTTPConnection(self.url.netloc, timeout=2 * PATIENCE))
+
+    def ask(self, server: http.client.HTTPConnection, at: int, length: int) -> bytes:
+        """Return a part that is within the disk. Raise OSError."""
+        first = self.offset + at
+        try:
+            server.request("GET", self.url.path, headers={"Range": f"bytes={first}-{first + length - 1}"})
+            answer = server.getresponse()
+            data = answer.read()
+        except http.client.HTTPException as error:
+            raise OSError(errno.EIO, str(error)) from error
+        if answer.status != HTTPStatus.PARTIAL_CONTENT or len(data) != length:
+            raise OSError(errno.EIO, answer.reason)
+        return data
+
+    def read(self, at: int, length: int) -> bytes:
+        """Return a part, as far as the disk goes. Raise OSError."""
+        with self.connect() as server:
+            return self.ask(server, at, min(length, self.size - at)) if at < self.size else b""
+
+
 def fetched(url: str, chunks: Chunks) -> Iterator[tuple[int, bytes]]:
-    """Yield place and data of each chunk of a disk. This node's server reads ahead, and outwaits the repository."""
-    parts, offset = urlsplit(url), Qcow2(chunks, lambda _at, length: bytes(length)).data_at
-    with closing(http.client.HTTPConnection(parts.netloc, timeout=2 * PATIENCE)) as server:
+    """Yield place and data of each chunk of a disk."""
+    disk = ServedDisk(url, chunks)
+    with disk.connect() as server:
         for number in (number for first, count in chunks.runs for number in range(first, first + count)):
             at = number * chunks.chunk
-            length = min(chunks.chunk, chunks.size - at)
             try:
-                server.request("GET", parts.path, headers={"Range": f"bytes={offset + at}-{offset + at + length - 1}"})
-                answer = server.getresponse()
-                data = answer.read()
-                if answer.status != HTTPStatus.PARTIAL_CONTENT or len(data) != length:
-                    raise OSError(answer.reason)
-            except (OSError, http.client.HTTPException) as error:
+                data = disk.ask(server, at, min(chunks.chunk, chunks.size - at))
+            except OSError as error:
+                why = error.strerror or error
                 raise ResourceError(
-                    f"Chunk {number} of the backup can't be read ({error}); see 'journalctl -u cairn-restore'."
+                    f"Chunk {number} of the backup can't be read ({why}); see 'journalctl -u cairn-restore'."
                 ) from error
             yield at, data
 

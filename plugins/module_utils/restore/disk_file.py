@@ -16,11 +16,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from threading import Event, Thread
-from typing import Any
+from typing import Any, Protocol
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore.backup_disk import BackupDisk
 
 NAME = "disk"
 SECTOR = 512
@@ -31,10 +30,19 @@ NOBODY = ("setpriv", f"--reuid={NOBODYS}", f"--regid={NOBODYS}", "--clear-groups
 PATIENCE = 30
 
 
+class Disk(Protocol):
+    """A disk of a backup."""
+
+    size: int
+
+    def read(self, at: int, length: int, /) -> bytes:
+        """Return a part. Raise OSError."""
+
+
 class DiskFile:
     """A file system with a single file, for fusepy."""
 
-    def __init__(self, disk: BackupDisk) -> None:
+    def __init__(self, disk: Disk) -> None:
         """Show this disk."""
         self.disk, self.ready = disk, Event()
 
@@ -70,9 +78,9 @@ class DiskFile:
 
 
 @contextmanager
-def mounted(disk: BackupDisk) -> Iterator[Path]:
-    """Show a disk as a file, and return its path. Everybody on this node may read it, unless the mount is private."""
-    with tempfile.TemporaryDirectory(prefix="cairn-disk-") as folder:
+def mounted(disk: Disk, within: Path | None = None) -> Iterator[Path]:
+    """Show a disk as a file, and return its path. Unless the mount is private, all who get `within` may read it."""
+    with tempfile.TemporaryDirectory(prefix="cairn-disk-", dir=within) as folder:
         Path(folder).chmod(0o755)
         view, fusepy = DiskFile(disk), importlib.import_module("fusepy")
         options = {"foreground": True, "ro": True, "allow_other": True, "fsname": "cairn-restore"}

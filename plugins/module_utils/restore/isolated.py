@@ -20,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 # What connects a VM to the world, or can't be used twice.
 SHARED = ("interface", "hostdev", "filesystem", "redirdev", "smartcard", "shmem", "vsock", "lease")
+Put = Callable[[ET.Element, str], None]
 
 
 def to_ceph(disk: ET.Element, image: str) -> None:
@@ -40,11 +41,13 @@ def with_key(text: str, key: Callable[[], Object]) -> str:
     return ET.tostring(root, encoding="unicode")
 
 
-def isolated_domain(text: str, name: str, images: Mapping[str, str], there: Container[str], console: str) -> str:
+def isolated_domain(
+    text: str, name: str, images: Mapping[str, str], there: Container[str], console: str, *, put: Put = to_ceph
+) -> str:
     """Return the XML of a VM with another name, without any network.
 
     `images` has the copies of its disks by `pool/image`. Other disks are kept if they are read-only and in `there`, as
-    the seed of cloud-init is. The serial console is written to the file `console`.
+    the seed of cloud-init is. The serial console is written to the file `console`. `put` lets a disk use its copy.
     """
     root = ET.fromstring(text)
     for tag in ("uuid", "metadata", "title"):
@@ -59,11 +62,14 @@ def isolated_domain(text: str, name: str, images: Mapping[str, str], there: Cont
         sources = device.findall("source") if device.tag == "disk" else []
         image = next((volume_of(source) or "" for source in sources), "")
         if image in images:
-            to_ceph(device, images[image])
+            put(device, images[image])
         elif device.tag in SHARED or (device.tag == "disk" and (device.find("readonly") is None or image not in there)):
             devices.remove(device)
-    for source in root.iterfind("os/nvram/source"):
+    for source in root.iterfind("os/nvram/source[@protocol]"):
         source.set("name", images.get(source.get("name", ""), ""))
+    for variables in root.iterfind("os/nvram[@type='file']"):
+        if (image := volume_of(child(variables, "source"))) is not None:
+            put(variables, images[image])
     for log in devices.iterfind("*/log"):
         log.set("file", console)
     return ET.tostring(root, encoding="unicode")

@@ -28,13 +28,18 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import needed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.copies import WRITTEN
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import LARGEST_VOLUME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
-from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, overlays
+from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, secret_word, source
+from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import ServedDisk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain, with_key
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
+from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import chunks_of
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, disk_of
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 # Seconds that a guest may take to boot. An emulated one takes minutes.
@@ -63,6 +68,16 @@ def free_memory() -> int:
     """Return the memory of this node that nobody uses, in bytes."""
     lines = Path("/proc/meminfo").read_text(encoding="ascii").splitlines()
     return next(int(line.split()[1]) * KIB for line in lines if line.startswith("MemAvailable:"))
+
+
+def small_disk(disk: ServedDisk, name: str) -> bytes:
+    """Return all of a volume that is no disk. A forged backup may call anything so."""
+    if disk.size > LARGEST_VOLUME:
+        raise ResourceError(f"{name} is too large in the backup")
+    try:
+        return disk.read(0, disk.size)
+    except OSError as error:
+        raise ResourceError(f"{name} can't be read from the backup ({error.strerror or error})") from error
 
 
 class NotNow(ResourceError):
@@ -129,20 +144,42 @@ class Proof:
         need = int(ET.fromstring(vm.text).findtext("currentMemory") or 0) * KIB
         if need > free_memory():
             raise NotNow("This node has too little free memory; another one will try.")
-        folders = {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
-        copies = {path: self.copy_of(path) for path in vm.images if disk_of(name, path) in folders}
-        pools = {split(self.copy_of(path))[0] for path in vm.images}
-        there = {f"{pool}/{image}" for pool in pools for image in self.storage[pool].volumes()}
         console = Path(f"/var/log/libvirt/qemu/{PROOF}{name}-console.log")
         try:
-            for path, copy in copies.items():
-                fetch.prepare_image(
-                    self.storage, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]}
-                )
-            return self.watch(isolated_domain(vm.text, PROOF + name, copies, there, str(console)), console)
+            is_instant = self.storage.can(self.settings.pool).instant_restore
+            return (self.boot_from_pool if is_instant else self.boot_from_files)(vm, backup, console)
         finally:
             console.unlink(missing_ok=True)
             self.tidy()
+
+    def boot_from_files(self, vm: FoundVm, backup: str, console: Path) -> str:
+        """Boot from overlays. Seed and variables are copies, too: the VM itself may have its own on this node."""
+        manifest, word, copies = self.restic.manifest(backup), secret_word(self.store), {}
+        saved = {disk["name"]: disk for disk in manifest["disks"]}
+        with overlays.overlays() as files:
+            for path in dict.fromkeys((*needed(vm.text), *vm.images)):
+                pool, name = split(path)
+                if entry := saved.get(disk_of(vm.name, path)):
+                    disk = ServedDisk(source(word, backup, entry["folder"]), chunks_of(manifest, entry))
+                    if pool != self.settings.pool:
+                        copies[path] = files.overlay(name, disk)
+                    elif name.endswith(WRITTEN):
+                        copies[path] = files.copy(name, small_disk(disk, name))
+                elif pool == self.settings.pool:
+                    with self.storage.volume(path, read_only=True) as volume:
+                        copies[path] = files.copy(name, volume.read(0, volume.size()))
+            text = isolated_domain(vm.text, PROOF + vm.name, copies, (), str(console), put=files.put)
+            return self.watch(text, console)
+
+    def boot_from_pool(self, vm: FoundVm, backup: str, console: Path) -> str:
+        """Boot from volumes that fetch what the guest reads."""
+        name, folders = vm.name, {disk["name"]: disk["folder"] for disk in self.restic.manifest(backup)["disks"]}
+        copies = {path: self.copy_of(path) for path in vm.images if disk_of(name, path) in folders}
+        pools = {split(self.copy_of(path))[0] for path in vm.images}
+        there = {f"{pool}/{image}" for pool in pools for image in self.storage[pool].volumes()}
+        for path, copy in copies.items():
+            fetch.prepare_image(self.storage, None, copy, {"backup": backup, "folder": folders[disk_of(name, path)]})
+        return self.watch(isolated_domain(vm.text, PROOF + name, copies, there, str(console)), console)
 
     def copy_of(self, path: str) -> str:
         """Return the volume for the test of another one. It must be usable at once, or the test would take hours."""
@@ -165,6 +202,8 @@ class Proof:
                         return ""
                     if not domain.isActive():
                         return "it switched itself off instead of booting"
+                    if not overlays.has_room():
+                        raise NotNow(f"The file system of {overlays.FOLDER} is nearly full; another node will try.")
                     time.sleep(2)
                 return f"neither its guest agent nor a login on its console appeared within {PATIENCE // 60} minutes"
             except libvirt.libvirtError as error:
@@ -175,6 +214,7 @@ class Proof:
 
     def tidy(self) -> None:
         """Remove the disks of tests, also of those that were interrupted."""
+        overlays.tidy()
         for pool, images in self.storage.homes():
             for image in images:
                 if image.startswith(PROOF):

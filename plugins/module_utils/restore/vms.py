@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTI
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
@@ -32,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import co
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
 # What a VM has besides its disks, if it needs it: the variables of UEFI, and the state of its TPM.
@@ -49,14 +51,22 @@ def pool_with(image: str, existing: Collection[str], home: str) -> str:
     return pools[0] if pools else home
 
 
-def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collection[str] = ()) -> list[Object]:
+def chunks_of(manifest: Object, entry: Object) -> Chunks:
+    """Return where a disk of a backup has data. Pure."""
+    return Chunks(entry["size"], manifest["chunk"], [(run[0], run[1]) for run in entry["chunks"]])
+
+
+def disks_to_make(
+    manifest: Object, wanted: Object, home: str, existing: Collection[str] = (), usual: str = ""
+) -> list[Object]:
     """Return the disks of a backup that a VM needs, each with the `image` to make; the first disk last. Pure.
 
-    A disk that the inventory doesn't name takes the place of the `existing` image, or goes to the pool `home`.
+    A disk that the inventory doesn't name takes the place of the `existing` image, or goes to the `usual` pool,
+    by default `home`.
     """
     there = {disk["name"]: disk for disk in manifest["disks"]}
     disks = wanted["disks"] or [
-        {"name": name, "pool": pool_with(f"{wanted['name']}.{name}", existing, home)}
+        {"name": name, "pool": pool_with(f"{wanted['name']}.{name}", existing, usual or home)}
         for name in there
         if name not in STATE
     ]
@@ -75,7 +85,7 @@ def disks_to_make(manifest: Object, wanted: Object, home: str, existing: Collect
                 f"{wanted['name']}: {disk['name']} has {format_size(entry['size'])} in the backup, which does not "
                 f"fit into {disk['size']}; set at least that size."
             )
-        chunks = Chunks(entry["size"], manifest["chunk"], [(run[0], run[1]) for run in entry["chunks"]])
+        chunks = chunks_of(manifest, entry)
         image = f"{disk['pool']}/{wanted['name']}.{disk['name']}"
         found.append({"image": image, "folder": entry["folder"], "bytes": chunks.data(), "chunks": chunks})
     if disks[0]["name"] not in there:
@@ -147,7 +157,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
             return {"name": wanted["name"], "vm": source, "backup": wanted["point"], "over": wanted["over"]}
         point = choose(self.restic.points(source), source, wanted["point"])
         manifest = self.restic.manifest(point["id"])
-        disks = disks_to_make(manifest, wanted, self.home, self.existing)
+        disks = disks_to_make(manifest, wanted, self.home, self.existing, self.usual_pool(wanted))
         self.disks[wanted["name"]] = disks
         # Before the VM is shut down for it.
         for disk in disks if current is not None else ():
@@ -158,6 +168,15 @@ class RestoredVms(ClaimsChanged, StorageResource):
             self.storage[pool].refuse_overfill(need + self.coming(pool), f"Restoring {wanted['name']}")
         found = {"backup": point["id"], "at": point["at"], "hardware": manifest.get("hardware", PLAIN)}
         return {"name": wanted["name"], "vm": source, **found, "over": wanted["over"]}
+
+    def usual_pool(self, wanted: Object) -> str:
+        """Return the pool for a disk that has none. The home has no disks without Ceph; that of another disk serves."""
+        if self.storage.can(self.home) is not STORED or wanted["disks"]:
+            return self.home
+        own = {pool for pool, name in map(split, self.existing) if vm_of(name) == wanted["name"]} - {self.home}
+        if not own and len(self.storage.declared) != 1:
+            raise ResourceError(f"{wanted['name']} has no disk left; set vm_from: backup for it, and run site.yml.")
+        return min(own or self.storage.declared)
 
     def coming(self, pool: str) -> int:
         """Return the bytes that other restores have yet to copy into a pool."""

@@ -247,6 +247,12 @@ class EtcdConnection(Connection):
             found = etcd.texts(self.client.read(etcd.get(start, prefix=True)), start)
         return {name: json.loads(text) for name, text in found.items()}
 
+    def dump(self) -> dict[str, str]:
+        """Return all keys of one moment, with their values in base64."""
+        with explained("The store", "read"):
+            found = self.client.read(etcd.get(f"{etcd.ROOT}/", prefix=True))
+        return {"etcd/keys.json": json.dumps({key: etcd.encoded(one.value) for key, one in found.items()}, indent=1)}
+
     def save_secret(self, name: str, value: Object | None) -> None:
         """Store or remove a secret."""
         key = f"{SECRETS}/records/{name}"

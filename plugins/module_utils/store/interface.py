@@ -130,6 +130,10 @@ class Connection(ABC):
     def secrets(self, prefix: str) -> dict[str, Object]:
         """Return the secrets whose names begin with `prefix`, by the rest of their names. Guests can't read them."""
 
+    def dump(self) -> dict[str, str]:
+        """Return all that is stored, as files for the backup of the cluster, unless the pools have it anyway."""
+        return {}
+
     @abstractmethod
     def save_secret(self, name: str, value: Object | None) -> None:
         """Store a secret; None removes it."""

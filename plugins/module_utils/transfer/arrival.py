@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
@@ -32,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import QemuIm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaCopy
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import is_image_file
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 FOLDER = Path("/var/lib/cairn-import")
@@ -98,6 +100,9 @@ class ArrivingImages(StorageResource):
         pool, found = self.storage[item["pool"]], None
         if pool.can.instant_restore:
             found = pool.filling.describe(item["name"])
+        elif is_image_file(pool.can, item["name"]):
+            # Its name has its checksum.
+            found = Filled(0, {SOURCE: source_name(item)}, "") if item["name"] in images.names_here() else None
         elif item["name"] in pool.volumes():
             with pool.open(item["name"], read_only=True) as volume:
                 found = Filled(volume.size(), volume.notes(), "")
@@ -177,12 +182,16 @@ class ArrivingImages(StorageResource):
                 options = ("--object", serve.credentials(self.folder))
             self.unpack()
             devices = {item["name"]: serve.daemon_device(self.folder, item["name"], item) for item in new}
-            images = {
+            sources = {
                 name: QemuImage(f"json:{json.dumps(one)}", one["driver"], options) for name, one in devices.items()
             }
-            self.refuse_overfill(new, {name: measure(image)[1] for name, image in images.items()})
+            self.refuse_overfill(new, {name: measure(image)[1] for name, image in sources.items()})
             for item in new:
-                fill(self.storage[item["pool"]], item["name"], images[item["name"]], notes={SOURCE: source_name(item)})
+                pool, name = self.storage[item["pool"]], item["name"]
+                if is_image_file(pool.can, name):
+                    images.add(name, sources[name])
+                else:
+                    fill(pool, name, sources[name], notes={SOURCE: source_name(item)})
         finally:
             self.hide()
 
@@ -271,7 +280,7 @@ class ArrivingImages(StorageResource):
 
     def refuse_overfill(self, new: list[Object], data: dict[str, int]) -> None:
         """Raise ResourceError if the disks, with these bytes of data, wouldn't fit into their pools."""
-        for pool in {item["pool"] for item in new}:
+        for pool in {item["pool"] for item in new if not is_image_file(self.storage.can(item["pool"]), item["name"])}:
             need = sum(data[item["name"]] for item in new if item["pool"] == pool)
             self.storage[pool].refuse_overfill(need, f"Importing {self.params['machine']}")
 

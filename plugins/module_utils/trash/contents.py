@@ -8,6 +8,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 
 # Begins the names of the images from which disks are cloned, and of CDs: base.debian-13.5f3a9c01.
@@ -19,3 +20,8 @@ def vm_of(name: str) -> str:
     owner, _dot, last = name.removesuffix(HELD).rpartition(".")
     is_version = len(last) == 8 and set(last) <= set("0123456789abcdef")
     return "" if owner.startswith(BASE) and is_version else owner
+
+
+def is_image_file(can: Capabilities, name: str) -> bool:
+    """Whether a name in a pool stands for the files that the nodes of a cluster without Ceph have of a base image."""
+    return can is STORED and name.startswith(BASE) and not vm_of(name)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import sizes_here
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
@@ -18,9 +19,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewh
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, StorageResource, is_served
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import is_image_file, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.plan import ABSENT, RESTORED, TRASHED, Found, plan
-from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users, find_users
+from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users, find_users, image_files
 
 
 class Trash(ClaimsFirst, StorageResource):
@@ -69,9 +71,15 @@ class Trash(ClaimsFirst, StorageResource):
             self.users = find_users(self.storage, self.params["nodes"])
         return there
 
+    def is_file(self, item: Object) -> bool:
+        """Whether it is a base image in the nodes' files. Those have no trash, so it is deleted at once."""
+        return is_image_file(self.storage.can(item["pool"]), item["name"])
+
     def look(self, item: Object, names: dict[str, str], trash: list[Trashed]) -> Found:
         """Return what has the name of an image, and what needs one that is to go."""
         pool, name = self.storage[item["pool"]], item["name"]
+        if self.is_file(item):
+            return Found(name if image_files(self.storage, self.params["nodes"], name) else "")
         found = Found(names.get(name, ""), busy=name + HELD in names or name + UNFINISHED in names, trash=trash)
         found.came_back = bool(found.number) and pool.bin.came_back(found.number)
         # To open such an image, its source must answer.
@@ -89,17 +97,22 @@ class Trash(ClaimsFirst, StorageResource):
             raise Elsewhere(f"Image {self.identity(wanted)} is neither in this node's pool nor in its trash.")
         if self.identity(wanted) not in self.found:
             raise ResourceError(f"Image {path_of(wanted)}: there is no pool {wanted['pool']}; see 'ceph osd pool ls'.")
+        if self.is_file(wanted) and not current and wanted["state"] != RESTORED:
+            return []
         now = datetime.now(UTC).isoformat(timespec="seconds")
         return plan(self.found[self.identity(wanted)], wanted, self.users or Users(), now)
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """Return where the image will be."""
-        return None if wanted["state"] == ABSENT else (current or {}) | {"in_trash": wanted["state"] == TRASHED}
+        is_deleted = wanted["state"] == ABSENT or (self.is_file(wanted) and wanted["state"] == TRASHED)
+        return None if is_deleted else (current or {}) | {"in_trash": wanted["state"] == TRASHED}
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Move or delete one image."""
         pool, number = self.storage[wanted["pool"]], (current or {})["id"]
-        if wanted["state"] == TRASHED:
+        if self.is_file(wanted):
+            image_files(self.storage, self.params["nodes"], wanted["name"], delete=True)
+        elif wanted["state"] == TRASHED:
             pool.trash(wanted["name"])
         elif wanted["state"] == RESTORED:
             pool.bin.restore(number, wanted["name"])
@@ -125,4 +138,8 @@ def unused(params: Object) -> Object:
             for name, number in sorted(names.items()):
                 if f"{pool}/{name}" not in taken and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
                     images.append({"pool": pool, "name": name, "id": number, "size": storage[pool].bin.size(number)})
+        home = cluster_settings(storage.connection.homes())[0]
+        for name, size in sizes_here().items():
+            if f"{home}/{name}" not in users.of:
+                images.append({"pool": home, "name": name, "id": name, "size": size})
     return {"trash": trash, "detached": images, "silent": users.silent}

@@ -10,11 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -37,6 +40,8 @@ class Users:
             raise ResourceError(f"The disks of {vm} are unknown: its definition is damaged. Run site.yml.") from error
         paths = [path.partition("@")[0] for path in map(volume_of, root.iter("source")) if path]
         paths += [f"{pool}/{vm}.{TPM}"] if root.find("devices/tpm") is not None else []
+        files = (source.get("file", "").rpartition("/") for source in root.iter("source"))
+        paths += [f"{pool}/{name}" for folder, _slash, name in files if folder == IMAGE_FILES]
         self.vms.add(vm)
         for path in paths:
             self.of.setdefault(path, set()).add(vm)
@@ -56,6 +61,20 @@ def find_users(storage: Storage, nodes: Sequence[str]) -> Users:
     for vm, text in texts:
         users.add(vm, text, pool)
     return users
+
+
+def image_files(storage: Storage, nodes: Sequence[str], name: str, *, delete: bool = False) -> list[str]:
+    """Return the nodes that have the file of a base image, as far as they answer; with `delete`, that had it."""
+    pool, members = cluster_settings(storage.connection.homes())
+    found = []
+    with VmFinder(storage, pool, nodes or members) as finder:
+        for node in sorted(finder.nodes):
+            with nullcontext() if delete else suppress(ResourceError), explained(f"Image {name} on {node}"):
+                if (file := images.find(finder.connection(node), name)) is not None:
+                    found.append(node)
+                    if delete:
+                        file.delete()
+    return found
 
 
 def _definitions(finder: VmFinder, node: str) -> list[tuple[str, str]] | None:

@@ -20,7 +20,7 @@ SOURCES = {
     "all": [],
     "kernel": ["_TRANSPORT=kernel"],
     "cluster": ["--unit=corosync", "--unit=pacemaker*", "--unit=sbd*", "--unit=cairn-*"],
-    "storage": ["--unit=ceph.target", "--unit=ceph*"],
+    "storage": ["--unit=ceph.target", "--unit=ceph*", "--unit=etcd*", "--unit=cairn-mirrored*", "--unit=cairn-stored*"],
     "vms": ["--unit=libvirtd", "--unit=virt*"],
 }
 FIELDS = "MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM"

@@ -187,7 +187,8 @@ def import_node(run: Run) -> None:
         run.refuse(
             "other_node",
             f"Nothing was changed, because {vm} would get its local disks on {holder}, but {reader} reads the old "
-            f"machine. Give {holder}:/PATH as the source, or import it into a shared pool and move the disks later.",
+            f"machine. Give {holder}:/PATH as the source, set vm_prefer: [{reader}], or import it into a "
+            "shared pool and move the disks later.",
             vm,
             "source",
         )
