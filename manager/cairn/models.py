@@ -125,7 +125,7 @@ class Node(BaseModel):
     cpu: float | None = None
     memory: int = 0
     room: int = 0  # memory for VMs: without the OSDs' and the reserve
-    monitor: bool | None = None  # whether its Ceph monitor is in quorum; None without a monitor
+    monitor: bool | None = None  # whether its Ceph monitor or member of etcd is in quorum; None without one
     fenced_by: list[str] = []
     bmc: Bmc | None = None
     osds: list[Osd] = []
@@ -246,8 +246,9 @@ class OtherPool(BaseModel):
 
 
 class Storage(BaseModel):
-    """Ceph."""
+    """Ceph. In a cluster without it: etcd, and the room of all other pools together."""
 
+    store: Literal["Ceph", "etcd"] = "Ceph"  # what has the cluster's records
     answers: bool = True
     external: bool = False  # others run it; size and usage are those of their whole cluster
     health: str = ""
@@ -566,6 +567,7 @@ class StoredImage(BaseModel):
     kept_until: datetime | None = None  # it can't be deleted from the trash before
     clones: list[str] = []  # the images that need it, also those in the trash
     drives: list[str] = []  # the VMs that have it as a CD
+    is_file: bool = False  # a base image of a cluster without Ceph, which is deleted instead of going to the trash
 
     @property
     def path(self) -> str:

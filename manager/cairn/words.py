@@ -66,10 +66,12 @@ def names(items: Sequence[str], most: int = 3) -> str:
     return " and ".join([part for part in (", ".join(items[:-1]), items[-1]) if part])
 
 
-def fate(image: str, needed_by: Sequence[str]) -> str:
-    """Say what becomes of an image in Ceph when it leaves the inventory."""
+def fate(image: str, needed_by: Sequence[str], *, is_file: bool = False) -> str:
+    """Say what becomes of an image in the cluster when it leaves the inventory."""
     if needed_by:
         return f"{image} stays in the pool, because it is needed by {names(needed_by)}."
+    if is_file:
+        return f"{image} is deleted from the nodes. To revert this, you need its file or URL again."
     return f"{image} goes to the trash. Restore it there before you revert this."
 
 

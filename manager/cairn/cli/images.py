@@ -82,7 +82,7 @@ def remove(image: ImageName, *, yes: Yes = False, wait: Wait = True) -> Run:
 
     change = cairn.remove_image(image)
     for one in versions():
-        say(fate(one.name, one.needed_by), "yellow" if one.needed_by else "")
+        say(fate(one.name, one.needed_by, is_file=one.is_file), "yellow" if one.needed_by else "")
     run = consent(cairn, change, yes=yes, wait=wait)
     end = time.monotonic() + PATIENCE
     while wait and run.state == RunState.DONE and (left := [one for one in versions() if not one.needed_by]):

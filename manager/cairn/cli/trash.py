@@ -72,10 +72,14 @@ def unused() -> list[StoredImage]:
 
 
 @command(app, "add")
-def add(image: Name, *, identity: Identity = "", wait: Wait = True) -> Run:
-    """Move a detached disk or an unused image to the trash."""
+def add(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait = True) -> Run:
+    """Move a detached disk or an unused image to the trash. Without Ceph, an image is deleted instead."""
     cairn = connect()
-    return follow(cairn, cairn.move_to_trash(find(cairn, image, identity, trashed=False)), wait=wait)
+    found = find(cairn, image, identity, trashed=False)
+    question = f"Without Ceph, images have no trash. Delete {found.name} from all nodes?"
+    if found.is_file and not yes and not typer.confirm(question, err=True):
+        raise Refused("Nothing was changed.")
+    return follow(cairn, cairn.move_to_trash(found), wait=wait)
 
 
 @command(app, "restore")

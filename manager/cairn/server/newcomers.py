@@ -27,6 +27,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.overview import link_words
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 
 from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import Edit, Newcomer, NodeState, Offer, User
@@ -70,7 +71,7 @@ def address_of(name: str, variables: Variables) -> str:
 def disks_of(server: NewServer, old: Variables | None, databases: list[str]) -> Variables:
     """Return the disks for Debian and for Ceph. A replacement may have those of the `old` node.
 
-    `databases` are the cluster's patterns for the disks with Ceph's databases, which are small, too.
+    `databases` are the cluster's patterns for disks that are neither, such as those with Ceph's databases.
     """
     disks = server.found["disks"]
     others = [disk for disk in disks if not any(fnmatch.filter(disk["aliases"], one) for one in databases)]
@@ -105,9 +106,15 @@ def offer(server: NewServer, nodes: dict[str, Variables], own: Variables, *, rep
     settings: Variables = (
         {} if old and address_of(server.name, old) == server.address else {"ansible_host": server.address}
     )
-    settings |= disks_of(server, old, [one for node in nodes.values() for one in node["ceph_osd_db_devices"]]) | own
+    if declares_ceph([node.get for node in nodes.values()]):
+        settings |= disks_of(server, old, [one for node in nodes.values() for one in node["ceph_osd_db_devices"]])
+    else:
+        pools = [pool for node in nodes.values() for pool in (node["storage_pools"] or {}).values()]
+        taken = [one for pool in pools for one in pool.get("devices") or ()]
+        settings["installer_disks"] = disks_of(server, old, taken)["installer_disks"]
+    settings |= own
     # A filter without a list would take all disks.
-    if not settings["ceph_osd_devices"] and any(node["ceph_osd_filter"] for node in nodes.values()):
+    if not settings.get("ceph_osd_devices", True) and any(node["ceph_osd_filter"] for node in nodes.values()):
         settings["ceph_osd_filter"] = {}
     # Fencing must not switch off the old server instead of the new one.
     if old and old["ha_bmc"] and old["ha_bmc"]["address"] != (server.found["bmc"] or {}).get("address"):

@@ -52,7 +52,7 @@ def refuse_overfill(name: str, need: int) -> None:
     if need > (free := shutil.disk_usage(IMAGE_FILES).free) - SPARE_BYTES:
         raise ResourceError(
             f"The image {name} takes {human(need)}, but {IMAGE_FILES} has only {human(free)} free, of which "
-            f"{human(SPARE_BYTES)} must stay; delete images there that no VM has in a drive."
+            f"{human(SPARE_BYTES)} must stay; delete images that trash.yml lists."
         )
 
 

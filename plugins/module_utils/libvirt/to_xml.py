@@ -474,6 +474,8 @@ def set_cdroms(root: ET.Element, sources: list[Object]) -> None:
             put_source(drives[number], source)
             is_copy = source.get("file", "").startswith(f"{IMAGE_FILES}/")
             child(drives[number], "driver", name="qemu", type="qcow2" if is_copy else "raw")
+            # A node that was away when the CD came lacks it until the next run. The VM must start there anyway.
+            child(drives[number], "source").attrib.update({"startupPolicy": "optional"} if is_copy else {})
 
 
 def new_cdrom(root: ET.Element, number: int) -> ET.Element:

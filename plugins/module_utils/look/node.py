@@ -64,14 +64,19 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
 
 
 def store_facts(*, objects: bool) -> Object:
-    """Return what Ceph has of the VMs; without Ceph, what the store has, and the node's own images."""
-    return contents(objects=objects) if has_ceph() else stored.contents() | {"image_files": node_images.names_here()}
+    """Return what Ceph has of the VMs; without Ceph, what the store has."""
+    return contents(objects=objects) if has_ceph() else stored.contents()
+
+
+def own_images() -> Object:
+    """Return the images that a node of a cluster without Ceph has."""
+    return {} if has_ceph() else {"image_files": node_images.names_here()}
 
 
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
     found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
-    found = found | {"pools": pools.report() if params["images"] else None}
+    found = found | own_images() | {"pools": pools.report() if params["images"] else None}
     return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
@@ -135,7 +140,7 @@ def facts(params: Object) -> Object:
 def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
-    of_cluster = store_facts(objects=False) if params["images"] else {}
+    of_cluster = (store_facts(objects=False) if params["images"] else {}) | own_images()
     return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 

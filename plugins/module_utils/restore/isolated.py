@@ -15,12 +15,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import auth_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import variables_of, volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # What connects a VM to the world, or can't be used twice.
 SHARED = ("interface", "hostdev", "filesystem", "redirdev", "smartcard", "shmem", "vsock", "lease")
-Put = Callable[[ET.Element, str], None]
+# An image in Ceph, or what lets a disk use a file.
+Copy = str | Callable[[ET.Element], None]
 
 
 def to_ceph(disk: ET.Element, image: str) -> None:
@@ -32,6 +33,11 @@ def to_ceph(disk: ET.Element, image: str) -> None:
     put_source(disk, dict(zip(("pool", "image"), split(image), strict=True)))
 
 
+def use_copy(disk: ET.Element, copy: Copy) -> None:
+    """Let a disk, or the variables of UEFI, use a copy."""
+    to_ceph(disk, copy) if isinstance(copy, str) else copy(disk)
+
+
 def with_key(text: str, key: Callable[[], Object]) -> str:
     """Return a domain's XML in which each disk in Ceph has a key. `key` returns `ceph_user` and `ceph_secret_uuid`."""
     root = ET.fromstring(text)
@@ -41,13 +47,11 @@ def with_key(text: str, key: Callable[[], Object]) -> str:
     return ET.tostring(root, encoding="unicode")
 
 
-def isolated_domain(
-    text: str, name: str, images: Mapping[str, str], there: Container[str], console: str, *, put: Put = to_ceph
-) -> str:
+def isolated_domain(text: str, name: str, images: Mapping[str, Copy], there: Container[str], console: str) -> str:
     """Return the XML of a VM with another name, without any network.
 
     `images` has the copies of its disks by `pool/image`. Other disks are kept if they are read-only and in `there`, as
-    the seed of cloud-init is. The serial console is written to the file `console`. `put` lets a disk use its copy.
+    the seed of cloud-init is. The serial console is written to the file `console`.
     """
     root = ET.fromstring(text)
     for tag in ("uuid", "metadata", "title"):
@@ -62,14 +66,11 @@ def isolated_domain(
         sources = device.findall("source") if device.tag == "disk" else []
         image = next((volume_of(source) or "" for source in sources), "")
         if image in images:
-            put(device, images[image])
+            use_copy(device, images[image])
         elif device.tag in SHARED or (device.tag == "disk" and (device.find("readonly") is None or image not in there)):
             devices.remove(device)
-    for source in root.iterfind("os/nvram/source[@protocol]"):
-        source.set("name", images.get(source.get("name", ""), ""))
-    for variables in root.iterfind("os/nvram[@type='file']"):
-        if (image := volume_of(child(variables, "source"))) is not None:
-            put(variables, images[image])
+    for variables, image in zip(root.iterfind("os/nvram/source/.."), variables_of(root), strict=False):
+        use_copy(variables, images.get(image, ""))
     for log in devices.iterfind("*/log"):
         log.set("file", console)
     return ET.tostring(root, encoding="unicode")

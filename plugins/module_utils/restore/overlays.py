@@ -14,6 +14,7 @@ import os
 import shutil
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -23,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import SPARE_BYTES
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import ServedDisk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.disk_file import mounted
+from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import Copy
 
 FOLDER = Path("/var/lib/cairn/proof")
 # Debian's QEMU runs in it. Nobody else may read the disks.
@@ -43,38 +45,36 @@ def has_room() -> bool:
     return True
 
 
+def put_file(element: ET.Element, file: Path, backing: Path | None = None) -> None:
+    """Let a disk or the variables of a domain use a file: a raw one, or an overlay."""
+    drop_children(element, "source", "backingStore")
+    element.set("type", "file")
+    child(element, "source", file=str(file))
+    if backing:
+        child(element, "driver", type="qcow2", cache="unsafe").attrib.pop("io", None)
+        below = child(element, "backingStore", type="file")
+        child(below, "format", type="raw")
+        child(child(below, "source", file=str(backing)), "seclabel", model="dac", relabel="no")
+        child(below, "backingStore")
+
+
 class Overlays:
     """The files of one test."""
 
     def __init__(self, stack: ExitStack) -> None:
         """The backup stays mounted until `stack` closes."""
         self.stack = stack
-        self.backing: dict[str, Path] = {}
 
-    def copy(self, name: str, data: bytes) -> str:
-        """Return a file with a small volume."""
+    def copy(self, name: str, data: bytes) -> Copy:
+        """Make a file with a small volume."""
         (FOLDER / name).write_bytes(data)
-        return str(FOLDER / name)
+        return partial(put_file, file=FOLDER / name)
 
-    def overlay(self, name: str, disk: ServedDisk) -> str:
-        """Return a file that reads like a disk of a backup, and takes what is written."""
-        file = str(FOLDER / f"{name}.qcow2")
-        self.backing[file] = self.stack.enter_context(mounted(disk, FOLDER))
-        qemu_img("create", "-q", "-f", "qcow2", "-F", "raw", "-u", "-b", str(self.backing[file]), file, str(disk.size))
-        return file
-
-    def put(self, element: ET.Element, file: str) -> None:
-        """Let a disk or the variables of a domain use one of these files."""
-        drop_children(element, "source", "backingStore")
-        element.set("type", "file")
-        child(element, "source", file=file)
-        if file in self.backing:
-            driver = child(element, "driver", type="qcow2", cache="unsafe")
-            driver.attrib.pop("io", None)
-            below = child(element, "backingStore", type="file")
-            child(below, "format", type="raw")
-            child(child(below, "source", file=str(self.backing[file])), "seclabel", model="dac", relabel="no")
-            child(below, "backingStore")
+    def overlay(self, name: str, disk: ServedDisk) -> Copy:
+        """Make a file that reads like a disk of a backup, and takes what is written."""
+        file, backing = FOLDER / f"{name}.qcow2", self.stack.enter_context(mounted(disk, FOLDER))
+        qemu_img("create", "-q", "-f", "qcow2", "-F", "raw", "-u", "-b", str(backing), str(file), str(disk.size))
+        return partial(put_file, file=file, backing=backing)
 
 
 @contextmanager

@@ -168,8 +168,7 @@ class Proof:
                 elif pool == self.settings.pool:
                     with self.storage.volume(path, read_only=True) as volume:
                         copies[path] = files.copy(name, volume.read(0, volume.size()))
-            text = isolated_domain(vm.text, PROOF + vm.name, copies, (), str(console), put=files.put)
-            return self.watch(text, console)
+            return self.watch(isolated_domain(vm.text, PROOF + vm.name, copies, (), str(console)), console)
 
     def boot_from_pool(self, vm: FoundVm, backup: str, console: Path) -> str:
         """Boot from volumes that fetch what the guest reads."""

@@ -42,12 +42,12 @@ def osd_metadata(osds: Iterable[int]) -> dict[int, Any]:
 def ceph(watcher: Watcher, bell: threading.Event) -> None:
     """Report the state of the storage."""
     while True:
-        if watcher.cluster:
+        if watcher.ceph:
             with suppress(rados.Error), connect() as cluster:
                 Connection(watcher, bell, cluster).watch()
-        if watcher.cluster:
+        if watcher.ceph:
             watcher.say(ceph=None)
-        pause(bell, 2 if watcher.cluster else 3600)
+        pause(bell, 2 if watcher.ceph else 3600)
 
 
 class Connection:

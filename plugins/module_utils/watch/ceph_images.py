@@ -28,10 +28,10 @@ REST = 50
 def snapshots(watcher: Watcher, bell: threading.Event) -> None:
     """Report which disks there are, and the snapshots of each whose header has changed."""
     while True:
-        if watcher.cluster:
+        if watcher.ceph:
             with suppress(rados.Error, rbd.Error), connect() as cluster:
                 Images(watcher, cluster).watch(bell)
-        pause(bell, 2 if watcher.cluster else 3600)
+        pause(bell, 2 if watcher.ceph else 3600)
 
 
 class Images:

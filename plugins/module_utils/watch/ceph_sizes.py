@@ -23,7 +23,7 @@ REST, ROUND = 200, 600
 def disks(watcher: Watcher, bell: threading.Event) -> None:
     """Report the size of each image and the bytes that it occupies, with long pauses."""
     while True:
-        if watcher.cluster:
+        if watcher.ceph:
             with suppress(rados.Error, rbd.Error), connect() as cluster:
                 for name, sizes in images(cluster):
                     watcher.say(images={name: sizes})

@@ -10,6 +10,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_images import
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_sizes import disks
 from ansible_collections.cairn.hci.plugins.module_utils.watch.claims import claims
 from ansible_collections.cairn.hci.plugins.module_utils.watch.domains import domains
+from ansible_collections.cairn.hci.plugins.module_utils.watch.etcd import contents, members
 from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import machine, rules
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pacemaker import fencings, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pools import pools
@@ -18,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Wat
 
 if __name__ == "__main__":
     watcher = Watcher()
-    for part in (machine, rules, domains, pacemaker, fencings, ceph, snapshots, disks, pools, routers, claims):
+    of_store = (ceph, snapshots, disks, members, contents)
+    for part in (machine, rules, domains, pacemaker, fencings, *of_store, pools, routers, claims):
         watcher.start(part)
     watcher.listen()

@@ -14,13 +14,14 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 
 class Watcher:
     """What the manager wants to know, and the way to tell it."""
 
     def __init__(self) -> None:
-        # `every`: seconds between figures; `cluster`: whether this node also reports about Pacemaker and Ceph.
+        # `every`: seconds between figures; `cluster`: whether this node also reports about Pacemaker and the store.
         self.orders: dict[str, Any] = {"every": 30.0, "cluster": False}
         self.voice = threading.Lock()
         self.bells: list[threading.Event] = []
@@ -34,6 +35,11 @@ class Watcher:
     def cluster(self) -> bool:
         """Whether this node reports about the whole cluster."""
         return bool(self.orders["cluster"])
+
+    @property
+    def ceph(self) -> bool:
+        """Whether it reports about the cluster, and that has Ceph. A new node learns that while it is watched."""
+        return self.cluster and has_ceph()
 
     def say(self, **news: Any) -> None:
         """Tell the manager. Without it, there is nothing left to do."""

@@ -135,8 +135,9 @@ def state_for(user: User, state: State) -> State:
         return state
     vms = [vm for vm in state.vms if vm.name in user.vms]
     problems = [_masked(user, problem) for problem in state.problems if problem.about in user.vms]
+    storage = Storage(store=state.storage.store)
     return state.model_copy(
-        update={"vms": vms, "nodes": [], "storage": Storage(), "other_pools": [], "problems": problems, "routers": None}
+        update={"vms": vms, "nodes": [], "storage": storage, "other_pools": [], "problems": problems, "routers": None}
     )
 
 
@@ -151,11 +152,11 @@ def declared_for(user: User, declared: Declared) -> Declared:
 
 
 def verbs_for(user: User, parts: Manager) -> list[Verb]:
-    """Return what to offer a user. The disks of an external Ceph are its owner's business."""
+    """Return what to offer a user. Only a Ceph of its own has OSDs to replace."""
     verbs = parts.catalogue.verbs()
     if user.vms is not None:
         verbs = [verb for verb in verbs if verb.about == "vm" and not verb.whole]
-    elif parts.cluster.state(watching=False).storage.external:
+    elif (storage := parts.cluster.state(watching=False).storage).external or storage.store != "Ceph":
         verbs = [verb for verb in verbs if verb.about != "disk"]
     return [verb for verb in verbs if parts.users.may(user.model_copy(update={"vms": None}), verb.role)]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
 
 from cairn.models import Effect, EffectCode
@@ -18,10 +19,14 @@ STATES = {NVRAM: "the UEFI variables", TPM: "the TPM"}
 
 def pools_of(declared: Declared) -> list[str]:
     """Return the pools that can have disks; the usual one first."""
+    others = sorted({name for node in declared.nodes.values() for name in node.get("storage_pools") or ()})
+    if not declared.has_ceph:
+        usual = {node.get("storage_default_pool") for node in declared.nodes.values()}
+        return sorted(others, key=lambda name: name not in usual)
     pools = next((node["ceph_pools"] for node in declared.nodes.values() if node.get("ceph_pools")), None) or {}
     there = {name: options or {} for name, options in pools.items() if (options or {}).get("state") != "absent"}
     ceph = [name for name, options in there.items() if (options.get("application") or "rbd") == "rbd"] or ["vms"]
-    return ceph + sorted({name for node in declared.nodes.values() for name in node.get("storage_pools") or ()})
+    return ceph + others
 
 
 def part(image: str) -> str:
@@ -39,13 +44,13 @@ def images_of(declared: Declared, vm: str, stored: Collection[str] | None = None
     values, first = declared.vms.get(vm), pools_of(declared)[0]
     if not values or values["vm_state"] == "absent":
         return []
-    disks = disks_of(values)
+    disks, home = disks_of(values), first if declared.has_ceph else HOME
     found = [f"{one.get('pool') or first}/{vm}.{name}" for one, name in zip(disks, disk_names(disks), strict=True)]
     if stored and any(image in stored for image in found):
-        return found + [image for kind in STATES if (image := f"{first}/{vm}.{kind}") in stored]
+        return found + [image for kind in STATES if (image := f"{home}/{vm}.{kind}") in stored]
     moves = values["vm_ha"] and not values["vm_node"] and any(one["ha_enabled"] for one in declared.nodes.values())
     has = {NVRAM: values["vm_firmware"] == "uefi", TPM: values["vm_tpm"] and moves}
-    return found + [f"{first}/{vm}.{kind}" for kind in STATES if has[kind]]
+    return found + [f"{home}/{vm}.{kind}" for kind in STATES if has[kind]]
 
 
 def leaving(before: Declared, after: Declared, vms: Iterable[str], stored: Collection[str] | None = None) -> list[str]:

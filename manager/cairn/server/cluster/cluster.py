@@ -320,7 +320,7 @@ class Cluster:
         """Whether there are disks or backups of a VM with this name, which a new one would get."""
         self._complete.wait(PATIENCE)
         if self._watch.known.saved.disks is None:
-            raise Unavailable(f"Ceph has not said yet whether an earlier {vm} has left disks; try again in a minute.")
+            raise Unavailable(f"It is not known yet whether an earlier {vm} has left disks; try again in a minute.")
         return self._watch.known.saved.has(vm)
 
     # -- consoles

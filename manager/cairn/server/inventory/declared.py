@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import written_disks
@@ -50,6 +51,11 @@ class Declared:
     def monitored(self) -> dict[str, str]:
         """The addresses of the VMs that Prometheus watches from inside."""
         return {name: vm.get("ansible_host", name) for name, vm in self.vms.items() if vm.get("vm_monitoring")}
+
+    @property
+    def has_ceph(self) -> bool:
+        """Whether the nodes have Ceph."""
+        return declares_ceph([node.get for node in self.nodes.values()])
 
     def variables(self, host: str) -> dict[str, Any]:
         """Return the variables of a VM or node. Raise Missing if the inventory has none with this name."""

@@ -24,7 +24,7 @@ from cairn.server.runs.shortcut import NOT_RESTORED, Scope
 from cairn.server.runs.task import Task, Uncertain, checked
 
 MODULES = (
-    *("cloud_init_seed", "domain", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
+    *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
     *("vm", "vm_clone", "vm_disk", "vm_rename", "vm_steps"),
 )
 TITLES = {
@@ -98,7 +98,7 @@ class Change:
         facts = [node.facts or {} for node in planner.inventory.nodes.values()]
         links = {link["name"] for one in facts for link in one["interfaces"]}
         pools = {pool for one in facts for pool in one.get("pool_room") or ()}
-        pools |= {pool for one in facts for pool in one.get("pools") or ()} if pools else set()
+        pools |= {pool for one in facts for pool in one.get("pools") or ()} if pools or not plan["ceph"] else set()
         bridges = {nic["bridge"] for one in own for nic in one.get("nics", ())}
         wanted = {disk["pool"] for one in own for disk in one.get("disks", ())}
         return not self.order.check and (not bridges <= links or bool(pools and wanted - pools))
@@ -162,7 +162,8 @@ class Change:
 
     def refuse_origins(self, plan: Plan, speakers: list[str]) -> str:
         """Refuse to remove a VM whose disks have clones, before it is shut down. Return the speaker to go on with."""
-        if not (names := [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]):
+        names = [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]
+        if not (names and plan["ceph"]):
             return speakers[0]
         call = checked("rbd_image_info", {"pool": plan["vm_pool"], "name": names}, check=True)
         # One may just be shutting down.
@@ -201,7 +202,8 @@ class Change:
         found: list[tuple[str, str, list[Object]]] = []
         for stage in steps.STAGES:
             for node in plan["domains"] if stage in steps.ON_EACH_NODE else [speaker]:
-                if own := made.of(stage, node):
+                # A node that is away would only get images, for which the next playbook is soon enough.
+                if node in self.order.logins and (own := made.of(stage, node)):
                     joins = bool(found) and found[-1][1] == node
                     found.append(
                         (TITLES[steps.CLUSTER if joins else stage], node, (found.pop()[2] if joins else []) + own)

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
+
 from cairn.models import Effect, EffectCode, Restart
 
 # What Ansible writes instead of a secret.
@@ -75,13 +77,16 @@ def differences(diff: Any, module: str) -> Iterator[Effect]:
         if not isinstance(part, Mapping):
             continue
         own = part.get("module", module)
-        kind = VM if own in VMS else own.replace("_", " ")
+        # A base image in a node's files is named like one in Ceph.
+        is_file = own == "node_image"
+        kind = VM if own in VMS else IMAGE if is_file else own.replace("_", " ")
         before, after = part.get("before"), part.get("after")
         if isinstance(before, Mapping) and isinstance(after, Mapping):
             for name, fields in after.items():
                 if isinstance(fields, Mapping):
                     old = before.get(name)
-                    yield from _of_object(str(name), old if isinstance(old, Mapping) else {}, fields, kind)
+                    item = f"{HOME}/{name}" if is_file else str(name)
+                    yield from _of_object(item, old if isinstance(old, Mapping) else {}, fields, kind)
         elif header := part.get("after_header") or part.get("before_header"):
             yield effect(EffectCode.CHANGED, str(header).removesuffix(" (content)"), "changed", kind=kind)
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 
 from cairn.server.cluster.news.ceph import Ceph
 from cairn.server.cluster.news.domains import Definition
@@ -26,9 +27,15 @@ class Known:
     pacemaker: Status | None = None
     fencings: Sequence[Mapping[str, str]] = ()  # that Pacemaker remembers, as crm_mon shows them
     ceph: Ceph | None = None
+    etcd: Mapping[str, list[str]] | None = None  # without Ceph: its members, those in quorum, and its alarms
     registry: Mapping[str, Definition] = field(default_factory=dict)  # how VMs start next time
     refusal: str = ""  # why there is no inventory
     claims: Sequence[Entry] = ()  # on VMs, the oldest first
     saved: Archive = field(default_factory=Archive)
     routers: dict[str, str] | None = None  # of isolated networks, with their nodes; None if OVN does not answer
     images: Mapping[str, tuple[int, int | None]] = field(default_factory=dict)  # pool/name -> size and bytes used
+
+    @property
+    def has_ceph(self) -> bool:
+        """Whether the inventory has Ceph. Preflight refuses one that differs from its cluster in that."""
+        return declares_ceph([node.get for node in self.nodes.values()])

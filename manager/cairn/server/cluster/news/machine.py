@@ -11,7 +11,7 @@ from typing import Any
 from cairn.models import VmState
 from cairn.server.cluster.news.domains import Domain, Domains
 from cairn.server.cluster.news.rates import Rates
-from cairn.server.cluster.news.volumes import Listing, listings
+from cairn.server.cluster.news.volumes import FILES, Listing, listings
 
 MEGABIT = 125_000  # bytes
 
@@ -74,7 +74,7 @@ class Machine:
             self.rules = news.get("rules", self.rules)
             if "pools" in news:
                 self.pools = news["pools"]
-                self.listings = {pool: one for pool, one in self.listings.items() if pool in self.pools}
+                self.listings = {pool: one for pool, one in self.listings.items() if pool in (*self.pools, FILES)}
             if fresh := listings(news, self.pools, time.monotonic()):
                 self.listings = {**self.listings, **fresh}
         return before != self._noticeable()

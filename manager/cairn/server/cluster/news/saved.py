@@ -22,7 +22,7 @@ Point = TypeVar("Point", Snapshot, Backup)
 class Archive:
     """What VMs can be restored from."""
 
-    disks: frozenset[str] | None = None  # Ceph's images, as pool/name; None if it has not said yet
+    disks: frozenset[str] | None = None  # in Ceph, or else in the store, as pool/name; None if it has not said yet
     # By image, each with its VM. Only first disks have any.
     snapshots: Mapping[str, list[tuple[str, Snapshot]]] = field(default_factory=dict)
     copies: Mapping[str, str] = field(default_factory=dict)  # images that another cluster has copied here -> its name
@@ -35,7 +35,7 @@ class Archive:
 
     @property
     def stored(self) -> frozenset[str] | None:
-        """What is in the pools of all kinds, as pool/name; None if Ceph has not said yet."""
+        """What is in the pools of all kinds, as pool/name; None if the store has not said yet."""
         return None if self.disks is None else self.disks.union(self.volumes)
 
     def learn(self, news: Mapping[str, Any]) -> Archive:

@@ -10,6 +10,10 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED, split
 
+# Stands for a pool with the base images that a node of a cluster without Ceph has as files.
+FILES = ""
+FILE: Mapping[str, Any] = {"id": "", "snapshots": {}, "is_file": True}
+
 
 @dataclass(frozen=True)
 class Listing:
@@ -34,7 +38,8 @@ def listings(news: Mapping[str, Any], pools: Mapping[str, Mapping[str, Any]], no
             "id": identities.get(path, ""),
             "snapshots": texts.get(path, {}),
         }
-    return {
+    files = {path: {**FILE, "size": size, "used": size} for path, size in news.get("image_files", {}).items()}
+    return ({FILES: Listing(False, now, files)} if "image_files" in news else {}) | {
         name: Listing(CAPABILITIES[pool["kind"]].shared, now, found[name])
         for name, pool in pools.items()
         if not pool["error"] and pool["kind"] in CAPABILITIES

@@ -36,7 +36,7 @@ log = logging.getLogger(__name__)
 
 
 class Watch:
-    """One node also tells about Pacemaker and Ceph; another one takes over if it no longer can."""
+    """One node also tells about Pacemaker and the store; another one takes over if it no longer can."""
 
     def __init__(self, ssh: Ssh, inventory: Inventory, changed: Callable[[bool], None]) -> None:
         """`changed` is called with all news; with True if something has happened, not just figures moved."""
@@ -71,7 +71,7 @@ class Watch:
         if self.began is None:
             return False
         asked = all(one.answers is not None for one in self.known.machines.values())
-        spoken = not self.speaker or {"pacemaker", "ceph"} <= self.heard
+        spoken = not self.speaker or {"pacemaker", "store"} <= self.heard
         return (asked and spoken) or time.monotonic() > self.began + PATIENCE
 
     async def look(self) -> None:
@@ -146,7 +146,7 @@ class Watch:
         best = max(there, key=lambda one: (one.pacemaker, one.name == self.speaker), default=None)
         if best is None:
             self.speaker = ""
-            self.know(pacemaker=None, ceph=None, routers=None, claims=())
+            self.know(pacemaker=None, ceph=None, etcd=None, routers=None, claims=())
         elif best.name != self.speaker:
             self.speaker = best.name
             self.order()
@@ -156,13 +156,8 @@ class Watch:
         if "cib" in news:
             self.cib = news["cib"]
             self.new_cib.set()
-        if "ceph" in news:
-            self.heard.add("ceph")
-            before, ceph = self.known.ceph, None
-            if news["ceph"]:
-                ceph = (before or Ceph({})).learn(news["ceph"])
-            self.known = replace(self.known, ceph=ceph)
-            return (ceph and ceph.events) != (before and before.events)
+        if "ceph" in news or "etcd" in news:
+            return self.hear_store(news)
         if "fencings" in news:
             self.know(fencings=news["fencings"])
         if "routers" in news:
@@ -178,6 +173,17 @@ class Watch:
         if "registry" in news:
             self.learn(news["registry"])
         return happened or "registry" in news
+
+    def hear_store(self, news: News) -> bool:
+        """Take the state of Ceph, or that of etcd. Return whether something has happened."""
+        self.heard.add("store")
+        before = self.known
+        if "etcd" in news:
+            self.known = replace(before, etcd=news["etcd"])
+            return news["etcd"] != before.etcd
+        ceph = (before.ceph or Ceph({})).learn(news["ceph"]) if news["ceph"] else None
+        self.known = replace(before, ceph=ceph)
+        return (ceph and ceph.events) != (before.ceph and before.ceph.events)
 
     def learn_claims(self, claims: list[Entry]) -> None:
         """Take what is being done to VMs. Work that has ended may have changed their volumes."""

@@ -7,6 +7,7 @@ from dataclasses import asdict
 from datetime import datetime
 from typing import TypeVar
 
+from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import seen_pools
 
 from cairn.models import Node, OtherPool, State, Storage, Vm, VmState
@@ -21,19 +22,33 @@ ON = {VmState.RUNNING, VmState.PAUSED, VmState.MIGRATING, VmState.STOPPING}
 
 def assemble(known: Known, now: datetime, before: State | None) -> State:
     """Return the state. Since when something is as it is, is known from the state before."""
-    storage = known.ceph.storage() if known.ceph else Storage(answers=False)
-    storage.external = any(node.get("ceph_external") for node in known.nodes.values())
     seen = seen_pools({name: machine.pools for name, machine in known.machines.items()})
+    others = [OtherPool(**asdict(one)) for one in seen]
     return State(
         at=now,
         quorum=known.pacemaker is not None and known.pacemaker.quorum,
         busy=known.pacemaker is not None and known.pacemaker.busy,
         nodes=list(since(nodes(known), before.nodes if before else [], now)),
         vms=list(since(Vms(known), before.vms if before else [], now)),
-        storage=storage,
-        other_pools=[OtherPool(**asdict(one)) for one in seen],
+        storage=in_ceph(known) if known.has_ceph else without_ceph(known, others),
+        other_pools=others,
         routers=known.routers,
     )
+
+
+def in_ceph(known: Known) -> Storage:
+    """Return Ceph as a whole."""
+    storage = known.ceph.storage() if known.ceph else Storage(answers=False)
+    storage.external = any(node.get("ceph_external") for node in known.nodes.values())
+    return storage
+
+
+def without_ceph(known: Known, pools: list[OtherPool]) -> Storage:
+    """Return the state of etcd, and the room of all pools together."""
+    answers, size = bool(known.etcd and known.etcd["quorum"]), sum(pool.size or 0 for pool in pools)
+    checks = [one.short or one.text for one in etcd_problems(known.etcd)] if known.etcd and answers else []
+    used = size - sum(pool.free or 0 for pool in pools)
+    return Storage(store="etcd", answers=answers, checks=checks, size=size, used=used)
 
 
 def since(things: Iterable[Thing], before: list[Thing], now: datetime) -> Iterable[Thing]:

@@ -35,7 +35,7 @@ def nodes(known: Known) -> Iterator[Node]:
             cpu=machine.cpu if machine.answers else None,
             memory=machine.memory,
             room=room(machine, settings, len(osds), locked(machine, known), monitor=bool(monitor)),
-            monitor=monitor,
+            monitor=name in known.etcd["quorum"] if known.etcd and name in known.etcd["members"] else monitor,
             fenced_by=[kind for node, kind in fences if node == name],
             bmc=bmc(name, settings.get("ha_bmc"), known),
             osds=osds,

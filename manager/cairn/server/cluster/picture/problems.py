@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import chain
 
-from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, nodes, pacemaker, pools, vms
+from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, etcd, nodes, pacemaker, pools, vms
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
@@ -56,7 +56,7 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
     elif answering and _watched(known):
         yield pacemaker.SILENT
     if answering and not state.storage.answers:
-        yield ceph.SILENT
+        yield ceph.SILENT if known.has_ceph else etcd.SILENT
 
 
 def _nodes(known: Known, state: State) -> Iterator[Found]:
@@ -78,6 +78,8 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
 def _storage(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with the storage, without what follows from the loss of a node."""
     yield from pools.pool_problems(pools.SeenPool(**one.model_dump()) for one in state.other_pools)
+    if known.etcd and known.etcd["quorum"]:
+        yield from etcd.etcd_problems(known.etcd, [node.name for node in state.nodes if node.state in AWAY])
     if known.ceph is None:
         return
     there, status = [node.name for node in state.nodes if node.state not in AWAY], known.ceph.status

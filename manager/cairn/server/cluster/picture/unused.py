@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, PROOF, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, IMAGE_FILES, PROOF, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE, vm_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
 from cairn.models import StoredImage, Vm
 from cairn.server.cluster.news.domains import Definition
@@ -30,7 +31,9 @@ def attached(known: Known, option: str) -> dict[str, list[str]]:
     found: dict[str, dict[str, None]] = {}
     for name, definition in definitions(known):
         for one in definition.options[option]:
-            found.setdefault(f"{one.get('pool')}/{one.get('image')}", {})[name] = None
+            folder, _slash, file = one.get("file", "").rpartition("/")
+            path = f"{HOME}/{file}" if folder == IMAGE_FILES else f"{one.get('pool')}/{one.get('image')}"
+            found.setdefault(path, {})[name] = None
     return {path: list(vms) for path, vms in found.items()}
 
 
@@ -72,12 +75,13 @@ def stored_images(known: Known, vms: Sequence[Vm]) -> list[StoredImage]:
         clones.setdefault(one["parent"], []).append(path.partition("/")[2])
     for one in saved.trash:
         clones.setdefault(one["parent"], []).append(f"{one['name']} (in the trash)")
-    bases = {path for path in saved.disks or () if is_base(path.partition("/")[2])}
+    files = [path for path, one in saved.volumes.items() if one.get("is_file")]
+    bases = {path for path in (*(saved.disks or ()), *files) if is_base(path.partition("/")[2])}
     found = []
     for path in sorted(detached(known, vms) | bases, key=natural):
         pool, _slash, name = path.partition("/")
         details = saved.details.get(path) or saved.volumes.get(path, {})
-        own = {key: value for key, value in details.items() if key in ("id", "size")}
+        own = {key: value for key, value in details.items() if key in ("id", "size", "is_file")}
         needs = {"clones": sorted(clones.get(path, ()), key=natural), "drives": drives.get(path, [])}
         found.append(_described(pool, name, **own, **needs))
     for one in sorted((*saved.trash, *saved.other_trash), key=lambda one: str(one["at"]), reverse=True):

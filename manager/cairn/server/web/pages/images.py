@@ -153,7 +153,7 @@ def ask_removal(view: Look, name: str) -> Response:
     images.entry(view.parts, name)
     remarks = [
         "New VMs can't use it any more.",
-        *(fate(one.name, one.needed_by) for one in images.versions(view.parts, name)),
+        *(fate(one.name, one.needed_by, is_file=one.is_file) for one in images.versions(view.parts, name)),
     ]
     return _form(view, f"Remove the image {name}", [], {}, at_once=True, remarks=remarks)
 

@@ -28,6 +28,7 @@ MORE = (
     *("installer_wipe", "ceph_osd_wipe", "ceph_osd_db_devices"),
     *("network_bridges", "network_bonds", "network_vlans", "network_storage", "network_cluster"),
 )
+OF_CEPH = ("ceph_", "network_cluster")
 router = APIRouter()
 
 
@@ -55,8 +56,11 @@ def accept(view: Look, address: str, host_key: Annotated[str, Form()]) -> Respon
 
 def _fields(view: View) -> dict[str, Field]:
     """Return the fields for the node's variables."""
-    fields = {name: field_of(name, view.parts.inventory.declared().specs[name]) for name in (*FIRST, *MORE)}
-    return fields | {name: replace(fields[name], label=label, help=text) for name, (label, text) in FIRST.items()}
+    declared = view.parts.inventory.declared()
+    names = [name for name in (*FIRST, *MORE) if declared.has_ceph or not name.startswith(OF_CEPH)]
+    fields = {name: field_of(name, declared.specs[name]) for name in names}
+    first = {name: words for name, words in FIRST.items() if name in fields}
+    return fields | {name: replace(fields[name], label=label, help=text) for name, (label, text) in first.items()}
 
 
 @router.get("/newcomers/{address}/node")
@@ -71,8 +75,8 @@ def ask(view: Look, address: str) -> Response:
         "title": f"The server at {address}",
         "remarks": offer.remarks,
         "at_once": True,
-        "first": [NAME, *(fields[name] for name in FIRST)],
-        "more": [group, *(fields[name] for name in MORE)],
+        "first": [NAME, *(fields[name] for name in FIRST if name in fields)],
+        "more": [group, *(fields[name] for name in MORE if name in fields)],
         "values": {"name": offer.edit.host, **offer.edit.settings},
     }
     return drawer(view, "form", **context)

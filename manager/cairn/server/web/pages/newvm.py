@@ -134,8 +134,7 @@ def _pools(view: View, disk: dict[str, Any]) -> dict[str, int | None]:
 
 def _free(view: View, disk: dict[str, Any]) -> int | None:
     """Return the free space in the pool of a disk; None if it is unknown. Of a local one, the most on any node."""
-    node = next(iter(view.parts.inventory.declared().nodes.values()), {})
-    name = disk.get("pool") or next(iter(node.get("ceph_pools") or ["vms"]))
+    name = disk.get("pool") or pools_of(view.parts.inventory.declared())[0]
     state = view.parts.cluster.state()
     free = [pool.available for pool in state.storage.pools if pool.name == name]
     return max(

@@ -33,7 +33,7 @@ HIDDEN = {
     NodeState.LOST: ("reboot",),
     NodeState.SILENT: ("reboot",),
 }
-SOURCES = {"all": "Everything", "kernel": "Kernel", "cluster": "Cluster", "storage": "Ceph", "vms": "libvirt"}
+SOURCES = {"all": "Everything", "kernel": "Kernel", "cluster": "Cluster", "storage": "Storage", "vms": "libvirt"}
 PRIORITIES = {7: "All lines", 4: "Warnings and errors", 3: "Errors"}
 router = APIRouter()
 

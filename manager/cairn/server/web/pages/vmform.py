@@ -224,7 +224,7 @@ def _used(view: View, name: str, new: Item) -> set[str]:
     if not new.get("size") and not new.get("image"):
         raise Refused(Problem(text="A new disk needs a size.", field="size"))
     if view.parts.cluster.stored() is None:
-        raise Unavailable(f"Ceph has not said yet whether {name} has detached disks; try again in a minute.")
+        raise Unavailable(f"It is not known yet whether {name} has detached disks; try again in a minute.")
     detached = detached_disks(view, name)
     if new.get("name") in detached:
         text = f"{new['name']} is a detached disk, with its data. Attach it instead, or choose another name."

@@ -7,17 +7,26 @@ import os
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.stored import Keeper
+from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import hook
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import copies, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.rbd import secure_boot
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disks_in
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
+from ansible_collections.cairn.hci.plugins.module_utils.watch.etcd import Reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from ....store import MemoryStore
@@ -240,6 +249,48 @@ def test_a_seed_is_written_changed_under_its_vm_and_trashed(site: Site) -> None:
     assert run("cloud_init_seed", seed("second", state="absent"))["changed"]
     assert [one["name"] for one in site.pool.bin.entries()] == [SEED]
     assert "only the pool vms has seeds" in run("cloud_init_seed", seed("first", pool="nas"))["msg"]
+
+
+def test_the_manager_hears_of_each_change_once(site: Site) -> None:
+    told: list[dict[str, Any]] = []
+    watcher: Any = SimpleNamespace(say=lambda **news: told.append(news))
+    reader = Reader(watcher)
+    site.store.put("cairn.vms", {"web1": "<domain/>", "cpu/node1": "<cpu/>"})
+    reader.look(site.store)
+    assert (told[0], told[2]["disks"]) == ({"registry": {"web1": "<domain/>"}}, [f"vms/{VARIABLES}"])
+    told.clear()
+    reader.look(site.store)
+    site.store.put("cairn.vms", {"db1": "<domain/>"}, ["web1"])
+    site.pool.trash(VARIABLES)
+    reader.look(site.store)
+    assert (len(told), told[0], told[1]["disks"]) == (2, {"registry": {"web1": None, "db1": "<domain/>"}}, [])
+    assert [one["name"] for one in told[1]["trash"]] == [VARIABLES]
+
+
+def test_certificates_are_not_written_under_a_vm_of_any_node(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(secure_boot, "with_certificates", lambda _data, _where: b"2023")
+
+    def update() -> bool:
+        item = {"name": VARIABLES, "pool": "vms"}
+        return bool(converge(SecureBootCertificates(options_here(1)), [item], False)["changed"])
+
+    site.at("a").acquire(VARIABLES)
+    site.at("b")
+    assert (update(), site.stored()) == (False, b"new\0")
+    site.at("a").release(VARIABLES)
+    assert (update(), update(), site.stored()) == (True, False, b"2023")
+
+
+def test_a_domain_gets_its_seed_and_variables_from_the_hook(site: Site) -> None:
+    site.pool.create(SEED, MIB)
+    seed, variables = (place_of(STORED, f"vms/{name}") for name in (SEED, VARIABLES))
+    xml = f"""<domain><os><nvram type='file'><source file='{variables}'/></nvram></os>
+        <devices><disk><source file='{seed}'/><target dev='vdb'/><readonly/></disk></devices></domain>"""
+    assert disks_in(xml) == ((f"vms/{VARIABLES}",), ())
+    hook("web1", "prepare", xml)
+    assert (seen(SEED), seen()) == (bytes(MIB), b"new\0")
+    hook("web1", "release", xml)
+    assert copies.copies_here("vms") == []
 
 
 def test_variables_are_made_from_a_template_with_exactly_its_size(site: Site, tmp_path: Path) -> None:

@@ -1,0 +1,88 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the store of a cluster without Ceph knows: its members, the records of VMs and backups, and its volumes."""
+
+from __future__ import annotations
+
+import threading
+import time
+from contextlib import suppress
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
+
+TABLES = {"registry": registry.OBJECT, "backups": records.OBJECT}
+# Between two questions to all members, each of which takes a new connection.
+MEMBERS_SECONDS = 5
+
+
+def members(watcher: Watcher, bell: threading.Event) -> None:
+    """Report who is in quorum. A lost member makes that slow, so the records have a thread of their own."""
+    while True:
+        if is_ours := watcher.cluster and not has_ceph():
+            found = etcd_report.report()
+            watcher.say(etcd={"members": found["members"], "quorum": found["quorum"], "alarms": found["alarms"]})
+        pause(bell, max(watcher.every, MEMBERS_SECONDS) if is_ours else 3600)
+
+
+def contents(watcher: Watcher, bell: threading.Event) -> None:
+    """Report what changes in the store. While that is silent, the last news stay true."""
+    reader = Reader(watcher)
+    while True:
+        if watcher.cluster and not has_ceph():
+            with suppress(ResourceError), open_store() as store:
+                while store and watcher.cluster:
+                    reader.look(store)
+                    pause(bell, 1 if watcher.every < 10 else watcher.every)
+            time.sleep(2)
+        else:
+            # Another node speaks meanwhile.
+            reader.revisions.clear()
+            pause(bell, 3600)
+
+
+class Reader:
+    """Reads a table only when its revision has changed."""
+
+    def __init__(self, watcher: Watcher) -> None:
+        self.watcher = watcher
+        self.revisions: dict[str, int] = {}
+        self.texts: dict[str, dict[str, str]] = {}
+
+    def look(self, store: Store) -> None:
+        """Report all that has changed since the last look."""
+        for kind, name in (*TABLES.items(), ("volumes", table.TABLE)):
+            if (revision := store.revision(name)) != self.revisions.get(name):
+                self.tell_volumes() if kind == "volumes" else self.tell_records(kind, store.entries(name))
+                self.revisions[name] = revision
+
+    def tell_records(self, kind: str, texts: dict[str, str]) -> None:
+        """Report the records that differ; null for one that is gone."""
+        # In the registry, names with a slash are other things than definitions.
+        texts = {name: text for name, text in texts.items() if kind != "registry" or "/" not in name}
+        before, self.texts[kind] = self.texts.get(kind, {}), texts
+        is_first = TABLES[kind] not in self.revisions
+        news: dict[str, str | None] = dict.fromkeys(before.keys() - texts.keys())
+        news |= {name: text for name, text in texts.items() if is_first or before.get(name) != text}
+        self.watcher.say(**{kind: news})
+
+    def tell_volumes(self) -> None:
+        """Report the stored volumes and their trash, as for a pool in Ceph."""
+        pool = StoredPool(home_pool())
+        entries = {f"{pool.name}/{name}": one for name, one in pool.entries().items() if TRASHED not in name}
+        self.watcher.say(
+            disks=sorted(entries),
+            details={path: {"id": one.id, "size": one.size, "parent": ""} for path, one in entries.items()},
+            trash=[{**one, "parent": ""} for one in pool.bin.entries()],
+        )
+        if entries:
+            self.watcher.say(images={path: [one.size, one.size] for path, one in entries.items()})
