@@ -4,6 +4,7 @@ There is no guest: qemu-img makes the requests, 16 at a time. It drives the bloc
 of qemu-storage-daemon, because only that can have an I/O thread. RUNS in the environment sets the number of runs.
 
 If the lab has pools outside Ceph, each is compared with the same requests to its bare device or file, with Linux's AIO.
+For a mirrored pool, that is the DRBD device for writes, and the node's own logical volume for reads.
 """
 
 from __future__ import annotations
@@ -48,6 +49,8 @@ def main() -> None:
             bench.add(f"{load}, {kind}, bare", ways["bare"], "/s")
             figure = bench.add(f"{load}, {kind}, with our settings", shares(ways["ours"], ways["bare"]), "of bare")
             figure["target"] = "at least 0.9"
+    for program, mebibytes in script("disk_node.py").items():
+        bench.add(f"memory of {program} on one node", [mebibytes], "MiB")
     bench.finish()
 
 

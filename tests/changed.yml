@@ -176,6 +176,9 @@ first:
   - what: backups and restores outside Ceph
     run: [test-pools]
     paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
+  - what: mirrored pools
+    run: [test-mirrored]
+    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py, "roles/pools/*/*{mirrored,drbd}*"]
   - what: pools on LVM
     run: [test-pools]
     paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]

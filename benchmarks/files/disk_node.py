@@ -1,6 +1,7 @@
 """Measure one RBD image through librbd and through QEMU: `disk_node.py RUNS CACHE DISCARD THREADS`.
 
 `disk_node.py RUNS` measures a volume in each pool outside Ceph instead: bare, and as libvirt would give it to QEMU.
+`disk_node.py` prints the resident MiB of the programs that each kind of storage needs.
 
 Prints the requests per second of each run, by load and way. The ways take turns, because a machine's speed drifts.
 """
@@ -8,6 +9,8 @@ Prints the requests per second of each run, by load and way. The ways take turns
 from __future__ import annotations
 
 import json
+import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -44,6 +47,8 @@ LOADS = {
     "4 MiB, read": Load("read", 4 * MIB, "full-seq", 4 * MIB),
     "4 MiB, write": Load("write", 4 * MIB, "full-seq", 4 * MIB),
 }
+# Patterns for the command lines of their processes. DRBD itself is in the kernel.
+PROGRAMS = {"Ceph": r"^\S*ceph-(osd|mon|mgr) ", "etcd": r"^\S*/etcd\b", "cairn-mirrored": "/mirrored.py serve"}
 Command = Callable[[Load, int], list[str]]
 
 
@@ -139,7 +144,10 @@ def our_driver(pool: Any) -> Any:
 
 
 def measure_pool(pool: Any, runs: int) -> dict[str, dict[str, list[float]]]:
-    """Return the rates of a full volume by load and way. The bare one is its device, or a raw file beside its file."""
+    """Return the rates of a full volume by load and way. The bare one is its device, or a raw file beside its file.
+
+    A volume on a pair of nodes is read from this node's copy alone, so that is the bare one for reads.
+    """
     driver, is_file = our_driver(pool), pool.can.disk_type == "file"
     protocol = "file" if is_file else "host_device"
     with pool.qemu_image(NAME) as image:
@@ -157,8 +165,12 @@ def measure_pool(pool: Any, runs: int) -> dict[str, dict[str, list[float]]]:
             run(*command(LOADS["4 MiB, write"], SIZE // (4 * MIB)))
         found: dict[str, dict[str, list[float]]] = {name: {} for name in LOADS}
         for name, load in LOADS.items():
-            count = fitting_count(load, ways["bare"])
-            for way, command in list(ways.items()) * runs:
+            chosen = dict(ways)
+            if pool.can.paired and load.kind == "read":
+                own = pool.disks.group.device(pool.copy(NAME).data)
+                chosen["bare"] = partial(qemu, f"driver={protocol},filename={own}", "none", aio="native")
+            count = fitting_count(load, chosen["bare"])
+            for way, command in list(chosen.items()) * runs:
                 found[name].setdefault(way, []).append(rate(command, load, count))
     return found
 
@@ -177,10 +189,23 @@ def measure_pools(runs: int) -> dict[str, object]:
     return found
 
 
+def memory() -> dict[str, float]:
+    """Return the resident MiB of those PROGRAMS that run on this node."""
+    processes = [line.split(maxsplit=1) for line in run("ps", "-e", "-o", "rss=,args=").splitlines()]
+    sums = {name: sum(int(kib) for kib, line in processes if re.search(one, line)) for name, one in PROGRAMS.items()}
+    return {name: kib / KIB for name, kib in sums.items() if kib}
+
+
 def main() -> None:
     """Make a full image, measure it, and remove it."""
+    if len(sys.argv) == 1:
+        print(json.dumps(memory()))
+        return
     if len(sys.argv) == 2:
         print(json.dumps(measure_pools(int(sys.argv[1]))))
+        return
+    if not shutil.which("rbd"):
+        print("{}")
         return
     runs, cache, discard, threads = sys.argv[1:]
     rbd, image = ("rbd", f"--id={USER}"), f"{POOL}/{NAME}"

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import G
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import DATA, METADATA, LocalCopy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
 
 # The part of a thin pool that is promised to nobody. It hands out whole chunks, and takes them back with a delay.
 RESERVE = 0.01
@@ -41,6 +42,7 @@ class Disks:
     def __init__(self, pool: str) -> None:
         """Touch nothing yet."""
         self.pool, self.group = pool, Group(names.group_of(pool))
+        self._listing: Collection[str] | PoolSilent | None = None
 
     @contextmanager
     def changing(self) -> Iterator[Group]:
@@ -61,8 +63,15 @@ class Disks:
         return max(0, room - sum(size for name, size in sizes.items() if name not in own))
 
     def has(self, copy: LocalCopy) -> bool:
-        """Whether a copy exists. Raise PoolSilent if that can't be known."""
-        return {copy.data, copy.metadata} <= self.group.logicals().keys()
+        """Whether a copy exists. Raise PoolSilent if that can't be known. This object asks LVM only once."""
+        if self._listing is None:
+            try:
+                self._listing = self.group.logicals().keys()
+            except PoolSilent as error:
+                self._listing = error
+        if isinstance(self._listing, PoolSilent):
+            raise PoolSilent(self._listing.sentence)
+        return copy.data in self._listing and copy.metadata in self._listing
 
     @staticmethod
     def sizes(copy: LocalCopy) -> dict[str, int]:

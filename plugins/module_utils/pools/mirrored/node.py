@@ -80,6 +80,7 @@ class Node:
         own = [one for one in contents.entries.values() if self.name in one.made and one.pool in pools]
         # What a VM may be waiting for comes first, and nothing is made before there is room for it.
         own.sort(key=lambda one: (one.stage == NEW, self.name in one.record.pair and not one.made[self.name]))
+        disks = {name: Disks(name) for name in pools}
         sweep = self.is_due("sweep", SWEEP_SECONDS)
         opened = openers() if sweep else {}
         handler.forget_split_brains(number for number, state in states.items() if state.connected)
@@ -92,11 +93,11 @@ class Node:
                 self._pauses.pop(entry.identity, None)
             if idle or not self.is_settled(copy, state, link):
                 self.is_busy = True
-                self.attempt(entry.path, partial(self.follow, copy, Disks(entry.pool), link))
+                self.attempt(entry.path, partial(self.follow, copy, disks[entry.pool], link))
         for name in pools:
             if sweep or not contents.rooms.get((name, self.name)):
                 self.is_busy = True
-                self.attempt(name, partial(self.report_room, Disks(name), contents))
+                self.attempt(name, partial(self.report_room, disks[name], contents))
         return contents
 
     def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
