@@ -74,6 +74,7 @@ def answer_handlers() -> None:
     """Guests wait for this, so it waits neither for LVM nor for Pacemaker."""
     if handler.waiting():
         handler.answer(pools())
+        time.sleep(LOOK_SECONDS if handler.waiting() else 0)
     time.sleep(HANDLER_SECONDS)
 
 

@@ -14,7 +14,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import READ_SECONDS, run
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
@@ -230,6 +230,14 @@ def disconnect(link: Link) -> None:
 def allow_two_primaries(link: Link, allowed: bool) -> None:
     """Allow or forbid a second primary. A peer that is connected follows."""
     setup("net-options", link.own, link.peer, f"--allow-two-primaries={'yes' if allowed else 'no'}")
+
+
+def fail_requests(number: int) -> None:
+    """End the frozen requests of a primary without a connection, and take its disk away."""
+    setup("detach", number, "--force=yes")
+    # While it still has the disk, resuming would mark the copy as changed, and the peer would see a split brain.
+    wait(lambda: state(number).disk == DISKLESS, READ_SECONDS, f"{resource(number)} did not detach", pause=0.02)
+    setup("resume-io", number)
 
 
 def down(number: int) -> None:

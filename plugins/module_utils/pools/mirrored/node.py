@@ -178,8 +178,7 @@ class Node:
                 copy.demote()
             except ResourceError:
                 copy.disconnect()
-                drbd.setup("detach", copy.number, "--force=yes")
-                drbd.setup("resume-io", copy.number)
+                drbd.fail_requests(copy.number)
 
     def keep_disk(self, copy: LocalCopy, disks: Disks) -> None:
         """Make sure that the copy exists, is large enough, and is attached."""

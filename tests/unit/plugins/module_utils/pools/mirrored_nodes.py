@@ -190,6 +190,7 @@ class Nodes:
             role, disk = (roles[peer[1].primary], peer[1].disk) if peer else ("Unknown", "DUnknown")
             flag = "s" if own.frozen else "r"
             lines.append(f"{number}: cs:{state} ro:{roles[own.primary]}/{role} ds:{own.disk}/{disk} C {flag}-----")
+            own.disk = "Diskless" if own.disk == "Failed" else own.disk
         return "\n".join(lines)
 
     def show(self) -> str:
@@ -219,7 +220,7 @@ class Nodes:
         if verb == "attach":
             own.data, own.disk = words[0], "Consistent" if words[0] in self.here.written else "Inconsistent"
         elif verb == "detach":
-            own.disk = "Diskless"
+            own.disk = "Failed"
         elif verb in ("connect", "disconnect"):
             own.link = drbd.Link(*words[:2]) if verb == "connect" else None
         elif verb == "net-options":
@@ -245,4 +246,5 @@ class Nodes:
                 raise CommandFailed((verb,), "Device is held open by someone")
             own.primary = False
         elif verb == "resume-io":
+            assert own.disk == "Diskless", "DRBD would begin a new generation of the data."
             own.frozen = False
