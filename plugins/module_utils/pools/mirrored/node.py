@@ -19,6 +19,7 @@ from dataclasses import replace
 from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, openers, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
@@ -148,12 +149,15 @@ class Node:
             copy.give_up()
 
     def has_lost(self, copy: LocalCopy) -> bool:
-        """Whether this node is primary, although its peer has gone on without it."""
+        """Whether this node is primary, although its peer has gone on without it, as when a migration loses its link.
+
+        That migration could only fail at its switch, when the source has given the VM up. So it must fail now.
+        """
 
         def is_out(entry: Entry | None) -> bool:
             state, record = drbd.state(copy.number), (entry or copy.entry).record
-            listed = self.name in (record.owner, record.beside, *record.current)
-            return state.primary and not state.connected and not listed
+            passed = state.peer_primary if state.connected else self.name not in record.current
+            return state.primary and passed and self.name not in (record.owner, record.beside)
 
         return is_out(copy.entry) and is_out(table.reread(copy.entry))
 
@@ -176,9 +180,10 @@ class Node:
                 say(f"{copy.entry.path}: {copy.entry.record.owner} has it now, so what used it here was killed.")
             try:
                 copy.demote()
-            except ResourceError:
-                copy.disconnect()
-                drbd.fail_requests(copy.number)
+            except CommandFailed:
+                if drbd.state(copy.number).frozen:
+                    copy.disconnect()
+                    drbd.fail_requests(copy.number)
 
     def keep_disk(self, copy: LocalCopy, disks: Disks) -> None:
         """Make sure that the copy exists, is large enough, and is attached."""

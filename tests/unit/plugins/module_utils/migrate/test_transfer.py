@@ -153,7 +153,8 @@ def test_the_service_releases_a_guest_whose_snapshot_died_with_its_node(nodes, m
 
 
 @pytest.mark.parametrize("given", [True, False])
-def test_a_copy_with_disks_only_starts_when_the_store_says_that_they_are_its_own(nodes, monkeypatch, given):
+@pytest.mark.parametrize(("kind", "step"), [("volumes", "hand_over"), ("paired", "change_owner")])
+def test_a_copy_only_starts_when_the_store_says_that_the_disks_are_its_own(nodes, monkeypatch, kind, step, given):
     def hand_over(*asked):
         calls.append((*asked, arrival.is_arriving(nodes.copy)))
         if len(calls) == 1:
@@ -161,11 +162,11 @@ def test_a_copy_with_disks_only_starts_when_the_store_says_that_they_are_its_own
         return given
 
     calls = []
-    monkeypatch.setattr(transfer.disks, "hand_over", hand_over)
+    monkeypatch.setattr(transfer.disks, step, hand_over)
     for name in ("sweep", "withdraw"):
         monkeypatch.setattr(transfer.disks, name, lambda *_volumes: None)
     nodes.status.with_suffix(".log").write_text("starting up\nshutting down, reason=migrated")
-    journal.Record("web1", "node2", volumes=["id1"]).save()
+    journal.Record("web1", "node2", **{kind: ["id1"]}).save()
     transfer.Transfer(journal.records()[0], SETTINGS).run(begun=True)
     assert calls == [(["id1"], "node2", True)] * 2
     assert [one.state()[0] for one in nodes.target.listAllDomains()] == [libvirt.VIR_DOMAIN_RUNNING] * given

@@ -6,10 +6,13 @@ import json
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names, node_filter
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, setup, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import MirroredPool
@@ -17,6 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules imp
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, trash_name
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies, Elsewhere, PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find
 
 from tests.unit.programs import ROOT
 
@@ -283,6 +287,15 @@ def test_a_target_that_has_lost_is_killed_and_catches_up(running: Nodes, user: s
     assert (drbd.state(NUMBER).primary, record().current) == (False, PAIR)
 
 
+def test_a_migration_that_cannot_switch_ends_early(running: Nodes, user: subprocess.Popen[bytes]) -> None:
+    running.on("node2").acquire(DISK, incoming=True)
+    # The source has claimed the volume just before the link came back.
+    change_record(current=["node1"], beside="")
+    running.settle()
+    assert (user.wait(10), drbd.state(NUMBER).primary, record().current) == (-9, False, PAIR)
+    assert "detach" not in running.here.commands
+
+
 def test_a_node_does_not_take_one_disk_if_it_cannot_take_all(running: Nodes) -> None:
     running.on("node1").create(SEED, MIB)
     change_record(current=["node1"])
@@ -377,6 +390,40 @@ def test_without_the_store_nothing_starts_and_an_end_is_noted_later(running: Nod
     assert not record().writing
 
 
+def test_jobs_work_on_a_stopped_vm_only_where_its_copies_are_current(running: Nodes, tmp_path: Path) -> None:
+    def is_here(node: str, runs_on: str | None) -> bool:
+        running.on(node)
+        finder: Any = SimpleNamespace(storage=storage.Storage(), own=node)
+        vm: Any = SimpleNamespace(name="web1", node=runs_on, images=[f"{POOL}/{DISK}"])
+        return find.VmFinder.is_here(finder, vm)
+
+    running.patch(storage, "SETTINGS", tmp_path / "pools.json")
+    running.patch(find, "stale_volumes", set)
+    storage.SETTINGS.write_text(json.dumps(SETTINGS))
+    assert [is_here(node, None) for node in running.machines] == [True, True, False]
+    change_record(current=["node2"])
+    assert [is_here(node, None) for node in running.machines] == [False, True, False]
+    assert [is_here(node, "node1") for node in running.machines] == [True, False, False]
+
+
+def test_a_replaced_disk_leaves_no_devices_of_its_pool(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def dmsetup(*words: str, seconds: float) -> None:
+        if words[-1].endswith("pool") and (tmp_path / "cairn--twice-+z").exists():
+            raise CommandFailed(words, "Device or resource busy")
+        (tmp_path / words[-1]).unlink()
+
+    others = ["cairn--twice--b-+pool", "cairn--twice--vg-root"]
+    for name in ("cairn--twice-+pool", "cairn--twice-+z", *others):
+        (tmp_path / name).touch()
+    monkeypatch.setattr(setup, "MAPPER", tmp_path)
+    monkeypatch.setattr(setup, "run", lambda *_words, seconds: None)
+    with pytest.raises(ResourceError, match="reboot this node"):
+        setup.clear_lost(POOL)
+    monkeypatch.setattr(setup, "run", dmsetup)
+    setup.clear_lost(POOL)
+    assert sorted(path.name for path in tmp_path.iterdir()) == others
+
+
 @pytest.fixture
 def program(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, running: Nodes) -> list[str]:
     """The real handler, with the folders of node1."""
@@ -396,7 +443,7 @@ def test_the_handler_ends_when_the_store_has_decided(
 ) -> None:
     running.cut.add("node2")
     change_record(**new)
-    with subprocess.Popen([*program, "fence-peer", drbd.resource(NUMBER)]) as process:
+    with subprocess.Popen(["timeout", "60", *program, "fence-peer", drbd.resource(NUMBER)]) as process:
         assert wait(lambda: bool(handler.waiting()), 30, pause=0.01)
         store, running.store = running.store, None
         with pytest.raises(ResourceError):
