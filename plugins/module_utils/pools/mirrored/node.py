@@ -19,6 +19,7 @@ from dataclasses import replace
 from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, openers, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
@@ -80,6 +81,7 @@ class Node:
         own = [one for one in contents.entries.values() if self.name in one.made and one.pool in pools]
         # What a VM may be waiting for comes first, and nothing is made before there is room for it.
         own.sort(key=lambda one: (one.stage == NEW, self.name in one.record.pair and not one.made[self.name]))
+        disks = {name: Disks(name) for name in pools}
         sweep = self.is_due("sweep", SWEEP_SECONDS)
         opened = openers() if sweep else {}
         handler.forget_split_brains(number for number, state in states.items() if state.connected)
@@ -92,11 +94,11 @@ class Node:
                 self._pauses.pop(entry.identity, None)
             if idle or not self.is_settled(copy, state, link):
                 self.is_busy = True
-                self.attempt(entry.path, partial(self.follow, copy, Disks(entry.pool), link))
+                self.attempt(entry.path, partial(self.follow, copy, disks[entry.pool], link))
         for name in pools:
             if sweep or not contents.rooms.get((name, self.name)):
                 self.is_busy = True
-                self.attempt(name, partial(self.report_room, Disks(name), contents))
+                self.attempt(name, partial(self.report_room, disks[name], contents))
         return contents
 
     def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
@@ -147,12 +149,15 @@ class Node:
             copy.give_up()
 
     def has_lost(self, copy: LocalCopy) -> bool:
-        """Whether this node is primary, although its peer has gone on without it."""
+        """Whether this node is primary, although its peer has gone on without it, as when a migration loses its link.
+
+        That migration could only fail at its switch, when the source has given the VM up. So it must fail now.
+        """
 
         def is_out(entry: Entry | None) -> bool:
             state, record = drbd.state(copy.number), (entry or copy.entry).record
-            listed = self.name in (record.owner, record.beside, *record.current)
-            return state.primary and not state.connected and not listed
+            passed = state.peer_primary if state.connected else self.name not in record.current
+            return state.primary and passed and self.name not in (record.owner, record.beside)
 
         return is_out(copy.entry) and is_out(table.reread(copy.entry))
 
@@ -175,10 +180,10 @@ class Node:
                 say(f"{copy.entry.path}: {copy.entry.record.owner} has it now, so what used it here was killed.")
             try:
                 copy.demote()
-            except ResourceError:
-                copy.disconnect()
-                drbd.setup("detach", copy.number, "--force=yes")
-                drbd.setup("resume-io", copy.number)
+            except CommandFailed:
+                if drbd.state(copy.number).frozen:
+                    copy.disconnect()
+                    drbd.fail_requests(copy.number)
 
     def keep_disk(self, copy: LocalCopy, disks: Disks) -> None:
         """Make sure that the copy exists, is large enough, and is attached."""
