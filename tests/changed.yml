@@ -176,6 +176,9 @@ first:
   - what: backups and restores outside Ceph
     run: [test-pools]
     paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
+  - what: etcd
+    run: [test-mirrored]
+    paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]
   - what: pools on LVM
     run: [test-pools]
     paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
@@ -331,7 +334,7 @@ first:
       - plugins/*/{agent/maintenance.py,pacemaker/drain.py,cluster_node*,outdated*,node/outdated.py,node/updates.py}
   - what: keys and certificates
     run: ["test-field:secrets"]
-    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
+    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,certificates.py,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
   - what: reports and the benchmark
     run: ["test-rooms:reports"]
     paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{benchmark*,*usage*,reports.py}"]

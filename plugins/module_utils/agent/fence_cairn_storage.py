@@ -13,6 +13,8 @@ its OSDs are marked dead. guard.py does that, because it hears of the loss first
 The monitors can do neither while the lost node's monitor is in their quorum, so guard.py triggers an election as soon
 as Corosync loses a node.
 
+Without Ceph, `off` only marks the node in etcd (etcd_mark.py), and its BMC or watchdog has to follow.
+
 The API: https://github.com/ClusterLabs/fence-agents/blob/main/doc/FenceAgentAPI.md
 """
 

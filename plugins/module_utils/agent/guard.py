@@ -16,6 +16,9 @@ A node that has lost only its storage leaves the cluster, which then fences it a
 the other nodes have no storage either, or have only just got it back.
 
 When another node is lost, the guard has Ceph go on without it. It also runs elections.py.
+
+In a cluster without Ceph, the members of etcd take the place of the monitors; see mark.py. There, the guests of a node
+that is cut off may still write, so the others switch it off before they start them.
 """
 
 from __future__ import annotations

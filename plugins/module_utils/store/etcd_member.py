@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Object,
     Resource,
     ResourceError,
+    remove,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report as report
 from ansible_collections.cairn.hci.plugins.module_utils.store.etcd_authority import own_authority, write
@@ -46,7 +47,7 @@ COMMON: Object = {
     "election_ms": {"type": "int", "default": 1000},
     "timeout": {"type": "int", "default": 15},
 }
-# So many times `timeout` for a change of the members. etcd refuses one for 5 s after the last.
+# So many times `timeout` for a start, or a change of the members.
 CHANGE_TIMEOUTS = 12
 FIXED = {
     # Every member needs a certificate of our authority, and so does every client.
@@ -63,6 +64,8 @@ FIXED = {
     # One run may define all VMs in one transaction.
     "ETCD_MAX_TXN_OPS": "100000",
     "ETCD_MAX_REQUEST_BYTES": str(128 * 2**20),
+    # Its own check refuses even a learner while any member is down, so two lost nodes could not be replaced.
+    "ETCD_STRICT_RECONFIG_CHECK": "false",
     "ETCD_LOGGER": "zap",
     "ETCD_LOG_LEVEL": "warn",
     # A member that finds its data gone must not found a second cluster.
@@ -202,33 +205,18 @@ class EtcdMember(Resource):
     def _configuration(self, wanted: Object) -> dict[str, str]:
         return configuration(wanted["name"], wanted["address"], self.params["election_ms"])
 
-    def _others(self) -> list[Member]:
-        """Return the voters that this call leaves alone. Raise ResourceError if no majority answers."""
+    def _check_majority_without(self, name: str) -> None:
+        """Raise ResourceError unless the voters that this call leaves alone have a majority."""
         if self.members is None:
             raise ResourceError(
                 f"The members of etcd can't change: {self.silence}; start those that are down (systemctl status etcd)."
             )
         going = [one for item in self.wanted for one in self._listed(item)]
-        return [one for one in self.members if one not in going and not one.learner]
-
-    def _plan_removal(self, wanted: Object) -> list[Change]:
-        others = self._others()
+        others = [one for one in self.members if one not in going and not one.learner]
         silent = [one.name for one in others if one.address not in self.answering]
         if len(others) - len(silent) < majority(len(others)):
             why = f"start etcd on {', '.join(silent)} first" if silent else "it is the last member"
-            raise ResourceError(f"{wanted['name']} can't leave etcd, which would have no majority without it; {why}.")
-        return [Change("state", "present", "absent", "remove")]
-
-    def _plan_join(self, wanted: Object) -> list[Change]:
-        others = self._others()
-        if not others:
-            raise ResourceError(f"{wanted['name']} is etcd's only member, so its address can't change; add another.")
-        if silent := [one.name for one in others if one.address not in self.answering]:
-            raise ResourceError(
-                f"{wanted['name']} can't join etcd, which takes no member while another is down; start etcd on "
-                f"{', '.join(silent)}, or remove that node with playbooks/remove_node.yml."
-            )
-        return [Change("votes", False, True, "join")]
+            raise ResourceError(f"{name} can't leave etcd, which would have no majority without it; {why}.")
 
     def _plan_start(self, wanted: Object) -> list[Change]:
         """Compare both the file and the running process, because a run may have ended between the two."""
@@ -244,18 +232,20 @@ class EtcdMember(Resource):
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Only a majority can tell that this node's data is no longer needed. Without one, a member only starts."""
+        has_data = bool(current and current.get("has_data"))
         if wanted["state"] == "absent":
+            # In check mode, there may be no etcd yet.
             if current is None and (self.members is not None or not self.silence):
                 return []
-            return self._plan_removal(wanted)
-        if current and current["has_data"] and (self.members is None or self._is_settled(current, wanted)):
+            self._check_majority_without(wanted["name"])
+            return remove()
+        if has_data and (self.members is None or self._is_settled(current, wanted)):
             return self._plan_start(wanted)
-        if self.params["found"] and not (current and current["has_data"]):
+        if self.params["found"] and not has_data:
             return [Change("votes", False, True, "found")]
-        # In check mode, the first member may not be there yet.
-        if self.members is None and self.check_mode and not etcd.in_use():
-            return [Change("votes", False, True, "join")]
-        return self._plan_join(wanted)
+        if self.members is not None or etcd.in_use() or not self.check_mode:
+            self._check_majority_without(wanted["name"])
+        return [Change("votes", False, True, "join")]
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Carry out the plan."""
@@ -284,7 +274,7 @@ class EtcdMember(Resource):
     def _change_until(self, what: str, step: Callable[[list[Member]], tuple[str, Object] | None]) -> list[Member]:
         """Send the request that `step` makes of the members until it makes none, and return the members then.
 
-        Only the list tells what has happened: an answer may be lost, and etcd refuses a change that comes too early.
+        Only the list tells what has happened: an answer may be lost, and a learner gets no vote before it has all data.
         """
         found: list[Member] = []
 

@@ -5,15 +5,6 @@
 - name: Install the certificates, and run the members that exist
   ansible.builtin.import_tasks: certificates.yml
 
-# etcd takes no new member while another is down.
-- name: Remove the former members that are down
-  cairn.hci.etcd_member:
-    members: "{{ etcd_former | difference(etcd_known.quorum) | sort | cairn.hci.named({'state': 'absent'}) }}"
-    peers: "{{ etcd_peers }}"
-  delegate_to: "{{ cairn_plan.etcd.seed }}"
-  run_once: true
-  when: etcd_former | difference(etcd_known.quorum) | length > 0 and etcd_known.quorum | length > 0
-
 - name: Let the new members join, one at a time
   cairn.hci.etcd_member:
     name: "{{ inventory_hostname }}"
@@ -29,7 +20,15 @@
     path: /etc/cairn/etcd.json
     content: "{{ {'fsid': cairn_plan.fsid, 'home': cairn_plan.vm_pool, 'members': etcd_members} | to_nice_json(sort_keys=true) }}\n"
 
-- name: Let the former members leave, one at a time
+- name: Remove the former members
+  cairn.hci.etcd_member:
+    members: "{{ etcd_former | cairn.hci.named({'state': 'absent'}) }}"
+    peers: "{{ etcd_peers }}"
+  delegate_to: "{{ cairn_plan.etcd.seed }}"
+  run_once: true
+  when: etcd_former | length > 0
+
+- name: Delete the data of the former members
   cairn.hci.etcd_member:
     name: "{{ inventory_hostname }}"
     state: absent

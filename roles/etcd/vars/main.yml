@@ -6,7 +6,6 @@ etcd_members: >-
 # Where a member may answer: the present ones may all be about to leave.
 etcd_peers: "{{ (cairn_plan.monitor_addresses + cairn_plan.etcd.old_members | map('extract', cairn_plan.addresses, 'storage_ip') | list) | unique }}"
 etcd_founds: "{{ not cairn_plan.etcd.exists and inventory_hostname == cairn_plan.speaker }}"
-etcd_known: "{{ hostvars[cairn_plan.etcd.seed].ansible_facts.cairn_node.etcd }}"
-etcd_former: "{{ etcd_known.members | difference(etcd_members | list) }}"
+etcd_former: "{{ hostvars[cairn_plan.etcd.seed].ansible_facts.cairn_node.etcd.members | reject('in', etcd_members) }}"
 # An election takes up to twice as long, so it is over when Corosync has lost the leader's node.
 etcd_election_ms: "{{ [[lookup('cairn.hci.checked', 'ha_token_ms'), 500] | max, 5000] | min }}"

@@ -131,6 +131,7 @@ argument_specs:
           - V(alone) accepts this as the only fence if O(ha_bmc) is unset or doesn't answer. The node may still run. It keeps its VMs off the
             network, and ends them when it is back.
           - With V(with), no VM starts elsewhere before O(ha_bmc) or O(ha_watchdog) has switched the node off.
+          - In a cluster without Ceph, that holds in any case, except for a witness. V(with) then only makes O(ha_watchdog=auto) use a watchdog.
       ha_silence_seconds:
         type: int
         default: 8

@@ -106,6 +106,35 @@ def test_a_replaced_node_and_one_with_another_address_join_again(make_cluster):
     assert (voters(one), kept_by(two)) == (THREE, True)
 
 
+def test_two_of_five_are_replaced_together(make_cluster):
+    cluster = make_cluster(5, 5)
+    first, *lost = cluster.nodes[:3]
+    write(first)
+    for node in lost:
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+    assert [node.member()["changed"] for node in lost] == [True, True]
+    assert (voters(first), all(map(kept_by, lost))) == ([*THREE, "node4", "node5"], True)
+
+
+def test_the_last_member_goes_on_alone_as_the_handbook_says(make_cluster):
+    cluster = make_cluster(3, 3)
+    one, two, three = cluster.nodes
+    write(one)
+    assert all(map(kept_by, cluster.nodes))
+    for node in cluster.nodes:
+        node.kill()
+    shutil.rmtree(two.folder / "data")
+    with (one.folder / "environment").open("a") as file:
+        file.write("ETCD_FORCE_NEW_CLUSTER=true\n")
+    one.restart()
+    assert (kept_by(one), voters(one)) == (True, ["node1"])
+    assert one.member()["changed"]
+    assert "FORCE" not in (one.folder / "environment").read_text(), "its next start would throw the others out"
+    assert [node.member()["changed"] for node in (two, three)] == [True, True]
+    assert (voters(one), kept_by(three)) == (THREE, True)
+
+
 def test_a_join_that_was_interrupted_is_finished(make_cluster, monkeypatch):
     cluster = make_cluster(3, 1)
     one, two, three = cluster.nodes
@@ -118,6 +147,10 @@ def test_a_join_that_was_interrupted_is_finished(make_cluster, monkeypatch):
         three.member()
     assert voters(one) == [" (learner)", "node1"], "the founder has lost its majority"
     write(one)
+    with closing(etcd.Client(30)) as client, pytest.raises(etcd.Refused, match="in sync with leader"):
+        client.call(
+            "cluster/member/promote", {"ID": next(one.id for one in etcd_report.members(client) if one.learner)}
+        )
     assert two.member()["changed"]
     assert (voters(one), kept_by(two)) == (THREE[:2], True)
 
@@ -128,14 +161,14 @@ def test_what_would_cost_the_majority_is_refused(make_cluster):
     three.kill()
     with pytest.raises(ResourceError, match=r"node2 can't leave etcd.*start etcd on node3 first"):
         one.remove(two)
-    with pytest.raises(ResourceError, match=r"node4 can't join etcd.*start etcd on node3, or remove"):
-        four.member()
+    with pytest.raises(ResourceError, match=r"node2 can't leave etcd.*start etcd on node3 first"):
+        two.member({"name": "node2", "address": four.address, "state": "present"})
     assert voters(one) == THREE
 
+    assert four.member()["changed"], "a member that is down keeps no other out"
     assert one.remove(three)["changed"]
     with pytest.raises(ResourceError, match="it is the last member"):
-        one.remove(one, two)
-    assert four.member()["changed"]
+        one.remove(one, two, four)
     assert voters(one) == ["node1", "node2", "node4"]
 
 
