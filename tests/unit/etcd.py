@@ -8,6 +8,7 @@ import json
 import os
 import pwd
 import shutil
+import signal
 import subprocess
 from contextlib import closing
 from pathlib import Path
@@ -83,6 +84,8 @@ class Node:
     def signal(self, number: int) -> None:
         assert self.process
         self.process.send_signal(number)
+        if number == signal.SIGSTOP:  # Its threads go on until one of them has handled that.
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED)
 
     def authority(self, *, check: bool = False, **options: Any) -> Object:
         self.enter()

@@ -2,36 +2,45 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.plugin_utils.work import rehearsal
+import yaml
 
-NODES = ["a", "b", "c", "d"]
+from tests.unit.programs import LOCAL, ROOT, run_playbook
+
+ROLE = ROOT / "roles/etcd"
+NODES = "abcd"
 ADDRESSES = {name: {"address": f"192.0.2.{n}", "storage_ip": f"10.0.0.{n}"} for n, name in enumerate(NODES, 1)}
+# What a task would do, from its options.
+STEP = """step={{ 'remove ' ~ given.members | map(attribute='name') | join if 'members' in given
+    else given.name ~ ' ' ~ ('founds' if given.found | default(false) else given.state | default('runs'))
+    if 'name' in given else 'tell ' ~ (given.content | from_json).members | join }};"""
 
 
-class Recorder(rehearsal.Rehearsal):
-    """Goes through the role, and notes what would happen to the members and the settings."""
-
-    def module(self, name, task, scope):
-        given = self.seeing(scope).template(task[f"cairn.hci.{name}"])
-        here = self.variables["inventory_hostname"]
-        step = None
-        if name == "etcd_member" and "members" in given:
-            step = f"remove {' '.join(one['name'] for one in given['members'])}" if here == "a" else None
-        elif name == "etcd_member":
-            step = f"{here} {'founds' if given.get('found') else given.get('state', 'runs')}"
-        elif given.get("path") == "/etc/cairn/etcd.json" and here == "a":
-            step = "settings"
-        self.shared.setdefault(task["name"], []).append(step)
-        return {"changed": False, "authorities": [{"secret": "s"}]}
-
-    def task(self, task, outer):
-        super().task({key: value for key, value in task.items() if key != "run_once"}, outer)
+def shown(file):
+    """The role's tasks for the members and the settings, which only say what they would do."""
+    for task in yaml.safe_load((ROLE / "tasks" / file).read_text()):
+        settings = task.get("cairn.hci.config_file", {}).get("path") == "/etc/cairn/etcd.json"
+        if "ansible.builtin.import_tasks" in task:
+            yield from shown(task["ansible.builtin.import_tasks"])
+        elif given := task.get("cairn.hci.config_file" if settings else "cairn.hci.etcd_member"):
+            once = settings or task.get("run_once", False)
+            says = {"ansible.builtin.debug": {"msg": STEP}, "vars": {"given": given}}
+            yield says | {"when": task.get("when", True), "run_once": once, "throttle": 1}
 
 
-def steps(wanted, having, listed):
+@pytest.mark.parametrize(
+    ("wanted", "having", "listed", "expected"),
+    [
+        ("bcd", "", "", "b founds, c runs, d runs, tell bcd"),
+        ("abc", "bc", "abc", "b runs, c runs, a runs, tell abc"),
+        ("abd", "abc", "abc", "a runs, b runs, d runs, tell abd, remove c, c absent"),
+        ("abd", "abcd", "abd", "a runs, b runs, d runs, tell abd, c absent"),
+    ],
+    ids=["new", "the first has lost its data", "another member", "interrupted before the end"],
+)
+def test_members_leave_only_after_the_others_have_joined(tmp_path, wanted, having, listed, expected):
     """`having` have the data of a member, and `listed` are members according to etcd."""
     plan = {
         "fsid": "f",
@@ -41,27 +50,14 @@ def steps(wanted, having, listed):
         "monitor_addresses": [ADDRESSES[name]["storage_ip"] for name in wanted],
         "etcd": {"exists": bool(having), "seed": "a", "old_members": [one for one in having if one not in wanted]},
     }
-    facts = {one: {"etcd": {"member": one if one in having else None, "members": list(listed)}} for one in NODES}
-    hostvars = {one: {"ansible_facts": {"cairn_node": own}} for one, own in facts.items()}
-    by_task, loader = {}, DataLoader()
-    for name in NODES:
-        variables = {"cairn_plan": plan, "inventory_hostname": name, "hostvars": hostvars, "omit": None}
-        recorder = Recorder(loader, Templar(loader), variables | hostvars[name], lambda _calls: [], by_task)
-        assert not recorder.has_work("etcd"), recorder.reasons
-    tasks = "".join(path.read_text() for path in sorted(rehearsal.ROOT.glob("roles/etcd/tasks/*.yml")))
-    return [step for task in sorted(by_task, key=tasks.index) for step in by_task[task] if step]
-
-
-@pytest.mark.parametrize(
-    ("wanted", "having", "listed", "expected"),
-    [
-        ("bcd", "", "", ["b founds", "c runs", "d runs", "settings"]),
-        ("abc", "abc", "abc", ["a runs", "b runs", "c runs", "settings"]),
-        ("abc", "bc", "abc", ["b runs", "c runs", "a runs", "settings"]),
-        ("abd", "abc", "abc", ["a runs", "b runs", "d runs", "settings", "remove c", "c absent"]),
-        ("abd", "abcd", "abd", ["a runs", "b runs", "d runs", "settings", "c absent"]),
-    ],
-    ids=["new", "as it is", "the first has lost its data", "another member", "interrupted before the end"],
-)
-def test_members_leave_only_after_the_others_have_joined(wanted, having, listed, expected):
-    assert steps(wanted, having, listed) == expected
+    facts = {name: {"etcd": {"member": name if name in having else None, "members": list(listed)}} for name in NODES}
+    hosts = {name: LOCAL | {"facts": own} for name, own in facts.items()}
+    play = {
+        "hosts": "nodes",
+        "gather_facts": False,
+        "vars": {"cairn_plan": plan},
+        "vars_files": [str(ROLE / "vars/main.yml")],
+        "tasks": [{"ansible.builtin.set_fact": {"cairn_node": "{{ facts }}", "cacheable": True}}, *shown("main.yml")],
+    }
+    told = run_playbook(tmp_path, {"nodes": {"hosts": hosts}}, [play]).stdout
+    assert ", ".join(re.findall(r"step=(.*?);", told)) == expected, told

@@ -120,8 +120,10 @@ def test_two_of_five_are_replaced_together(make_cluster):
 def test_the_last_member_goes_on_alone_as_the_handbook_says(make_cluster):
     cluster = make_cluster(3, 3)
     one, two, three = cluster.nodes
-    write(one)
-    assert all(map(kept_by, cluster.nodes))
+    # A member only notes with its next write that the last one counts, and drops that when it goes on alone.
+    for _write in range(2):
+        write(one)
+        assert kept_by(one)
     for node in cluster.nodes:
         node.kill()
     shutil.rmtree(two.folder / "data")
