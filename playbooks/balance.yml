@@ -11,7 +11,7 @@
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
   gather_facts: false
   vars:
-    balance_pools: "{{ dict(_asked.answering | zip(_asked.answering | map('extract', hostvars, ['ask_node', 'node', 'pools']))) }}"
+    balance_pools: "{{ dict(_asked.answering | zip(_asked.answering | map('extract', hostvars, ['ansible_facts', 'cairn_node', 'pools']))) }}"
     balance_pairs: "{{ balance_pools.values() | select | map('dict2items') | flatten | selectattr('value.pairs', 'defined') | map(attribute='value.pairs') }}"
     balance_copies: "{{ move_copies | default(true) | bool and balance_pairs | length > 0 }}"
     balance_named: >-

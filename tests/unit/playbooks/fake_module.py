@@ -159,6 +159,9 @@ class World:
     def migration(self, migrations: list[Object], **_options: Any) -> Object:
         return {"changed": True, "migrations": migrations}
 
+    def balance_info(self, **_options: Any) -> Object:
+        return {"balance": self.state["balance"]}
+
     def bridge(self, **_options: Any) -> Object:
         return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}
 

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
+from types import SimpleNamespace
+from xml.etree import ElementTree as ET
+
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import balance_table
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import migration, moves, node, pairs, placement
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, migration, moves, node, pairs, placement
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
@@ -99,6 +103,21 @@ def test_constraints_that_match_are_not_written_again(cluster):
     assert pairs.following(cluster.cib, {"db1": ALONE, "web1": WHOLE}, {}) is cluster.cib
     # This node lacks its pool.
     assert pairs.following(cluster.cib, {}, {}) is cluster.cib
+
+
+def test_a_node_writes_what_the_records_say_under_the_lock(cluster, monkeypatch, tmp_path):
+    locks, answers = [], [ALONE, WHOLE, WHOLE]
+    store = SimpleNamespace(lock=lambda name, _seconds: locks.append(name) or nullcontext())
+    monkeypatch.setattr(pairs, "open_store", lambda: nullcontext(store))
+    monkeypatch.setattr(pairs, "recorded", lambda _storage: {"db1": answers.pop(0)})
+    monkeypatch.setattr(cli, "patch", lambda _before, after: ET.ElementTree(after).write(cluster.file))
+    monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
+    monkeypatch.setenv("CIB_file", str(cluster.file))
+    ET.ElementTree(cluster.cib).write(cluster.file)
+    pairs.follow()
+    pairs.follow()
+    assert (locks, moves.stale_copies(cli.query())) == (["constraints"], {})
+    assert moves.pulls(cli.query(), moves.OWNER) == [("cairn-owner-db1", "db1", "node2")]
 
 
 def test_the_constraints_go_with_the_pair_and_with_the_vm(cluster):

@@ -540,6 +540,14 @@ def test_a_vm_is_pinned_to_its_disks_which_are_where_it_runs(site: Site, vm: Run
     assert (site.running(), "cairn-disks-web1" in site.resources()) == ({"web1": "node3"}, False)
 
 
+def test_a_vm_starts_on_the_first_node_of_its_pair_and_keeps_that_pair(site: Site, vm: Run) -> None:
+    vm(**WEB, power="running", pair=["node3", "node2"])
+    assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, True)
+    assert not vm(**WEB, power="running", pair=["node1", "node2"])["changed"], "the plan is older than the pair"
+    vm(**WEB, power="running")
+    assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, False)
+
+
 @pytest.mark.parametrize("drained", [False, True])
 def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch, drained) -> None:
     warnings: list[str] = []
