@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """In which order a node changes the record of a mirrored volume and its role in DRBD. rules.py has the rules.
 
-On one node, `acquire`, `release` and `tend` of a volume must exclude each other. `fence_peer` must not wait for them,
+On one node, the operations on a volume must exclude each other. Only `fence_peer` must not wait for the others,
 because a promotion calls it.
 
 Private to the collection.
@@ -36,6 +36,9 @@ class Copy(Protocol):
 
     def demote(self) -> None:
         """Make it secondary. Raise ResourceError while it is open."""
+
+    def disconnect(self) -> None:
+        """End the connection as if the link had failed. Nothing connects again before this operation has ended."""
 
 
 class Verdict(Enum):
@@ -79,6 +82,17 @@ def release(copy: Copy) -> None:
 def tend(copy: Copy) -> None:
     """Bring the record up to date. Call it whenever DRBD's state has changed, and every few seconds."""
     copy.change(lambda record: rules.tended(record, copy.view()))
+
+
+def move(copy: Copy, new: str) -> None:
+    """Give up the peer's copy for one on the node `new`, which then makes it by itself."""
+
+    def check(record: Record) -> None:
+        rules.moved(record, copy.view(), new)
+
+    copy.change(check)
+    copy.disconnect()
+    copy.change(lambda record: rules.moved(record, copy.view(), new))
 
 
 def fence_peer(copy: Copy) -> Verdict:

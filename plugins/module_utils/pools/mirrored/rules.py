@@ -222,28 +222,34 @@ def _noted(record: Record, view: View, *, in_use: bool) -> Record:
 
 def emptied(record: Record, node: str) -> Record:
     """Note that a node has lost its copy, before it makes a blank one. This may leave no current copy."""
+    # It may have written alone without the record knowing, and a blank copy would make the other one UpToDate.
+    if record.writing and node == record.owner and node in record.current:
+        return replace(record, current=())
     return replace(record, current=tuple(one for one in record.current if one != node))
 
 
-def moved(record: Record, volume: str, old: str, new: str) -> Record | None:
-    """Put another node in the place of `old`. The caller has made sure that nothing uses the volume there."""
-    if old not in record.pair and new in record.pair:
-        return None
-    if old not in record.pair or new in record.pair:
-        raise ResourceError(f"{volume} is on {' and '.join(record.pair)}, so {new} can't take the place of {old}.")
-    kept = record.other(old)
-    if kept not in record.current:
-        raise OneCopy(f"{volume} has no current copy on {kept}, so it can't give up that on {old}. See {CHOOSE}.")
-    if record.beside:
-        raise VolumeBusy(f"{volume} is being migrated; try again afterwards.")
-    if record.owner == old and record.writing:
-        raise VolumeBusy(f"{volume} was last in use on {old}; migrate its VM to {kept}, or start it there.")
+def moved(record: Record, view: View, new: str) -> Record:
+    """Put another node in the place of this node's peer. Write it only after the connection has been ended.
+
+    Otherwise, this node's disk could fail, and writes go on to a copy that the record has forgotten.
+    """
+    if view.node not in record.pair or new in record.pair:
+        raise ResourceError(f"{view.volume} is on {' and '.join(record.pair)}, so {view.node} can't copy it to {new}.")
+    kept, old = view.node, record.other(view.node)
+    if why := refusal(record, view):
+        raise StaleCopy(f"{view.volume} can't be copied from {kept}: {why}. Bring {old} back, or run {CHOOSE}.")
+    if record.beside or view.peer_primary or (record.owner == old and record.writing):
+        raise VolumeBusy(f"{view.volume} is or was last in use on {old}; migrate its VM to {kept}, or start it there.")
     pair = tuple(new if node == old else node for node in record.pair)
-    return replace(record, pair=pair, owner=kept, current=(kept,), former=old)
+    # If the last change of the pair has not been completed, `old` has never had a whole copy.
+    former = record.former or old
+    return replace(record, pair=pair, owner=kept, current=(kept,), former="" if former == new else former)
 
 
 def chosen(record: Record, volume: str, node: str) -> Record:
     """A person has decided that this node's copy counts. Nothing may be using the volume on the other one."""
+    if node == record.former:
+        record = replace(record, pair=(record.owner, node), former="")
     if node not in record.pair:
         raise ResourceError(f"{volume} is on {' and '.join(record.pair)}; choose one of them.")
     return replace(record, owner=node, current=(node,), writing=False, beside="")
