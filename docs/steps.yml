@@ -14,10 +14,14 @@ module:
   - ceph_purge
   - ceph_release
   - debian_release
+  - etcd_authority
+  - etcd_certificate
+  - etcd_member
   - first_login
   - health_info
   - installation
   - local_pool
+  - mirrored_pool
   - mirrored_vm
   - nfs_pool
   - node_library
@@ -34,11 +38,13 @@ module:
   - server_info
   - site_run
   - status
+  - storage_info
   - support_archive
   - support_info
   - tiny_guest
   - verification
   - verb
+  - vm_pair
   - vm_steps
   - work_info
   - xapi_vm

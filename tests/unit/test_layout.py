@@ -27,6 +27,7 @@ LAYERS = (
     {"module_utils/osd", "module_utils/rbd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
     {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san"},
+    {"module_utils/pools/mirrored"},
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/pacemaker"},
@@ -90,7 +91,7 @@ MAY_USE_CEPH = (
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("images", "places", "storage"):
+    if path.parent == PLUGINS / "module_utils/pools" and path.stem in ("assignment", "images", "places", "storage"):
         return "module_utils/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
@@ -142,8 +143,8 @@ def needed(path: Path, found: set[str]) -> set[str]:
 @pytest.mark.parametrize(
     ("program", "shared"),
     [
-        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard")),
-        *((f"agent.{name}", ["basics.py"]) for name in ("lookout", "power", "tpm")),
+        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power")),
+        *((f"agent.{name}", ["basics.py"]) for name in ("lookout", "tpm")),
         ("agent.fence_cairn_bmc", []),
         ("node.redfish", ["node/redfish.py"]),
     ],
