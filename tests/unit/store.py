@@ -2,14 +2,33 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from contextlib import nullcontext
 from dataclasses import asdict
 from types import SimpleNamespace
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated
 
 from .ceph import Ioctx
+
+
+class MemoryStore(CephStore):
+    """It also counts revisions."""
+
+    def __init__(self):
+        super().__init__(Ioctx())
+        self.writes = Counter()
+
+    def revision(self, table):
+        return self.writes[table]
+
+    def put(self, table, records, remove=(), *, if_revision=None):
+        if if_revision not in (None, self.writes[table]):
+            raise Outdated(table)
+        self.writes[table] += 1
+        super().put(table, records, remove)
 
 
 class Cluster:
