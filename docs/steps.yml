@@ -45,6 +45,8 @@ module:
   - tiny_guest
   - verification
   - verb
+  - vm_copies
+  - vm_copy_choice
   - vm_pair
   - vm_steps
   - work_info

@@ -233,6 +233,15 @@ class Pool(BaseModel):
     available: int
 
 
+class CopyTrouble(BaseModel):
+    """A disk in a mirrored pool that doesn't have two equal copies."""
+
+    vm: str
+    condition: Literal["lost", "split", "resync", "single", "different"]
+    behind: str = ""  # the node whose copy is missing or catching up
+    unsynced: int = 0  # the bytes that are still to be copied, or that differ
+
+
 class OtherPool(BaseModel):
     """A pool outside Ceph."""
 
@@ -243,6 +252,7 @@ class OtherPool(BaseModel):
     free: int | None = None
     errors: dict[str, str] = {}  # why it does not answer, by node
     degraded: dict[str, str] = {}  # by node: a fault that it survives, such as a lost path
+    troubles: list[CopyTrouble] = []  # of a mirrored pool, as this node sees them
 
 
 class Storage(BaseModel):

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.certificates import now
 from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_problems, seen_pools
+from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems, verified
@@ -40,7 +42,11 @@ class ActionModule(ActionBase):
         problems = [one for one in problems if one.about not in others or one.code == "twice"]
         problems += unprotected(plan, {name: one.get("rules", {}) for name, one in answers.items()}, planned=whole)
         pools = {name: one.get("pools", {}) for name, one in answers.items()}
-        problems += pool_problems(seen_pools(pools))
+        # A copy may take hours to catch up, and other playbooks have done their work meanwhile.
+        problems += [
+            replace(one, level=NOTICE) if one.code == "one_copy" and not whole else one
+            for one in pool_problems(seen_pools(pools))
+        ]
         if failing := {as_called(one.text): one for one in problems if one.fails}:
             records = [one.record() | {"text": text} for text, one in failing.items()]
             return result | {"failed": True, "msg": "\n".join(failing), "problems": records}

@@ -69,6 +69,9 @@ CODES = {
     "pool": Kind(ERROR, "recovery/pools#a-pool-does-not-answer"),
     "pool_degraded": Kind(NOTICE, "recovery/pools#a-path-to-the-san-is-lost"),
     "pool_full": Kind(ERROR, "recovery/pools#a-pool-is-full"),
+    "one_copy": Kind(WARNING, "recovery/mirrored#a-vm-has-only-one-copy"),
+    "split_brain": Kind(ERROR, "recovery/mirrored#choose-a-copy"),
+    "copies_differ": Kind(NOTICE, "recovery/mirrored#the-copies-are-compared"),
     # VMs
     "off": Kind(ERROR, "recovery/availability#see-and-change-it", "VmDown"),
     "paused": Kind(ERROR, "setup/storage", "VmDown"),

@@ -8,12 +8,14 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import MAKE_ROOM
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
@@ -32,6 +34,7 @@ class SeenPool:
     free: int | None
     errors: Mapping[str, str]  # why it does not answer, by node
     degraded: Mapping[str, str]  # what it lacks although it works, such as a path, by node
+    troubles: Sequence[Object] = ()  # each has the fields of a Trouble
 
     @property
     def title(self) -> str:
@@ -50,12 +53,50 @@ def seen_pools(reports: Mapping[str, Mapping[str, Object]]) -> list[SeenPool]:
     for (name, kind, home), own in views.items():
         size, free = next(((one["size"], one["free"]) for one in own.values() if not one["error"]), (None, None))
         errors, lacks = ({node: one[key] for node, one in own.items() if one.get(key)} for key in ("error", "degraded"))
-        found.append(SeenPool(name, kind, home, size, free, errors, lacks))
+        troubles = [trouble for one in own.values() for trouble in one.get("troubles", ())]
+        found.append(SeenPool(name, kind, home, size, free, errors, lacks, troubles))
     return sorted(found, key=lambda pool: pool.name)
 
 
+def troubled_vms(pools: Iterable[SeenPool]) -> list[Trouble]:
+    """Return the worst that is wrong with the copies of each VM. Both nodes of a pair report that."""
+    seen: dict[str, list[Trouble]] = {}
+    for pool in pools:
+        sums = Counter[tuple[str, str, str]]()
+        for one in pool.troubles:
+            sums[one["vm"], one["condition"], one["behind"]] += one["unsynced"]
+        for (vm, condition, behind), unsynced in sums.items():
+            seen.setdefault(vm, []).append(Trouble(vm, Condition(condition), behind, unsynced))
+    order = list(Condition)
+    return [min(seen[vm], key=lambda one: (order.index(one.condition), -one.unsynced)) for vm in sorted(seen, key=natural)]
+
+
+def _copy_problem(trouble: Trouble) -> Problem:
+    """The `short` sentence has no figure that changes, because an alert would begin anew with each."""
+    vm, behind, unsynced = trouble.vm, trouble.behind, human(trouble.unsynced)
+    choose = f"Choose one with playbooks/vm/choose_copy.yml -e vm={vm}."
+    code, short, more = {
+        Condition.LOST: ("split_brain", f"{vm} has no copy that is known to be current.", choose),
+        Condition.SPLIT: ("split_brain", f"Both copies of {vm} have changed without the other (split brain).", choose),
+        Condition.RESYNC: (
+            "one_copy",
+            f"{vm} has only one current copy, while {behind} catches up.",
+            f"{unsynced} are left to copy.",
+        ),
+        Condition.SINGLE: (
+            "one_copy",
+            f"{vm} has only one copy, because that on {behind} is missing.",
+            f"Bring it back, or make another with playbooks/vm/pair.yml -e node={behind}.",
+        ),
+        Condition.DIFFERENT: ("copies_differ", f"The two copies of {vm} differ.", f"{unsynced} are not equal. {choose}"),
+    }[trouble.condition]
+    return problem(code, f"{short} {more}", vm, short=short)
+
+
 def pool_problems(pools: Iterable[SeenPool]) -> Iterator[Problem]:
-    """The pools that are silent or degraded, or fill up. Volumes that are not thin have all the room they need."""
+    """The VMs that lack a copy, and the pools that are silent, degraded or full. Thick volumes have all their room."""
+    pools = list(pools)
+    yield from map(_copy_problem, troubled_vms(pools))
     for pool in pools:
         if pool.errors:
             short = f"The pool {pool.name} does not answer on {', '.join(pool.errors)}, so its VMs there wait."

@@ -13,15 +13,19 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import asdict
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, stale_volumes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 
 
 def room(pool: Pool) -> Object:
-    """Return the `size` and `free` bytes of a pool."""
-    return asdict(pool.status())
+    """Return the `size` and `free` bytes of a pool, and the `troubles` of one with two copies."""
+    found = asdict(pool.status())
+    if pool.can.paired:
+        with suppress(PoolSilent):  # That the store is silent is a problem of its own.
+            found["troubles"] = [asdict(one) | {"condition": str(one.condition)} for one in pool.troubles()]
+    return found
 
 
 def contents(pool: Pool) -> Object:

@@ -15,6 +15,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from enum import StrEnum
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -72,6 +73,26 @@ class Copies:
     pair: tuple[str, ...]
     owner: str
     current: tuple[str, ...]
+
+
+class Condition(StrEnum):
+    """What can be wrong with a volume that should have two copies, the worst first."""
+
+    LOST = "lost"  # no copy is known to be current
+    SPLIT = "split"  # both have been written without the other
+    RESYNC = "resync"  # one is catching up
+    SINGLE = "single"  # one is missing, and is not catching up
+    DIFFERENT = "different"  # a comparison has found blocks that differ
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """A volume of a VM that doesn't have two equal copies."""
+
+    vm: str
+    condition: Condition
+    behind: str  # the node whose copy is missing or catching up
+    unsynced: int = 0  # the bytes that are still to be copied, or that differ
 
 
 @dataclass(frozen=True)
@@ -247,6 +268,10 @@ class Pool(ABC):
     def copies(self) -> dict[str, Copies]:
         """With that capability: the nodes of each volume, in the whole cluster."""
         return {}
+
+    def troubles(self) -> list[Trouble]:
+        """With that capability: what is wrong with the volumes of which this node has a copy."""
+        return []
 
     def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
         """Return the notes whose keys begin with `prefix`. A kind may do that without opening the volume."""

@@ -38,7 +38,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_
 # The options that each kind needs, and those that it may have.
 OPTIONS = {
     "local": (("devices",), ("wipe",)),
-    "mirrored": (("devices",), ("wipe",)),
+    "mirrored": (("devices",), ("wipe", "verify_days")),
     "nfs": (("server", "path"), ("options",)),
     "san": (("wwids",), ("iscsi",)),
 }
@@ -129,6 +129,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
         yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
     yield from _check_forms(where, settings)
     yield from _check_forms(f"{where}.iscsi", iscsi)
+    if (settings["verify_days"] or 0) < 0:
+        yield mistake(where, f"{where}.verify_days is negative; write a number of days, or 0 for never.")
     if iscsi and not iscsi["portals"]:
         yield mistake(where, f"{where}.iscsi.portals is empty; list the addresses of the target.")
     if bool(iscsi.get("user")) != bool(iscsi.get("password")):

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, nodes, osds, start, vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, copies, nodes, osds, start, vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
@@ -51,6 +51,9 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "one_snapshot": vms.one_snapshot,
     "migrate": vms.migrate,
     "cancel_migration": vms.cancel_migration,
+    "pair": copies.pair,
+    "show_copies": copies.show_copies,
+    "choose_copy": copies.choose_copy,
     "export": vms.export,
     "rename": vms.rename,
     "clone": vms.clone,

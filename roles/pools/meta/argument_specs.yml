@@ -32,6 +32,9 @@ argument_specs:
         type: list
         elements: str
         description: Contents of the disks in C(devices) that may be erased. The error about a disk that isn't empty contains the value to enter.
+      verify_days:
+        type: int
+        description: The two copies of each disk in a mirrored pool are compared every so many days. The default is 30; V(0) means never.
       server:
         type: str
         description: The name or address of the NFS server.

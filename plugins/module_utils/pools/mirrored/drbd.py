@@ -191,14 +191,26 @@ def is_ahead(number: int) -> bool:
     return int(setup("get-gi", number).split(":")[1], 16) != 0
 
 
+def generation(number: int) -> str:
+    """Return the current UUID of an attached copy. It changes when the copy is first written without its peer."""
+    return setup("get-gi", number).partition(":")[0]
+
+
+def stored_generation(number: int, metadata: Path) -> tuple[str, str]:
+    """Return the current UUID of a copy that is not attached, and the state that its disk would have."""
+    fields = _meta(number, metadata, "get-gi").split(":")
+    consistent, up_to_date = fields[4] == "1", fields[5] == "1"
+    return fields[0], INCONSISTENT if not consistent else "Consistent" if up_to_date else "Outdated"
+
+
 def load(helper: str) -> None:
     """Load the driver, and name the program that it calls, such as when a peer is lost."""
     run("modprobe", "drbd")
     HELPER.write_text(helper, encoding="ascii")
 
 
-def _meta(number: int, metadata: Path, *words: str) -> None:
-    run("drbdmeta", "--force", str(number), "v08", str(metadata), "flex-external", *words)
+def _meta(number: int, metadata: Path, *words: str) -> str:
+    return run("drbdmeta", "--force", str(number), "v08", str(metadata), "flex-external", *words)
 
 
 def format_metadata(number: int, metadata: Path) -> None:

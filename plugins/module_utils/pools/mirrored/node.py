@@ -19,10 +19,11 @@ from dataclasses import replace
 from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table, moving
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, openers, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import NEW, READY, REMOVED, Contents, Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.verifying import Verifier
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
@@ -43,6 +44,7 @@ class Node:
     def __init__(self) -> None:
         """Touch nothing yet."""
         self.name = own_node()
+        self.verifier = Verifier(self.name)
         # When each thing that is repeated at a pace may happen again, and what was last said about each subject.
         self._again: dict[object, float] = {}
         self._said: dict[object, str] = {}
@@ -83,6 +85,7 @@ class Node:
         for name in pools:
             if sweep or (name, self.name) not in contents.rooms:
                 self.attempt(name, partial(self.report_room, disks[name], contents))
+        self.attempt("verification", partial(self.verifier.step, own, pools))
         return contents
 
     def report_room(self, disks: Disks, contents: Contents) -> None:
@@ -105,6 +108,9 @@ class Node:
             return
         if entry.stage == READY:
             self.tend(copy, link, sweep)
+        if moving.is_asked(copy):
+            with copy.turn(TURN_SECONDS):
+                moving.carry_out(copy)
         self.keep_disk(copy, disks)
         self.keep_link(copy, link)
         if entry.stage == NEW and record.owner == self.name:
@@ -172,7 +178,7 @@ class Node:
         if not copy.entry.made[self.name]:
             disks.make(copy)
             self.note_size(copy, 0)
-        elif state.primary and not state.connected:
+        elif state.primary and not state.connected and state.peer_disk not in (rules.OUTDATED, drbd.INCONSISTENT):
             return  # Only the peer can tell what the disk has missed.
         drbd.attach(copy.number, *disks.activate(copy))
 

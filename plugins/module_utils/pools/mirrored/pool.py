@@ -26,11 +26,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities impor
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import DeviceVolume, whole_extents, writers
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, pairing, rules, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, pairing, rules, sides, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, awaited_file, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import OneCopy, StaleCopy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import NEW, READY, REMOVED, Contents, Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.verifying import is_calm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Copies,
     Elsewhere,
@@ -38,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     PoolSilent,
     QemuImage,
     Status,
+    Trouble,
     Volume,
     VolumeBusy,
 )
@@ -117,6 +119,10 @@ class MirroredPool(Pool):
         """Return the nodes of each VM."""
         return pairing.pairs(self.contents(), self.name)
 
+    def troubles(self) -> list[Trouble]:
+        """Return the volumes that don't have two equal copies."""
+        return sides.troubles(self.listed().values(), self.node)
+
     def assign(self, vm: str, pair: Sequence[str]) -> None:
         """Choose the nodes of a new VM."""
         if len(pair) != 2 or len(self.peers.keys() & pair) != 2:
@@ -139,7 +145,7 @@ class MirroredPool(Pool):
             pairing.check_room(contents, self.name, pair, table.cost(size), f"{self.name}/{name}")
             record = rules.Record.first(*pair)
             own = pairing.free_number(contents), identity, self.name, name
-            contents.put(entry := Entry(*own, size, size, secret, record, dict.fromkeys(pair, 0)))
+            contents.put(entry := Entry(*own, size, size, secret, record, dict.fromkeys(pair, 0), verified=time.time()))
             return entry
 
         with table.opened():
@@ -343,7 +349,7 @@ class MirroredVolume(DeviceVolume):
 
         def reserve(contents: Contents) -> Entry:
             entry = contents.find(pool.name, self.name)
-            if not entry.record.is_whole or entry.record.beside or not is_quiet():
+            if not is_calm(replace(entry, reserved=entry.size), drbd.state(copy.number)):
                 raise OneCopy(f"{self.path} can only grow while both copies are current and connected; try again then.")
             more = table.cost(size) - table.cost(entry.reserved)
             pairing.check_room(contents, pool.name, entry.record.pair, more, f"Growing {self.path}")
@@ -358,7 +364,8 @@ class MirroredVolume(DeviceVolume):
 
         with table.opened(), pool.attached(self.name) as copy:
             entry = table.amend(reserve)
-            if pool.follows(entry, is_large):
+            # DRBD may have to finish a part of a verification first.
+            if pool.follows(entry, is_large) and wait(is_quiet, FOLLOW_SECONDS):
                 # The new part reads as zeros on both nodes. The peer only looks at its size when it is told to.
                 drbd.setup("resize", copy.number, "--assume-clean=yes")
                 wait(lambda: drbd.size(copy.number) >= size, TRANSIENT_SECONDS)

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 # DRBD's states of a disk. CONSISTENT is that of a copy which has not met its peer since it was attached.
 UP_TO_DATE = "UpToDate"
 CONSISTENT = "Consistent"
+OUTDATED = "Outdated"
 CHOOSE = "playbooks/vm/choose_copy.yml"
 
 
@@ -246,10 +247,12 @@ def moved(record: Record, view: View, new: str) -> Record:
     return replace(record, pair=pair, owner=kept, current=(kept,), former="" if former == new else former)
 
 
-def chosen(record: Record, volume: str, node: str) -> Record:
-    """A person has decided that this node's copy counts. Nothing may be using the volume on the other one."""
-    if node == record.former:
-        record = replace(record, pair=(record.owner, node), former="")
-    if node not in record.pair:
-        raise ResourceError(f"{volume} is on {' and '.join(record.pair)}; choose one of them.")
-    return replace(record, owner=node, current=(node,), writing=False, beside="")
+def chosen(record: Record, view: View) -> Record:
+    """A person has decided that this node's copy counts. It may be that of the `former` node."""
+    if view.node == record.former:
+        record = replace(record, pair=(record.owner, view.node), former="")
+    if view.node not in record.pair:
+        raise Elsewhere(f"{view.volume} is on {' and '.join(record.pair)}; choose one of them.")
+    if view.peer_primary:
+        raise VolumeBusy(f"{view.volume} is in use on {view.peer}; stop its VM, or keep the copy there.")
+    return replace(record, owner=view.node, current=(view.node,), writing=view.primary, beside="")

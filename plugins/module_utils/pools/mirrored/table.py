@@ -63,6 +63,10 @@ class Entry:
     made: dict[str, int]
     stage: str = NEW
     notes: dict[str, str] = field(default_factory=dict)
+    # The node that is to leave the pair, with the one that takes its place; and why that was refused. See moving.py.
+    successor: dict[str, str] = field(default_factory=dict)
+    refused: str = ""
+    verified: float = 0  # when its copies were made, or last compared
 
     @classmethod
     def from_text(cls, text: str) -> Entry:
@@ -95,7 +99,7 @@ class Entry:
         That also holds if it has an old one, because DRBD only remembers what it has written without its last peer.
         """
         joined = {node: 0 for node in record.pair if node not in self.record.pair}
-        return replace(self, record=record, made=self.made | joined)
+        return replace(self, record=record, made=self.made | joined, successor={} if joined else self.successor)
 
 
 @dataclass
@@ -146,7 +150,8 @@ class Contents:
 
     def free(self, pool: str, node: str) -> int:
         """Return the room of a node that is promised to no volume."""
-        taken = sum(cost(one.reserved) for one in self.entries.values() if one.pool == pool and node in one.made)
+        own = (one for one in self.entries.values() if node in (*one.made, *one.successor.values()))
+        taken = sum(cost(one.reserved) for one in own if one.pool == pool)
         return max(0, self.rooms.get((pool, node), 0) - taken)
 
 

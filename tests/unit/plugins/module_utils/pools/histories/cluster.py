@@ -25,8 +25,8 @@ from .drbd import UP_TO_DATE, Device, Disk
 
 VOLUME = "fast/web1.disk0"
 HEALING_SECONDS = 120
-# In place of the number of a QEMU that is not running yet.
-STARTING = -1
+# In place of the number of a QEMU that is starting or ending.
+BUSY = -1
 # From, what, and for how long.
 Fault = tuple[float, str, float]
 
@@ -134,7 +134,7 @@ class Node:
             self.cluster.kernel.sleep(self.cluster.random.uniform(0.5, 4))
 
     def converge(self) -> None:
-        """Make the disk and DRBD follow the record."""
+        """Make the disk and DRBD follow the record, as node.py does."""
         cluster, device = self.cluster, self.device
         self.ask_store()
         record = cluster.record
@@ -143,15 +143,20 @@ class Node:
                 device.leave()
                 self.disk = None
             return
+        if device.primary and not device.connection and self.name not in (record.owner, record.beside, *record.current):
+            self.guest = 0
+            device.demote()
+        if not device.backing and not device.primary:
+            device.leave()
         if not device.backing and not self.faults["disk"]:
             if not self.disk:
                 self.change(lambda found: cluster.rules.emptied(found, self.name))
                 self.disk = Disk()
-            if not self.faults["disk"]:
+            if not self.faults["disk"] and (device.connection or not device.primary):
                 device.attach(self.disk)
         if device.wanted_peer != record.other(self.name):
             self.disconnect()
-            device.wanted_peer = record.other(self.name) if device.backing else ""
+            device.wanted_peer = record.other(self.name) if device.backing or device.primary else ""
         peer = cluster.nodes[record.other(self.name)]
         free = not device.connection and not peer.device.connection and not peer.frozen
         named = (device.wanted_peer, peer.device.wanted_peer) == (peer.name, self.name)
@@ -165,7 +170,7 @@ class Node:
             cluster.note(f"{peer.name} has caught up")
 
     def acquire(self, **how: bool) -> bool:
-        self.guest = STARTING
+        self.guest = BUSY
         try:
             with self.turn():
                 self.cluster.custody.acquire(self, **how)
@@ -175,9 +180,10 @@ class Node:
         return True
 
     def release(self) -> None:
-        self.guest = 0
+        self.guest = BUSY
         with self.turn():
             self.cluster.custody.release(self)
+        self.guest = 0
 
 
 class Cluster:
@@ -191,7 +197,7 @@ class Cluster:
         self.history: list[tuple[float, str, object]] = []
         self.host: Node | None = None  # where Pacemaker has the VM
         self.orders: list[Callable[[], None]] = []
-        self.guests = self.starts = 0
+        self.guests = self.starts = self.disk_faults = 0
         self.last_write = self.longest_wait = 0.0
         self.healing = self.destroyed = False
         for name in "ab":
@@ -291,7 +297,7 @@ class Cluster:
         if ready := self.on(target, lambda: target.acquire(incoming=True)):
             self.kernel.sleep(self.random.uniform(0, 4))
         if ready and source.guest and target.device is device and (by_hand or self.random.random() < 0.8):
-            source.guest, self.host = STARTING, None
+            source.guest, self.host = BUSY, None
             ending = source.spawn(source.release)
             self.on(target, arrive)
             self.kernel.join(ending)
@@ -334,6 +340,7 @@ class Cluster:
     def lose_disk(self, seconds: float, *, for_good: bool) -> None:
         node, disks = self.victim(), [self.nodes[name].disk for name in self.record.current]
         if not any(disk and disk.stale for disk in disks):
+            self.disk_faults += 1
             with self.failing("disk", node):
                 if for_good:
                     node.disk, self.destroyed = None, True
@@ -348,9 +355,9 @@ class Cluster:
 
     def lying_fence(self, seconds: float) -> None:
         """The VM is started anew, although its node is only cut off. That is reset later."""
-        if host := self.host:
+        if (host := self.host) and not host.device.two_primaries:
             with self.failing("link", host), self.failing("store", host):
-                self.orders.append(lambda: setattr(self, "host", None))
+                self.host = None
                 self.kernel.sleep(seconds)
             self.kernel.sleep(self.random.uniform(0, 8))
             host.reset()
@@ -407,6 +414,11 @@ class Cluster:
         current = self.record.is_whole and all(one.device.linked and one.disk and not one.disk.stale for one in pair)
         return bool(current and self.host and self.host.guest and self.host.device.written() and not self.orders)
 
+    def call_a_person(self) -> None:
+        """That is only in order if the last current copy was destroyed, or both disks have failed."""
+        refused = all(self.rules.refusal(self.record, self.nodes[name].view()) for name in self.record.pair)
+        self.require((self.destroyed and refused) or self.disk_faults > 1, "the cluster does not heal")
+
     def play(self, faults: list[Fault]) -> None:
         """Start the VM, let the faults happen, and wait until it runs on two copies again."""
 
@@ -427,7 +439,6 @@ class Cluster:
                 if self.is_well():
                     break
             else:
-                fit = [name for name in self.record.pair if not self.rules.refusal(self.record, self.nodes[name].view())]
-                self.require(self.destroyed and not fit, "the cluster does not heal")
+                self.call_a_person()
 
         self.kernel.run(history)

@@ -16,7 +16,6 @@ from unittest.mock import patch
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools import mirrored
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, rules
 
 from .cluster import Cluster
 
@@ -48,6 +47,12 @@ def second_lost(cluster: Cluster) -> None:
     cluster.require(not cluster.starts and cluster.longest_wait < 10, "the VM waits for its second node")
 
 
+def by_hand(cluster: Cluster) -> None:
+    """The ownership follows a migration that nobody has told the pool about."""
+    cluster.play([(1, "virsh migrate", 0), (45, "second's link", 20)])
+    cluster.require(not cluster.starts, "the VM is restarted")
+
+
 def losses(cluster: Cluster) -> None:
     mix(cluster, OUTAGES, OUTAGES, LOSSES, LOSSES + WORK)
 
@@ -64,10 +69,115 @@ def anything(cluster: Cluster) -> None:
     mix(cluster, *[OUTAGES + LOSSES + DISKS + WORK] * cluster.random.randint(2, 9))
 
 
-HISTORIES = {outages: 300, second_lost: 50, losses: 600, disks: 600, work: 600, anything: 850}
+HISTORIES = {outages: 300, second_lost: 50, by_hand: 50, losses: 600, disks: 700, work: 600, anything: 700}
+
+
+def load(mutation: tuple[str, ...] = ()) -> list[ModuleType]:
+    """Return rules.py and custody.py. `mutation` is the name of one, a piece of its source, and what replaces that."""
+    found = []
+    with patch.dict(sys.modules), patch.dict(vars(mirrored)):
+        for name in ("rules", "custody"):
+            path = Path(str(mirrored.__file__)).with_name(f"{name}.py")
+            source = path.read_text()
+            if mutation and mutation[0] == name:
+                assert source.count(mutation[1]) == 1, "the mutation no longer fits the source"
+                source = source.replace(mutation[1], mutation[2])
+            module = ModuleType(f"{mirrored.__name__}.{name}")
+            vars(mirrored)[name] = sys.modules[module.__name__] = module
+            exec(compile(source, path, "exec"), vars(module))
+            found.append(module)
+    return found
+
+
+def run(history: History, programs: list[ModuleType], scale: int = SCALE) -> None:
+    for seed in range(scale * HISTORIES[history]):
+        history(Cluster(programs[0], programs[1], f"{history.__name__} {seed}"))
 
 
 @pytest.mark.parametrize("history", HISTORIES)
 def test_histories(history: History) -> None:
-    for seed in range(SCALE * HISTORIES[history]):
-        history(Cluster(rules, custody, f"{history.__name__} {seed}"))
+    run(history, load())
+
+
+STALE, STUCK = "a stale copy|two QEMUs", "does not heal"
+MUTATIONS = {
+    "a copy starts that is not current": (
+        ("rules", "if view.node not in record.current:", "if False:"),
+        losses,
+        STALE,
+    ),
+    "the handler writes nothing": (
+        ("custody", "return rules.claimed(record, view)", "return rules.claimed(record, view) and None"),
+        losses,
+        STALE,
+    ),
+    "the handler goes on without a majority": (
+        ("custody", "if copy.view().peer else Verdict.UNDECIDED", "if copy.view().peer else Verdict.GRANTED"),
+        losses,
+        STALE,
+    ),
+    "an equal record is not written": (
+        ("custody", "return rules.claimed(record, view)", "return (new := rules.claimed(record, view)) if False else (None if rules.claimed(record, view) == record else rules.claimed(record, view))"),
+        losses,
+        STALE,
+    ),
+    "DRBD is asked before the record is read": (
+        ("custody", "copy.change(lambda record: rules.tended(record, copy.view()))", "view = copy.view()\n    copy.change(lambda record: rules.tended(record, view))"),
+        losses,
+        STALE,
+    ),
+    "anybody restores the second copy": (
+        ("rules", "    if view.node != record.owner:\n        return None", "    if view.node != record.owner:\n        return replace(record, current=record.pair) if _in_sync(record, view) else None"),
+        losses,
+        STALE,
+    ),
+    "anybody claims": (
+        ("rules", "    if view.node != record.owner:\n        raise", "    if False:\n        raise"),
+        losses,
+        STALE,
+    ),
+    "a copy starts that has not met its peer": (
+        ("rules", "record.is_whole or not view.ahead", "not record.is_whole and not view.ahead"),
+        disks,
+        STALE,
+    ),
+    "being named alone is enough": (
+        ("rules", "record.is_whole or not view.ahead", "record.is_whole"),
+        disks,
+        STALE,
+    ),
+    "a blank copy stays current": (
+        ("rules", "    # It may have written alone without", "    return record\n    #"),
+        disks,
+        STALE,
+    ),
+    "meeting a blank copy makes one current": (
+        ("rules", " and set(good) & set(record.current)", ""),
+        disks,
+        STALE,
+    ),
+    "the old peer counts as the new one": (
+        ("rules", "return view.peer == record.other(view.node)", "return bool(view.peer)"),
+        work,
+        STALE,
+    ),
+    "the pair changes while connected": (("custody", "    copy.disconnect()\n", ""), anything, STALE),
+    "a job takes over": (("rules", " and not take_over)", " and False)"), work, "a job takes"),
+    "the owner is not confirmed": (
+        ("rules", "if view.node not in (record.owner, record.beside):", "if False:"),
+        work,
+        STALE + "|a job takes",
+    ),
+    "the ownership stays with the source": (
+        ("rules", "if not view.primary and (record.beside or", "if False and (record.beside or"),
+        by_hand,
+        "restarted|" + STUCK,
+    ),
+}
+
+
+@pytest.mark.parametrize(("mutation", "history", "finding"), MUTATIONS.values(), ids=MUTATIONS)
+def test_the_histories_find_a_mistake(mutation: tuple[str, ...], history: History, finding: str) -> None:
+    programs = load(mutation)
+    with pytest.raises(AssertionError, match=f"^.*({finding})"):
+        run(history, programs, 1)

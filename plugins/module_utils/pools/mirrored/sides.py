@@ -1,0 +1,109 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What one node knows about its copies: which of them need attention, and what a person needs to choose between two.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, handler, rules, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.moving import SERVICE_SECONDS
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import CONSISTENT, OUTDATED, UP_TO_DATE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+
+def trouble(entry: Entry, node: str, state: drbd.State, unsynced: int, *, split: bool) -> Trouble | None:
+    """Return what is wrong with a volume, as a node of its pair sees it. Pure."""
+    record, peer = entry.record, entry.record.other(node)
+    in_sync = state.disk == state.peer_disk == UP_TO_DATE
+    if not record.current and not (state.primary or state.peer_primary):
+        return Trouble(entry.vm, Condition.LOST, "")
+    if split:
+        return Trouble(entry.vm, Condition.SPLIT, "")
+    if in_sync:
+        return Trouble(entry.vm, Condition.DIFFERENT, "", unsynced) if unsynced else None
+    behind = node if node not in record.current or (state.connected and state.disk != UP_TO_DATE) else peer
+    if state.connected and {state.disk, state.peer_disk} == {UP_TO_DATE, drbd.INCONSISTENT}:
+        return Trouble(entry.vm, Condition.RESYNC, node if state.disk != UP_TO_DATE else peer, unsynced)
+    return Trouble(entry.vm, Condition.SINGLE, node if state.disk == drbd.DISKLESS else behind)
+
+
+def troubles(entries: Iterable[Entry], node: str) -> list[Trouble]:
+    """Return what is wrong with these volumes, of which this node has copies. Those in the trash don't count."""
+    states, unsynced, split = drbd.states(), drbd.unsynced(), handler.split_brains()
+    found = (
+        trouble(one, node, states.get(one.number, drbd.State()), unsynced.get(one.number, 0), split=one.number in split)
+        for one in entries
+        if one.vm
+    )
+    return [one for one in found if one]
+
+
+@dataclass(frozen=True)
+class Side:
+    """One copy of a volume."""
+
+    volume: str
+    current: bool  # by the record
+    last_used: bool  # this node is the owner
+    in_use: bool
+    disk: str
+    generation: str  # DRBD's current UUID
+    changed: int  # the bytes that may differ from the other copy
+    disputed: bool  # keeping this copy would discard the other, which is not just behind
+
+    @property
+    def usable(self) -> bool:
+        """Whether it has the data of one moment."""
+        return self.disk in (UP_TO_DATE, CONSISTENT, OUTDATED)
+
+
+def side(copy: LocalCopy) -> Side:
+    """Describe this node's copy. That of a former node is not attached, so its metadata is read."""
+    entry, record, state = copy.entry, copy.entry.record, drbd.state(copy.number)
+    disk, generation, unsynced = state.disk, "", drbd.unsynced().get(copy.number, 0)
+    if copy.node == record.former and disk == drbd.DISKLESS:
+        generation, disk = drbd.stored_generation(copy.number, Disks(entry.pool).activate(copy)[1])
+    elif disk != drbd.DISKLESS:
+        generation = drbd.generation(copy.number)
+    if copy.node in record.pair:
+        found = trouble(entry, copy.node, state, unsynced, split=copy.number in handler.split_brains())
+        conflict = found is not None and found.condition in (Condition.SPLIT, Condition.DIFFERENT)
+        disputed = conflict or bool(rules.refusal(record, copy.view()))
+    else:
+        disputed = True
+    owned = record.owner == copy.node
+    return Side(entry.path, copy.node in record.current, owned, state.primary, disk, generation, unsynced, disputed)
+
+
+def keep(copy: LocalCopy) -> None:
+    """Make this node's copy the only current one. The other node deletes its own, and makes a new one."""
+
+    def choose(now: Entry) -> Entry:
+        record = rules.chosen(now.record, copy.view())
+        # With another secret, the old copy can't connect any more. DRBD might take it for the newer one.
+        blank = {record.other(copy.node): 0}
+        return replace(now, record=record, made=now.made | blank, secret=secrets.token_hex(24), successor={})
+
+    with copy.turn():
+        rules.chosen(copy.entry.record, copy.view())
+        copy.disconnect()
+        copy.entry = table.change(copy.entry, choose)
+    if not wait(lambda: drbd.state(copy.number).disk != drbd.DISKLESS, SERVICE_SECONDS):
+        raise ResourceError(f"{copy.entry.path} is not attached on {copy.node}; see 'journalctl -u cairn-mirrored'.")
+    with copy.turn():
+        # Nothing else makes DRBD trust a copy that was once known to be behind.
+        if drbd.state(copy.number).disk == OUTDATED:
+            drbd.setup("primary", copy.number, "--force=yes")
+            copy.demote()
