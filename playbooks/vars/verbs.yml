@@ -44,34 +44,6 @@ verbs:
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
 
-  - name: pair
-    title: Move copies to another node
-    playbook: vm/pair.yml
-    help: For VMs in a mirrored pool. They keep running, and have only one current copy until the new one is complete.
-    page: recovery/mirrored
-    role: change
-    done: "Second copies: moved"
-    questions:
-      - {name: vms, title: VMs, type: vms, help: The default is all that have a copy on the node below.}
-      - {name: node, title: Away from, type: node, help: A node that is drained or lost.}
-      - {name: to, title: To, type: node, help: "The default is the VM's vm_pair, or the node with the most room."}
-      - {name: copy_timeout, title: Seconds to wait for the copy of each VM, type: int, default: 86400, advanced: true}
-      - *lock
-
-  - name: choose_copy
-    title: Choose between two copies
-    playbook: vm/choose_copy.yml
-    help: After a split brain in a mirrored pool, or the loss of the current copy. Without a node to keep, it only shows both sides.
-    page: recovery/mirrored
-    role: change
-    danger: true
-    done: "{vm}: copies looked at"
-    questions:
-      - {name: vm, title: VM, type: vm, required: true}
-      - {name: keep, title: Keep the copy on, type: node, help: What only the other copy has is lost.}
-      - {name: seen, title: Value of seen, help: A run without a node to keep shows it.}
-      - {name: powered_off, title: The other node is off, type: bool, default: false, help: Only needed if it doesn't answer.}
-
   - name: snapshot
     title: Take a snapshot
     playbook: vm/snapshot.yml
@@ -525,6 +497,34 @@ verbs:
     danger: true
     done: "{vms}: copied from the second cluster again"
     questions: [*mirrored, *copying, *lock]
+
+  - name: pair
+    title: Move copies to another node
+    playbook: vm/pair.yml
+    help: For VMs in a mirrored pool. They keep running, and have only one current copy until the new one is complete.
+    page: recovery/mirrored
+    role: change
+    done: "Second copies: moved"
+    questions:
+      - {name: vms, title: VMs, type: vms, help: The default is all that have a copy on the node below.}
+      - {name: node, title: Away from, type: node, help: A node that is drained or lost.}
+      - {name: to, title: To, type: node, help: "The default is the VM's vm_pair, or the node with the most room."}
+      - {name: copy_timeout, title: Seconds to wait for the copy of each VM, type: integer, default: 86400, advanced: true}
+      - *lock
+
+  - name: choose_copy
+    title: Choose between two copies
+    playbook: vm/choose_copy.yml
+    help: After a split brain in a mirrored pool, or the loss of the current copy. Without a node to keep, it only shows both sides.
+    page: recovery/mirrored
+    role: change
+    danger: true
+    done: "{vm}: copies looked at"
+    questions:
+      - {name: vm, title: VM, type: vm, required: true}
+      - {name: keep, title: Keep the copy on, type: node, help: What only the other copy has is lost.}
+      - {name: seen, title: Value of seen, help: A run without a node to keep shows it.}
+      - {name: powered_off, title: The other node is off, type: bool, default: false, help: Only needed if it doesn't answer.}
 
   - name: cluster_stop
     title: Stop the whole cluster

@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 
 from tests.unit.roles.fencing.kernel import Kernel
 
-from .drbd import UP_TO_DATE, Device, Disk
+from .drbd import CONSISTENT, UNKNOWN, UP_TO_DATE, Device, Disk
 
 VOLUME = "fast/web1.disk0"
 HEALING_SECONDS = 120
@@ -73,6 +73,7 @@ class Node:
             if swapped := cluster.revision == revision:
                 cluster.revision, cluster.record = revision + 1, new
                 cluster.note(f"{self.name} writes", new)
+                cluster.check_stale_copies()
             self.ask_store()
             if swapped:
                 return
@@ -152,7 +153,7 @@ class Node:
             if not self.disk:
                 self.change(lambda found: cluster.rules.emptied(found, self.name))
                 self.disk = Disk()
-            if not self.faults["disk"] and (device.connection or not device.primary):
+            if not self.faults["disk"] and (device.connection or not device.primary or device.peer_disk != UNKNOWN):
                 device.attach(self.disk)
         if device.wanted_peer != record.other(self.name):
             self.disconnect()
@@ -228,6 +229,15 @@ class Cluster:
 
                 self.nodes[end.node].spawn(notice, self.random.uniform(0, 5))
 
+    def check_stale_copies(self) -> None:
+        """No stale copy could start, if its peer were lost now. Nor could it after a reboot."""
+        for node in map(self.nodes.__getitem__, self.record.current):
+            if (disk := node.disk) and disk.stale and disk.state == UP_TO_DATE:
+                trusted = disk.peer_outdated or node.device.disk == UP_TO_DATE
+                state = UP_TO_DATE if trusted else CONSISTENT
+                view = self.rules.View(VOLUME, node.name, "", False, False, state, UNKNOWN, disk.ahead)
+                self.require(self.rules.refusal(self.record, view), "a stale copy could start")
+
     # -- the VM
 
     def write(self, node: Node) -> None:
@@ -238,6 +248,7 @@ class Cluster:
             for other in self.nodes.values():
                 if other.disk and other.device not in ends:
                     other.disk.stale = True
+            self.check_stale_copies()
             self.longest_wait = max(self.longest_wait, self.kernel.now - (self.last_write or self.kernel.now))
             self.last_write = self.kernel.now
 
@@ -391,8 +402,8 @@ class Cluster:
             with self.failing(kind, self.victim()):
                 self.kernel.sleep(seconds)
         elif kind in ("second's link", "second's power"):
-            assert self.host
-            with self.failing(kind.split()[1], self.nodes[self.record.other(self.host.name)]):
+            second = self.record.other(self.host.name if self.host else self.record.owner)
+            with self.failing(kind.split()[1], self.nodes[second]):
                 self.kernel.sleep(seconds)
         elif kind in ("no majority", "power cut"):
             with self.failing("store" if kind == "no majority" else "power", *everybody):

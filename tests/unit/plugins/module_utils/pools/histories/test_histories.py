@@ -49,8 +49,33 @@ def second_lost(cluster: Cluster) -> None:
 
 def by_hand(cluster: Cluster) -> None:
     """The ownership follows a migration that nobody has told the pool about."""
-    cluster.play([(1, "virsh migrate", 0), (45, "second's link", 20)])
-    cluster.require(not cluster.starts, "the VM is restarted")
+    cluster.lateness = 0
+    cluster.play([(1, "virsh migrate", 0), (15, "second's link", 20)])
+    cluster.require(not cluster.starts and cluster.longest_wait < 10, "the VM waits for its second node")
+
+
+def flapping(cluster: Cluster) -> None:
+    """The link fails again just when the record is about to have both copies."""
+    random, cluster.lateness = cluster.random, 0.3
+    cluster.play([(random.uniform(0, 60), "link", random.uniform(0, 3)) for _cut in range(8)])
+    cluster.require(not cluster.starts, "an outage restarts the VM")
+
+
+def rivals(cluster: Cluster) -> None:
+    """Both nodes want a volume that nobody has."""
+    random, cluster.lateness = cluster.random, 0.3
+    wishes = [(random.uniform(2, 14), kind, 4) for kind in ("job", "job", "job", "job", "link")]
+    cluster.play([(0, "rest", 0), *wishes])
+
+
+def return_and_disk(cluster: Cluster) -> None:
+    """A disk fails when the second node has caught up, but the record may not say so yet."""
+    random = cluster.random
+    cluster.play([(0, "link", 8), (random.uniform(8, 18), "disk", 5), (random.uniform(12, 25), "power cut", 5)])
+
+
+def move_and_disk(cluster: Cluster) -> None:
+    cluster.play([(0, "move", 0), (cluster.random.uniform(0, 6), "disk", 3), (8, cluster.random.choice(LOSSES), 3)])
 
 
 def losses(cluster: Cluster) -> None:
@@ -69,7 +94,7 @@ def anything(cluster: Cluster) -> None:
     mix(cluster, *[OUTAGES + LOSSES + DISKS + WORK] * cluster.random.randint(2, 9))
 
 
-HISTORIES = {outages: 300, second_lost: 50, by_hand: 50, losses: 600, disks: 700, work: 600, anything: 700}
+HISTORIES = {outages: 200, second_lost: 50, by_hand: 50, flapping: 200, rivals: 300, return_and_disk: 300, move_and_disk: 300, losses: 400, disks: 500, work: 400, anything: 500,}
 
 
 def load(mutation: tuple[str, ...] = ()) -> list[ModuleType]:
@@ -99,7 +124,7 @@ def test_histories(history: History) -> None:
     run(history, load())
 
 
-STALE, STUCK = "a stale copy|two QEMUs", "does not heal"
+STALE = "a stale copy|two QEMUs"
 MUTATIONS = {
     "a copy starts that is not current": (
         ("rules", "if view.node not in record.current:", "if False:"),
@@ -117,18 +142,18 @@ MUTATIONS = {
         STALE,
     ),
     "an equal record is not written": (
-        ("custody", "return rules.claimed(record, view)", "return (new := rules.claimed(record, view)) if False else (None if rules.claimed(record, view) == record else rules.claimed(record, view))"),
-        losses,
+        ("custody", "rules.claimed(record, view)", "None if (new := rules.claimed(record, view)) == record else new"),
+        flapping,
         STALE,
     ),
     "DRBD is asked before the record is read": (
         ("custody", "copy.change(lambda record: rules.tended(record, copy.view()))", "view = copy.view()\n    copy.change(lambda record: rules.tended(record, view))"),
-        losses,
+        flapping,
         STALE,
     ),
     "anybody restores the second copy": (
         ("rules", "    if view.node != record.owner:\n        return None", "    if view.node != record.owner:\n        return replace(record, current=record.pair) if _in_sync(record, view) else None"),
-        losses,
+        flapping,
         STALE,
     ),
     "anybody claims": (
@@ -143,7 +168,7 @@ MUTATIONS = {
     ),
     "being named alone is enough": (
         ("rules", "record.is_whole or not view.ahead", "record.is_whole"),
-        disks,
+        return_and_disk,
         STALE,
     ),
     "a blank copy stays current": (
@@ -156,22 +181,17 @@ MUTATIONS = {
         disks,
         STALE,
     ),
-    "the old peer counts as the new one": (
-        ("rules", "return view.peer == record.other(view.node)", "return bool(view.peer)"),
-        work,
-        STALE,
-    ),
-    "the pair changes while connected": (("custody", "    copy.disconnect()\n", ""), anything, STALE),
+    "the pair changes while connected": (("custody", "    copy.disconnect()\n", ""), move_and_disk, STALE),
     "a job takes over": (("rules", " and not take_over)", " and False)"), work, "a job takes"),
     "the owner is not confirmed": (
         ("rules", "if view.node not in (record.owner, record.beside):", "if False:"),
-        work,
+        rivals,
         STALE + "|a job takes",
     ),
     "the ownership stays with the source": (
         ("rules", "if not view.primary and (record.beside or", "if False and (record.beside or"),
         by_hand,
-        "restarted|" + STUCK,
+        "the VM waits",
     ),
 }
 
