@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display

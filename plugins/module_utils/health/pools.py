@@ -68,7 +68,9 @@ def troubled_vms(pools: Iterable[SeenPool]) -> list[Trouble]:
         for (vm, condition, behind), unsynced in sums.items():
             seen.setdefault(vm, []).append(Trouble(vm, Condition(condition), behind, unsynced))
     order = list(Condition)
-    return [min(seen[vm], key=lambda one: (order.index(one.condition), -one.unsynced)) for vm in sorted(seen, key=natural)]
+    return [
+        min(seen[vm], key=lambda one: (order.index(one.condition), -one.unsynced)) for vm in sorted(seen, key=natural)
+    ]
 
 
 def _copy_problem(trouble: Trouble) -> Problem:
@@ -88,7 +90,11 @@ def _copy_problem(trouble: Trouble) -> Problem:
             f"{vm} has only one copy, because that on {behind} is missing.",
             f"Bring it back, or make another with playbooks/vm/pair.yml -e node={behind}.",
         ),
-        Condition.DIFFERENT: ("copies_differ", f"The two copies of {vm} differ.", f"{unsynced} are not equal. {choose}"),
+        Condition.DIFFERENT: (
+            "copies_differ",
+            f"The two copies of {vm} differ.",
+            f"{unsynced} are not equal. {choose}",
+        ),
     }[trouble.condition]
     return problem(code, f"{short} {more}", vm, short=short)
 

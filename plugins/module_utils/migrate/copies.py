@@ -83,7 +83,9 @@ class VmCopies(Resource):
         """Change the pair, and wait for the second copy; also for that of an interrupted run."""
         before, pair = current or {}, wanted["pair"]
         for node in set(pair) - {*before["pair"], *self.allowed.get(wanted["name"], pair)}:
-            raise ResourceError(f"{wanted['name']} can't run on {node}, by vm_nodes or its networks; name another node.")
+            raise ResourceError(
+                f"{wanted['name']} can't run on {node}, by vm_nodes or its networks; name another node."
+            )
         moving.ask(self.trial, wanted["name"], pair)
         fields = ("pair", "current") if self.params["wait"] else ("pair",)
         return [Change(field, before[field], pair) for field in fields if before[field] != pair]

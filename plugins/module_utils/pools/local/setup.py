@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from itertools import combinations
 
@@ -164,11 +165,15 @@ class LocalPools(Resource):
             changes.append(Change("unused", True, False, "grow"))
         return changes
 
+    def changing(self, current: Object | None, wanted: Object) -> AbstractContextManager[Group]:
+        """Yield the group of a pool, for changes of its metadata."""
+        return LocalPool(wanted["name"], wanted).changing()
+
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Create or grow one pool."""
         own = self.surveys[wanted["name"]]
         erased = doomed(own, wanted)
-        with LocalPool(wanted["name"], wanted).changing() as group:
+        with self.changing(current, wanted) as group:
             for device in own.new:
                 if device["path"] in erased:
                     erase(device)

@@ -48,7 +48,9 @@ def _exchange(entry: Entry, pair: Collection[str]) -> dict[str, str]:
             f"has caught up. If {old} is lost for good, run {CHOOSE}."
         )
     if record.beside or (record.writing and record.owner == old):
-        raise VolumeBusy(f"{entry.path} is or was last in use on {old}; migrate its VM to {kept[0]}, or start it there.")
+        raise VolumeBusy(
+            f"{entry.path} is or was last in use on {old}; migrate its VM to {kept[0]}, or start it there."
+        )
     return {old: next(node for node in pair if node != kept[0])}
 
 
@@ -74,7 +76,9 @@ def _conclude(contents: Contents, vm: str, pair: Sequence[str]) -> list[str]:
         contents.put(replace(entry, successor={}, refused=""))
         if set(entry.record.pair) != set(pair):
             kept = " and ".join(node for node in entry.record.pair if node in pair)
-            silent = f"{entry.path} was not moved, because {kept} has not begun; see 'journalctl -u cairn-mirrored' there."
+            silent = (
+                f"{entry.path} was not moved, because {kept} has not begun; see 'journalctl -u cairn-mirrored' there."
+            )
             reasons.append(entry.refused or silent)
     return reasons
 

@@ -19,7 +19,14 @@ from dataclasses import replace
 from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table, moving
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
+    custody,
+    drbd,
+    handler,
+    moving,
+    rules,
+    table,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, openers, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import NEW, READY, REMOVED, Contents, Entry

@@ -26,7 +26,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities impor
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import DeviceVolume, whole_extents, writers
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, pairing, rules, sides, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
+    custody,
+    drbd,
+    pairing,
+    rules,
+    sides,
+    table,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, awaited_file, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import OneCopy, StaleCopy

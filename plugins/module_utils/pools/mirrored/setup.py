@@ -8,13 +8,18 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
+from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import LocalPools
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import node_filter
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names, node_filter
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import KIND_TAG
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import remains
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object
 
@@ -31,6 +36,27 @@ class MirroredPools(LocalPools):
     """The thin pools for a node's copies."""
 
     tag = KIND_TAG + KIND
+
+    def read(self, wanted: list[Object] | None) -> dict[str, Object]:
+        """A pool that has lost a disk and got a new one counts as gone, because each volume is spread over all disks."""
+        found = super().read(wanted)
+        for item in (item for item in wanted or () if item["name"] in found and self.surveys[item["name"]].new):
+            name, own = item["name"], self.surveys[item["name"]]
+            if remains.lacks_device(Group(names.group_of(name))):
+                remains.refuse_last_copies(name)
+                others = attachment.candidates(list(own.kept), f"storage_pools.{name}.devices")
+                # They are erased together, after their volumes have been deactivated.
+                own.new += [one | {"lvm": one["lvm"] | {"devices": 1, "volumes": []}} for one in others]
+                own.kept = {}
+                del found[name]
+        return found
+
+    @contextmanager
+    def changing(self, current: Object | None, wanted: Object) -> Iterator[Group]:
+        """Before a pool is made, clear away what an earlier one has left."""
+        making = nullcontext() if current else remains.cleared(wanted["name"])
+        with super().changing(current, wanted) as group, making:
+            yield group
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Also hide the volumes from the node's LVM."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.health.pools import SeenPool, troubled_vms
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -77,6 +78,12 @@ def pools(view: View) -> dict[str, Any]:
     """Show pools and OSDs."""
     replaces = any(verb.name == "replace_disk" for verb in verbs_for(view.user, view.parts))
     return {"storage": view.state.storage, "nodes": view.state.nodes, "replaces": replaces}
+
+
+@part("copies")
+def copies(view: View) -> dict[str, Any]:
+    """Show the VMs in mirrored pools that don't have two equal copies."""
+    return {"troubles": troubled_vms(SeenPool(**one.model_dump()) for one in view.state.other_pools)}
 
 
 @part("occupants", every=10)

@@ -94,7 +94,19 @@ def anything(cluster: Cluster) -> None:
     mix(cluster, *[OUTAGES + LOSSES + DISKS + WORK] * cluster.random.randint(2, 9))
 
 
-HISTORIES = {outages: 200, second_lost: 50, by_hand: 50, flapping: 200, rivals: 300, return_and_disk: 300, move_and_disk: 300, losses: 400, disks: 500, work: 400, anything: 500,}
+HISTORIES = {
+    outages: 200,
+    second_lost: 50,
+    by_hand: 50,
+    flapping: 200,
+    rivals: 300,
+    return_and_disk: 300,
+    move_and_disk: 300,
+    losses: 400,
+    disks: 500,
+    work: 400,
+    anything: 500,
+}
 
 
 def load(mutation: tuple[str, ...] = ()) -> list[ModuleType]:
@@ -147,12 +159,20 @@ MUTATIONS = {
         STALE,
     ),
     "DRBD is asked before the record is read": (
-        ("custody", "copy.change(lambda record: rules.tended(record, copy.view()))", "view = copy.view()\n    copy.change(lambda record: rules.tended(record, view))"),
+        (
+            "custody",
+            "copy.change(lambda record: rules.tended(record, copy.view()))",
+            "view = copy.view()\n    copy.change(lambda record: rules.tended(record, view))",
+        ),
         flapping,
         STALE,
     ),
     "anybody restores the second copy": (
-        ("rules", "    if view.node != record.owner:\n        return None", "    if view.node != record.owner:\n        return replace(record, current=record.pair) if _in_sync(record, view) else None"),
+        (
+            "rules",
+            "    if view.node != record.owner:\n        return None",
+            "    if view.node != record.owner:\n        return replace(record, current=record.pair) if _in_sync(record, view) else None",
+        ),
         flapping,
         STALE,
     ),
