@@ -20,7 +20,7 @@ options:
     type: str
     required: true
   keep:
-    description: Keep this node's copy of each disk that is in dispute. The other node deletes its own, and copies this one.
+    description: Keep this node's copy of each disk that is in dispute. The other node replaces its own.
     type: bool
     default: false
   by:
@@ -37,7 +37,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 copies:
-  description: This node's copy of each disk, before any change. C(changed) is the bytes that may differ from the other one.
+  description: This node's copy of each disk, before any change. C(changed) bytes may differ from the other one.
   returned: success
   type: list
   elements: dict

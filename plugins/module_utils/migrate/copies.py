@@ -125,8 +125,8 @@ class VmCopies(Resource):
 
         if not wait(is_whole, seconds, pause=PAUSE_SECONDS):
             raise ResourceError(
-                f"The second copy of {vm} is not complete after {seconds} s. It goes on; playbooks/status.yml shows how "
-                "far it is."
+                f"The second copy of {vm} is not complete after {seconds} s. It goes on; playbooks/status.yml shows "
+                "how far it is."
             )
 
 

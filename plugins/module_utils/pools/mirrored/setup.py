@@ -38,7 +38,7 @@ class MirroredPools(LocalPools):
     tag = KIND_TAG + KIND
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
-        """A pool that has lost a disk and got a new one counts as gone, because each volume is spread over all disks."""
+        """A pool that has lost a disk and got a new one counts as gone: each volume is spread over all disks."""
         found = super().read(wanted)
         for item in (item for item in wanted or () if item["name"] in found and self.surveys[item["name"]].new):
             name, own = item["name"], self.surveys[item["name"]]

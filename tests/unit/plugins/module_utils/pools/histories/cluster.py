@@ -153,8 +153,13 @@ class Node:
             if not self.disk:
                 self.change(lambda found: cluster.rules.emptied(found, self.name))
                 self.disk = Disk()
-            if not self.faults["disk"] and (device.connection or not device.primary or device.peer_disk != UNKNOWN):
+            if not self.faults["disk"] and (device.connection or not device.primary or record.current == (self.name,)):
                 device.attach(self.disk)
+        self.connect(record)
+
+    def connect(self, record: Any) -> None:
+        """What the service and DRBD do about the link."""
+        cluster, device = self.cluster, self.device
         if device.wanted_peer != record.other(self.name):
             self.disconnect()
             device.wanted_peer = record.other(self.name) if device.backing or device.primary else ""

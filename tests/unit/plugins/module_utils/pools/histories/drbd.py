@@ -65,9 +65,9 @@ class Device:
                 end.peer_disk, end.peer_primary = end.peer.disk, end.peer.primary
             if end.backing:
                 end.backing.state, end.backing.peer_outdated = end.disk, end.peer_disk in (INCONSISTENT, OUTDATED)
-            if end.backing and end.disk == UP_TO_DATE and end.peer_disk != UP_TO_DATE and not end.frozen:
-                if end.primary or end.peer_primary:
-                    end.new_generation()
+            alone = end.disk == UP_TO_DATE and end.peer_disk != UP_TO_DATE
+            if alone and (end.primary or end.peer_primary) and not end.frozen:
+                end.new_generation()
         for end in ends:
             if end.backing and end.disk == UP_TO_DATE:
                 for user in ends:

@@ -171,7 +171,8 @@ MUTATIONS = {
         (
             "rules",
             "    if view.node != record.owner:\n        return None",
-            "    if view.node != record.owner:\n        return replace(record, current=record.pair) if _in_sync(record, view) else None",
+            "    if view.node != record.owner:\n"
+            "        return replace(record, current=record.pair) if _in_sync(record, view) else None",
         ),
         flapping,
         STALE,
