@@ -83,7 +83,7 @@ def _copy_problem(trouble: Trouble) -> Problem:
         Condition.RESYNC: (
             "one_copy",
             f"{vm} has only one current copy, while {behind} catches up.",
-            f"{unsynced} are left to copy.",
+            f"Still to copy: {unsynced}.",
         ),
         Condition.SINGLE: (
             "one_copy",
@@ -93,7 +93,7 @@ def _copy_problem(trouble: Trouble) -> Problem:
         Condition.DIFFERENT: (
             "copies_differ",
             f"The two copies of {vm} differ.",
-            f"{unsynced} are not equal. {choose}",
+            f"Not equal: {unsynced}. {choose}",
         ),
     }[trouble.condition]
     return problem(code, f"{short} {more}", vm, short=short)

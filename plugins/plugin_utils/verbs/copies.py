@@ -66,8 +66,8 @@ def _check_pair(run: Run, vm: str, old: Sequence[str], new: Sequence[str], facts
         run.refuse(code, f"Nothing was changed: {text}", vm, field)
 
     running, home = _runs_on(vm, facts), run.of(vm, "vm_node")
-    if len(set(new)) < len(old):
-        refuse("same_node", f"{vm} already has a copy on {new[0]}; name another node, or leave that out.", "to")
+    if len(set(new)) < len(old) or (run.text("to") in run.names("node") and not run.of(vm, "vm_pair")):
+        refuse("same_node", f"{vm} already has a copy on {new[1]}; name another node, or leave that out.", "to")
     elif silent := [name for name in new if name not in facts]:
         refuse("silent_node", f"{vm} needs {silent[0]}, which is no node that answers.")
     elif running and running not in new:

@@ -103,15 +103,13 @@ def is_asked(copy: LocalCopy) -> bool:
 
 def carry_out(copy: LocalCopy) -> None:
     """Give up the peer for its successor, or note why that must not be done. Call it in the copy's `turn`."""
-    copy.entry = table.reread(copy.entry) or copy.entry
     if not is_asked(copy):
         return
-    asked, refused = copy.entry.successor, ""
+    asked = copy.entry.successor
     try:
         custody.move(copy, asked[copy.entry.record.other(copy.node)])
     except (StaleCopy, VolumeBusy) as error:
         refused = str(error)
-    if refused:
         copy.entry = table.change(
             copy.entry, lambda now: replace(now, successor={}, refused=refused) if now.successor == asked else None
         )

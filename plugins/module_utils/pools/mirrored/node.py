@@ -107,6 +107,7 @@ class Node:
                 self.is_busy = True
                 self.attempt(name, partial(self.report_room, Disks(name), contents))
         self.attempt("verification", partial(self.verifier.step, own, pools))
+        self.is_busy |= bool(self.verifier.progress)
         return contents
 
     def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
@@ -146,7 +147,6 @@ class Node:
             self.tend(copy)
             if copy.entry.record.pair != record.pair:
                 return  # The next round begins with the new pair.
-        self.attempt("verification", partial(self.verifier.step, own, pools))
         self.keep_disk(copy, disks)
         self.keep_link(copy, link)
         if entry.stage == NEW and record.owner == self.name:
@@ -157,6 +157,7 @@ class Node:
         with suppress(PoolSilent), copy.turn(TURN_SECONDS):
             custody.tend(copy)
             copy.give_up()
+            moving.carry_out(copy)
 
     def has_lost(self, copy: LocalCopy) -> bool:
         """Whether this node is primary, although its peer has gone on without it."""
@@ -212,7 +213,6 @@ class Node:
             disks.make(copy)
             self.note_size(copy, 0)
         elif state.primary and not state.connected and entry.record.current != (self.name,):
-        self.attempt("verification", partial(self.verifier.step, own, pools))
             return  # Only the peer can tell what the disk has missed.
         drbd.attach(copy.number, *disks.activate(copy))
         pause = self._pauses.get(entry.identity, FIRST_ATTACH_SECONDS)

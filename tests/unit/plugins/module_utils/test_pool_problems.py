@@ -35,3 +35,22 @@ def test_a_pool_fills_up(kind, free, fails):
 def test_a_lost_path_is_reported_but_fails_no_run():
     (found,) = pool_problems(seen_pools({"node1": {"san": room("san", 0) | {"degraded": "1 of 2 paths work"}}}))
     assert (found.text, found.fails) == ("The pool san on node1: 1 of 2 paths work.", False)
+
+
+def lacking(*troubles: tuple[str, str, str, int]) -> dict[str, object]:
+    found = [dict(zip(("vm", "condition", "behind", "unsynced"), one, strict=True)) for one in troubles]
+    return {"twice": room("mirrored", 0) | {"troubles": found}}
+
+
+def test_each_vm_is_named_once_with_the_worst_that_its_two_nodes_report() -> None:
+    resync = [("web1", "resync", "node2", size << 20) for size in (1, 2)]
+    reports = {
+        "node1": lacking(*resync, ("db1", "single", "node3", 0), ("db2", "single", "node2", 0)),
+        "node2": lacking(resync[0], ("db2", "split", "", 0), ("db3", "different", "", 4096), ("db4", "lost", "", 0)),
+    }
+    found = {one.about: one for one in pool_problems(seen_pools(reports))}
+    codes = {"db1": "one_copy", "db2": "split_brain", "db3": "copies_differ", "db4": "split_brain", "web1": "one_copy"}
+    assert {vm: one.code for vm, one in found.items()} == codes
+    assert found["web1"].short == "web1 has only one current copy, while node2 catches up."
+    assert found["web1"].text.endswith("catches up. Still to copy: 3 MiB.")
+    assert found["db1"].text.endswith("playbooks/vm/pair.yml -e node=node3.")

@@ -6,6 +6,7 @@ A resync takes no time, and both copies are one file. histories/ has the model t
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Callable, Collection
 from contextlib import nullcontext
 from dataclasses import dataclass, field
@@ -82,7 +83,7 @@ class Nodes:
         self.folder, self.patch, self.name, self.now = folder, monkeypatch.setattr, "node1", 0.0
         self.store: Table | None = Table()
         self.cut: set[str] = set()
-        clock = SimpleNamespace(monotonic=lambda: self.now, sleep=self.work)
+        clock = SimpleNamespace(monotonic=lambda: self.now, time=time.time, sleep=self.work)
         self.patch(os, "uname", lambda: SimpleNamespace(nodename=self.name))
         self.patch(table, "open_store", self.open_store)
         self.patch(node, "time", clock)

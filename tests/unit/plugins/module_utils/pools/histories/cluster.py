@@ -205,7 +205,8 @@ class Cluster:
         self.orders: list[Callable[[], None]] = []
         self.guests = self.starts = self.disk_faults = 0
         self.last_write = self.longest_wait = 0.0
-        self.healing = self.destroyed = False
+        self.healing = False
+        self.endangered = False  # a disk has failed for good, or while it had the only current copy
         for name in "ab":
             self.nodes[name].disk = Disk((0,), state=UP_TO_DATE, stale=False)
 
@@ -358,8 +359,8 @@ class Cluster:
         if not any(disk and disk.stale for disk in disks):
             self.disk_faults += 1
             with self.failing("disk", node):
-                if for_good:
-                    node.disk, self.destroyed = None, True
+                self.endangered |= for_good or self.record.current == (node.name,)
+                node.disk = None if for_good else node.disk
                 self.kernel.sleep(seconds)
 
     def reboot(self, seconds: float) -> None:
@@ -431,9 +432,9 @@ class Cluster:
         return bool(current and self.host and self.host.guest and self.host.device.written() and not self.orders)
 
     def call_a_person(self) -> None:
-        """That is only in order if the last current copy was destroyed, or both disks have failed."""
+        """That is only in order if the last current copy has failed, or both disks have failed."""
         refused = all(self.rules.refusal(self.record, self.nodes[name].view()) for name in self.record.pair)
-        self.require((self.destroyed and refused) or self.disk_faults > 1, "the cluster does not heal")
+        self.require((self.endangered and refused) or self.disk_faults > 1, "the cluster does not heal")
 
     def play(self, faults: list[Fault]) -> None:
         """Start the VM, let the faults happen, and wait until it runs on two copies again."""

@@ -1,7 +1,7 @@
 """The rules of mirrored pools in seeded histories of a simulated cluster.
 
 In each history, no stale copy is used or overwrites the other, no two QEMUs write, and the cluster heals by itself
-unless its last current copy is destroyed. A failure prints the seed and the history. HISTORIES=50 in the environment
+unless its last current copy fails. A failure prints the seed and the history. HISTORIES=50 in the environment
 runs 50 times as many.
 """
 
@@ -221,4 +221,4 @@ MUTATIONS = {
 def test_the_histories_find_a_mistake(mutation: tuple[str, ...], history: History, finding: str) -> None:
     programs = load(mutation)
     with pytest.raises(AssertionError, match=f"^.*({finding})"):
-        run(history, programs, 1)
+        run(history, programs, 3)

@@ -1,0 +1,279 @@
+"""The years of a mirrored pool: other second nodes, comparisons, a choice between two copies, and replaced disks."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import copies
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, moving, remains, sides, table, verifying
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import Record, StaleCopy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
+
+from .contract import MIB
+from .mirrored_nodes import POOL, SETTINGS, Nodes
+
+DISKS, NUMBER = ("web1.disk0", "web1.disk1"), 11000
+DAY = verifying.DAY_SECONDS
+
+
+@pytest.fixture
+def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Nodes:
+    """web1 has two disks on node1 and node2, and runs on node1."""
+    found = Nodes(tmp_path, monkeypatch)
+    for module in (moving, sides, copies):
+        monkeypatch.setattr(module, "wait", lambda condition, seconds, **_pause: found.wait(condition, seconds))
+    monkeypatch.setattr(copies, "time", SimpleNamespace(monotonic=lambda: found.now))
+    monkeypatch.setattr(copies, "claim", lambda _vms, by: nullcontext())
+    monkeypatch.setattr(copies, "declared", lambda: SETTINGS)
+    monkeypatch.setattr(copies, "allowed_nodes", dict)
+    monkeypatch.setattr(copies, "follow_records", lambda: None)
+    found.on("node1").assign("web1", ["node1", "node2"])
+    for name in DISKS:
+        found.on("node1").create(name, 16 * MIB)
+        found.on("node1").acquire(name)
+    return found
+
+
+def records() -> set[Record]:
+    return {one.record for one in table.read().entries.values()}
+
+
+def move(*pair: str, vm: str = "web1", check: bool = False, wait: int = 600) -> Object:
+    return converge(copies.VmCopies({"wait": wait, "by": ""}), [{"name": vm, "pair": list(pair)}], check)
+
+
+def choose(*, keep: bool, check: bool = False) -> Object:
+    return copies.choose({"name": "web1", "keep": keep, "by": ""}, check)
+
+
+def test_any_node_moves_the_second_copy_of_a_running_vm(nodes: Nodes) -> None:
+    nodes.on("node2")
+    before = records()
+    assert move("node3", "node1", check=True)["diff"]["after"]["web1"]["pair"] == ["node1", "node3"]
+    assert records() == before
+    assert move("node3", "node1")["vms"][0]["current"] == ["node1", "node3"]
+    assert records() == {Record(("node1", "node3"), "node1", ("node1", "node3"), writing=True)}
+    assert "secondary" not in nodes.machines["node1"].commands
+    nodes.settle()
+    assert [len(one.logicals) for one in nodes.machines.values()] == [4, 0, 4]
+    assert not move("node1", "node3")["changed"]
+
+
+def test_the_old_copy_stays_until_the_new_one_is_complete_and_a_second_run_waits_for_that(nodes: Nodes) -> None:
+    nodes.cut.add("node3")
+    with pytest.raises(ResourceError, match="not complete after 600 s"):
+        move("node1", "node3")
+    assert len(nodes.machines["node2"].logicals) == 4
+    nodes.cut.clear()
+    assert list(move("node1", "node3")["diff"]["after"]["web1"]) == ["current"]
+
+
+def test_a_lost_node_is_replaced(nodes: Nodes) -> None:
+    nodes.power_off("node2")
+    nodes.settle()
+    assert move("node1", "node3")["vms"][0]["current"] == ["node1", "node3"]
+
+
+@pytest.mark.parametrize(
+    ("vm", "pair", "words"),
+    [
+        ("web1", ("node2", "node3"), "last in use on node1"),
+        ("web1", ("node3", "node4"), "keep one of them"),
+        ("web1", ("node1", "node1"), "two different nodes"),
+        ("web1", ("node1", "node4"), "needs the pool twice on node4"),
+        ("web9", ("node1", "node3"), "no disk in a mirrored pool"),
+    ],
+)
+def test_what_cannot_be_moved_is_refused_before_any_change(nodes: Nodes, vm: str, pair: tuple[str, ...], words: str) -> None:
+    before = table.read()
+    with pytest.raises(ResourceError, match=words):
+        move(*pair, vm=vm)
+    assert table.read() == before
+
+
+def test_a_node_on_which_the_vm_cannot_run_gets_no_copy(nodes: Nodes) -> None:
+    nodes.patch(copies, "allowed_nodes", lambda: {"web1": {"node1", "node2"}})
+    with pytest.raises(ResourceError, match="can't run on node3"):
+        move("node1", "node3")
+
+
+def test_the_room_of_a_move_is_reserved_at_once_and_for_all_disks(nodes: Nodes) -> None:
+    contents = table.read()
+    free, need = contents.free(POOL, "node3"), 2 * table.cost(16 * MIB)
+    moving.ask(contents, "web1", ["node1", "node3"])
+    assert contents.free(POOL, "node3") == free - need
+    contents.rooms[POOL, "node3"] = need - 1
+    with pytest.raises(ResourceError, match="can take only"):
+        moving.ask(contents, "web1", ["node1", "node3"])
+
+
+def test_a_move_that_nobody_carries_out_is_withdrawn(nodes: Nodes) -> None:
+    nodes.machines["node1"].up, before = False, table.read()
+    nodes.on("node3")
+    with pytest.raises(ResourceError, match="node1 has not begun"):
+        move("node1", "node3")
+    assert table.read() == before
+
+
+def test_the_node_that_stays_refuses_if_its_copy_may_be_stale(nodes: Nodes) -> None:
+    for name in ("node1", "node2"):
+        nodes.power_off(name)
+    nodes.boot("node1")
+    nodes.settle()
+    with pytest.raises(ResourceError, match="node2 may have newer data"):
+        move("node1", "node3")
+    assert {one.pair for one in records()} == {("node1", "node2")}
+
+
+def test_a_node_that_makes_no_copy_is_named_long_before_the_timeout(nodes: Nodes) -> None:
+    nodes.power_off("node3")
+    with pytest.raises(ResourceError, match="node3 makes no copy"):
+        move("node1", "node3")
+
+
+def test_a_person_starts_a_stale_copy_and_the_other_is_replaced_when_it_returns(nodes: Nodes) -> None:
+    nodes.cut.add("node2")
+    nodes.settle()
+    nodes.power_off("node1")
+    nodes.cut.clear()
+    pool, secret = nodes.on("node2"), table.read().entries[NUMBER].secret
+    with pytest.raises(StaleCopy):
+        pool.acquire(DISKS[0])
+    assert [(one["current"], one["disputed"]) for one in choose(keep=False)["copies"]] == [(False, True)] * 2
+    assert choose(keep=True, check=True)["changed"]
+    assert {one.current for one in records()} == {("node1",)}
+    assert choose(keep=True)["changed"]
+    assert table.read().entries[NUMBER].secret != secret
+    pool.acquire(DISKS[0])
+    assert not choose(keep=True)["changed"]
+    nodes.boot("node1")
+    nodes.here.commands.clear()
+    nodes.settle()
+    assert nodes.here.commands.index("lvremove") < nodes.here.commands.index("connect")
+    assert {one.current for one in records()} == {("node1", "node2")}
+
+
+def test_a_copy_is_not_discarded_while_it_is_in_use(nodes: Nodes) -> None:
+    nodes.patch(drbd, "unsynced", lambda: {NUMBER: 4096})
+    nodes.on("node2")
+    before = table.read()
+    with pytest.raises(VolumeBusy, match="in use on node1"):
+        choose(keep=True)
+    assert table.read() == before
+    nodes.on("node1")
+    assert choose(keep=True)["changed"]
+    assert [(one.record.current, one.record.writing) for one in table.read().entries.values()] == [
+        (("node1",), True),
+        (("node1", "node2"), True),
+    ]
+
+
+def test_only_a_whole_copy_can_be_kept(nodes: Nodes) -> None:
+    nodes.on("node3")
+    with pytest.raises(ResourceError, match="node3 has no copy"):
+        choose(keep=True)
+    nodes.cut.add("node3")
+    move("node1", "node3", wait=0)
+    nodes.settle()
+    with pytest.raises(ResourceError, match="is Inconsistent on node3"):
+        choose(keep=True)
+
+
+WHOLE = drbd.State("Connected", "Primary", "Secondary", "UpToDate", "UpToDate")
+ALONE = drbd.State("WFConnection", "Primary", "Unknown", "UpToDate", "Outdated")
+BOTH = ("node1", "node2")
+
+
+@pytest.mark.parametrize(
+    ("current", "state", "unsynced", "wanted"),
+    [
+        (BOTH, WHOLE, 0, None),
+        (BOTH, WHOLE, 4096, (Condition.DIFFERENT, "", 4096)),
+        (BOTH[:1], ALONE, 4096, (Condition.SINGLE, "node2")),
+        (BOTH[1:], replace(ALONE, role="Secondary"), 0, (Condition.SINGLE, "node1")),
+        (BOTH, replace(WHOLE, disk="Diskless"), 0, (Condition.SINGLE, "node1")),
+        (BOTH, replace(WHOLE, peer_disk="Diskless"), 0, (Condition.SINGLE, "node2")),
+        (BOTH[:1], replace(WHOLE, peer_disk="Inconsistent"), 8192, (Condition.RESYNC, "node2", 8192)),
+        # A resync that hangs at its end.
+        (BOTH[1:], replace(WHOLE, disk="Inconsistent"), 0, (Condition.RESYNC, "node1", 0)),
+        ((), replace(WHOLE, role="Secondary"), 0, (Condition.LOST, "")),
+    ],
+)
+def test_what_a_node_reports(
+    nodes: Nodes, current: tuple[str, ...], state: drbd.State, unsynced: int, wanted: tuple[Any, ...] | None
+) -> None:
+    entry = table.read().entries[NUMBER]
+    entry = replace(entry, record=replace(entry.record, current=current))
+    assert sides.trouble(entry, "node1", state, unsynced, split=False) == (wanted and Trouble("web1", *wanted))
+
+
+def test_the_pool_reports_each_disk_that_lacks_a_copy(nodes: Nodes) -> None:
+    assert nodes.on("node1").troubles() == []
+    nodes.power_off("node2")
+    assert nodes.on("node1").troubles() == [Trouble("web1", Condition.SINGLE, "node2")] * 2
+
+
+def test_the_owner_compares_one_volume_after_another_in_parts_and_repeats_one_that_was_cut_short(nodes: Nodes) -> None:
+    asked: list[tuple[object, ...]] = []
+    now, states = table.read().entries[NUMBER].verified + 29 * DAY, {NUMBER: WHOLE, NUMBER + 1: WHOLE}
+    nodes.patch(verifying, "time", SimpleNamespace(time=lambda: now))
+    nodes.patch(verifying, "PART_BYTES", 10 * MIB)
+    nodes.patch(drbd, "states", lambda: states)
+    nodes.patch(drbd, "setup", lambda *words: asked.append(words[1:]))
+    owner, peer = verifying.Verifier("node1"), verifying.Verifier("node2")
+
+    def step(state: drbd.State = WHOLE, **settings: int) -> list[tuple[object, ...]]:
+        asked.clear()
+        states[NUMBER] = state
+        for verifier in (owner, peer):
+            verifier.step(table.read().entries.values(), {POOL: settings})
+        return asked
+
+    first, second = ("--start=0", "--stop=20480"), ("--start=20480", "--stop=32768")
+    assert step() == []
+    now += 2 * DAY
+    assert step(verify_days=0) == []
+    assert step() == [(NUMBER, *first)]
+    assert step(replace(WHOLE, connection="VerifyS")) == []
+    assert step() == [(NUMBER, *second)]
+    assert step(replace(WHOLE, connection="SyncSource", peer_disk="Inconsistent")) == []
+    assert step() == [(NUMBER, *second)]
+    assert step() == []
+    assert table.read().entries[NUMBER].verified == now
+    assert step() == [(NUMBER + 1, *first)]
+
+
+def test_what_a_lost_disk_has_left_is_cleared_away_but_the_running_vm_keeps_its_device(nodes: Nodes) -> None:
+    mapper, link = nodes.folder / "mapper", nodes.on("node1").copy(DISKS[0]).place
+    mapper.mkdir()
+    for name in ("cairn--twice-+thin", "cairn--twice-+z", "cairn--twice--more-+thin"):
+        (mapper / name).touch()
+    (link.parent / "+z").symlink_to(mapper / "cairn--twice-+z")
+
+    def remove(*words: str, seconds: float) -> None:
+        if words[-1].endswith("thin") and (mapper / "cairn--twice-+z").exists():
+            raise ResourceError("Device or resource busy")
+        (mapper / words[-1]).unlink()
+
+    nodes.patch(group, "MAPPER", mapper)
+    nodes.patch(group, "run", remove)
+    with remains.cleared(POOL):
+        assert not link.parent.exists()
+    assert [path.name for path in mapper.iterdir()] == ["cairn--twice--more-+thin"]
+    assert sorted(path.name for path in link.parent.iterdir()) == list(DISKS)
+    assert (drbd.state(NUMBER).primary, drbd.state(NUMBER).disk) == (True, "Diskless")
+
+
+def test_a_pool_with_the_last_current_copy_is_not_made_anew(nodes: Nodes) -> None:
+    remains.refuse_last_copies(POOL)
+    nodes.power_off("node2")
+    nodes.settle()
+    with pytest.raises(ResourceError, match=r"only current copy of twice/web1\.disk0"):
+        remains.refuse_last_copies(POOL)
