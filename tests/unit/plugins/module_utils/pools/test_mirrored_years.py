@@ -11,7 +11,14 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import copies
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, moving, remains, sides, table, verifying
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
+    drbd,
+    moving,
+    remains,
+    sides,
+    table,
+    verifying,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import Record, StaleCopy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
@@ -91,7 +98,9 @@ def test_a_lost_node_is_replaced(nodes: Nodes) -> None:
         ("web9", ("node1", "node3"), "no disk in a mirrored pool"),
     ],
 )
-def test_what_cannot_be_moved_is_refused_before_any_change(nodes: Nodes, vm: str, pair: tuple[str, ...], words: str) -> None:
+def test_what_cannot_be_moved_is_refused_before_any_change(
+    nodes: Nodes, vm: str, pair: tuple[str, ...], words: str
+) -> None:
     before = table.read()
     with pytest.raises(ResourceError, match=words):
         move(*pair, vm=vm)
