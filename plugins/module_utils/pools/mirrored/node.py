@@ -20,10 +20,18 @@ from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import custody, drbd, handler, rules, table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
+    custody,
+    drbd,
+    handler,
+    moving,
+    rules,
+    table,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, openers, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import NEW, READY, REMOVED, Contents, Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.verifying import Verifier
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
@@ -45,6 +53,7 @@ class Node:
     def __init__(self) -> None:
         """Touch nothing yet."""
         self.name = own_node()
+        self.verifier = Verifier(self.name)
         # When each thing that is repeated at a pace may happen again, and what was last said about each subject.
         self._again: dict[object, float] = {}
         self._said: dict[str, str] = {}
@@ -99,6 +108,8 @@ class Node:
             if sweep or not contents.rooms.get((name, self.name)):
                 self.is_busy = True
                 self.attempt(name, partial(self.report_room, disks[name], contents))
+        self.attempt("verification", partial(self.verifier.step, own, pools))
+        self.is_busy |= bool(self.verifier.progress)
         return contents
 
     def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
@@ -110,6 +121,7 @@ class Node:
             and entry.made[self.name] >= entry.reserved
             and state.disk == rules.UP_TO_DATE
             and not state.frozen
+            and not moving.is_asked(copy)
             and link is not None
             and link == self.link_of(copy)
             and rules.tended(record, copy.view_of(state, link)) is None
@@ -147,6 +159,7 @@ class Node:
         with suppress(PoolSilent), copy.turn(TURN_SECONDS):
             custody.tend(copy)
             copy.give_up()
+            moving.carry_out(copy)
 
     def has_lost(self, copy: LocalCopy) -> bool:
         """Whether this node is primary, although its peer has gone on without it, as when a migration loses its link.

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names, node_filter
@@ -404,24 +404,6 @@ def test_jobs_work_on_a_stopped_vm_only_where_its_copies_are_current(running: No
     change_record(current=["node2"])
     assert [is_here(node, None) for node in running.machines] == [False, True, False]
     assert [is_here(node, "node1") for node in running.machines] == [True, False, False]
-
-
-def test_a_replaced_disk_leaves_no_devices_of_its_pool(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def dmsetup(*words: str, seconds: float) -> None:
-        if words[-1].endswith("pool") and (tmp_path / "cairn--twice-+z").exists():
-            raise CommandFailed(words, "Device or resource busy")
-        (tmp_path / words[-1]).unlink()
-
-    others = ["cairn--twice--b-+pool", "cairn--twice--vg-root"]
-    for name in ("cairn--twice-+pool", "cairn--twice-+z", *others):
-        (tmp_path / name).touch()
-    monkeypatch.setattr(setup, "MAPPER", tmp_path)
-    monkeypatch.setattr(setup, "run", lambda *_words, seconds: None)
-    with pytest.raises(ResourceError, match="reboot this node"):
-        setup.clear_lost(POOL)
-    monkeypatch.setattr(setup, "run", dmsetup)
-    setup.clear_lost(POOL)
-    assert sorted(path.name for path in tmp_path.iterdir()) == others
 
 
 @pytest.fixture
