@@ -63,6 +63,15 @@ FILES = {
 DISK_RULE = 'SUBSYSTEM=="block", KERNEL=="ubd?", ATTR{queue/write_cache}="write through", ATTR{queue/rotational}="0"\n'
 
 
+def core_of(number: int) -> int:
+    """Return the core for a machine. The first node, which has the most work, is the last to share its own.
+
+    The kernel and its processes wake each other at every system call, which takes half as long on one core.
+    """
+    cores = sorted(os.sched_getaffinity(0))
+    return (cores + cores[::-1])[number % (2 * len(cores))]
+
+
 class UmlDriver(Driver):
     """Nodes whose own kernel is a process of this machine."""
 
@@ -132,7 +141,8 @@ class UmlDriver(Driver):
 
     def _command(self, node: Machine, lower: Path) -> list[str]:
         """The kernel needs the C library of its own release. Its memory is a file in /tmp."""
-        command = ["bwrap", "--ro-bind", str(lower), "/", "--bind", str(self.directory(node)), "/mnt"]
+        command = ["taskset", "--cpu-list", str(core_of(self.plan.number(node)))]
+        command += ["bwrap", "--ro-bind", str(lower), "/", "--bind", str(self.directory(node)), "/mnt"]
         command += ["--dev-bind", "/dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp"]
         command += ["bash", "-c", START, "-", "uml_dir=/tmp", f"mem={self._memory()}"]
         command += [*KERNEL_OPTIONS.split(), "ubda=/mnt/system.img"]
