@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from importlib import import_module
 from itertools import pairwise
 from typing import Any
@@ -74,14 +74,18 @@ def running(finder: Any, size: int, pools: list[str]) -> Iterator[None]:
             domain.destroy()
         domain.undefine()
         for pool in set(pools):
-            library("transfer.definition").discard_image(finder.storage, f"{pool}/{VOLUME}")
+            for name in (VOLUME, COPY):
+                library("transfer.definition").discard_image(finder.storage, f"{pool}/{name}")
 
 
 def convert(old: Any, new: Any, size: int) -> None:
     """Copy the disk with qemu-img into a new volume."""
     new.create(COPY, size)
-    with old.qemu_image(VOLUME) as source, new.qemu_image(COPY) as target:
-        command = ["qemu-img", "convert", "-n", "-U", "-t", "none", "-T", "none", "-f", source.format]
+    # Only Ceph lends an image that a domain has.
+    place = library("pools.places").place_of(old.can, f"{old.name}/{VOLUME}")
+    lent = old.qemu_image(VOLUME) if old.name == HOME else nullcontext(library("pools.pool").QemuImage(place))
+    with lent as source, new.qemu_image(COPY) as target:
+        command = ["qemu-img", "convert", "-n", "-U", "-t", "none", "-T", "none", "-f", old.can.format]
         subprocess.run([*command, "-O", target.format, source.file, target.file], check=True)
 
 
