@@ -6,7 +6,7 @@
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
-    _verb: some_vms
+    _verb: second_cluster
 
 # If a cluster is lost in the middle of a copy, rbd-mirror waits for it for ever, keeps its lock on the disk, and can't be stopped.
 - name: Disconnect from the lost cluster

@@ -3,7 +3,7 @@
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../../steps/ask.yml
   vars:
-    _verb: some_vms
+    _verb: second_cluster
 
 - name: Give VMs to the second cluster
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"

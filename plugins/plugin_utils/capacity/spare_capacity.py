@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import som
 
 # Each further sentence would say the same, and cost another search.
 MOST_SENTENCES = 5
+ONLY_ITS_PAIR = " A VM with mirrored disks can only run on its pair (vm_pair)."
 
 
 @dataclass(frozen=True)
@@ -48,6 +49,11 @@ class Inseparable:
         if len(self.vms) > 1:
             memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
             self.whole = VmNeeds(min(self.names), memory, vcpus)
+
+    @property
+    def paired(self) -> bool:
+        """Whether a pair limits its nodes."""
+        return any(vm.pair for vm in self.vms)
 
 
 def inseparable(vms: list[VmNeeds], bonds: list[Affinity], names: list[str]) -> list[Inseparable]:
@@ -94,7 +100,8 @@ def contradictions(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[
             yield mistake(
                 "vm_together",
                 f"vm_together: {some(sorted(unit.names))} must run on the same node, but no node has all their "
-                "networks and is in all their vm_nodes; correct these, or remove vm_affinity_strict.",
+                f"networks and is in all their vm_nodes{' and pairs' if unit.paired else ''}; correct these, or remove "
+                "vm_affinity_strict.",
                 among=tuple(sorted(unit.names)),
             )
 
@@ -205,9 +212,10 @@ def without_nodes(
         if all_placed and len(moved) == sum(len(unit.names) for unit in moving):
             continue
         if without := homeless(surviving(found, lost), [node for node in nodes if node.name != lost], bonds, domains):
+            paired = any(unit.paired and not unit.names.isdisjoint(without) for unit in found)
             yield (
                 f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                "add a node, or accept the risk with ha_spare: false."
+                f"add a node, or accept the risk with ha_spare: false.{ONLY_ITS_PAIR if paired else ''}"
             )
 
 
@@ -240,7 +248,7 @@ def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str
             continue
         names, where = sorted(unit.names), fits[0].name if fits else "its node"
         if len(unit.able) < 2:
-            why = "can run it (see vm_nodes and vm_nics)"
+            why = f"can run it (see {'vm_pair, ' if unit.paired else ''}vm_nodes and vm_nics)"
         else:
             memory = human(unit.whole.memory)
             why = f"has {memory} of memory and {unit.whole.vcpus} vcpus for it"

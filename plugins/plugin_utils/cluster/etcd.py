@@ -133,6 +133,8 @@ def _check_default_pool(inventory: Inventory) -> Iterator[str]:
     named, declared = inventory.cluster(DEFAULT_POOL), inventory.storage_pools
     if named and inventory.has_ceph:
         yield mistake(DEFAULT_POOL, f"{DEFAULT_POOL}: with Ceph, the first of ceph_pools is the default; remove it.")
+    elif not (declared or inventory.has_ceph):
+        yield mistake(POOLS, f"{POOLS} has no pool on a node that runs VMs; set it for the group nodes.")
     elif named and named not in declared:
         yield mistake(DEFAULT_POOL, f"{DEFAULT_POOL}: {named} is not in {POOLS}; {nearest(named, declared)}")
     elif not (named or inventory.has_ceph or len(declared) == 1):

@@ -621,7 +621,8 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
         if name in names or name == "seed":
             yield mistake(where, f"{where}.name: {name!r} is taken; choose another.")
         if not _DISK_NAME.fullmatch(name) and f"{vm.name}.{name}" not in inventory.dotted_disks:
-            first = " If the image exists, stop the VM, and rename the image with 'rbd rename' first." * ("." in name)
+            rename = " If the image exists, stop the VM, and rename the image with 'rbd rename' first."
+            first = rename if "." in name and inventory.has_ceph else ""
             yield mistake(
                 where, f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'.{first}"
             )

@@ -51,8 +51,8 @@ NO_FENCE = (
     "it is a remote node of Pacemaker, which can't be fenced at the storage alone; set ha_bmc or a watchdog (such as "
     "ha_watchdog: /dev/watchdog0), or turn fencing off with ha_fencing: false.",
 )
-NO_FENCE_WITHOUT_CEPH = (
-    "without Ceph, it must be switched off before its VMs start elsewhere; set ha_bmc or a watchdog (such as "
+NO_SWITCH = (
+    "it must be switched off before its VMs start elsewhere; set ha_bmc or a watchdog (such as "
     "ha_watchdog: /dev/watchdog0), or do without failover with ha_enabled: false."
 )
 
@@ -164,7 +164,20 @@ def check_fencing(inventory: Inventory, problems: Problems) -> None:
         # The watchdogs of a node that did not answer are unknown.
         remote = node.name not in members
         if not levels(node, inventory, remote) and (node.facts or node.get("ha_watchdog") == "none"):
-            problems.add(node.name, NO_FENCE[remote] if inventory.has_ceph else NO_FENCE_WITHOUT_CEPH)
+            problems.add(node.name, _no_fence(node, inventory, remote))
+
+
+def exposed_pools(node: Machine, inventory: Inventory) -> list[str]:
+    """The pools of a node to which it could go on writing after it is fenced at the storage."""
+    return [name for name in node.pools if not (inventory.can(name).local or inventory.can(name).fences)]
+
+
+def _no_fence(node: Machine, inventory: Inventory, remote: bool) -> str:
+    """The sentence for a node that can't be fenced, with only the remedies that its pools allow."""
+    if not inventory.has_ceph:
+        return f"without Ceph, {NO_SWITCH}"
+    exposed = exposed_pools(node, inventory)
+    return f"with the pool {exposed[0]}, {NO_SWITCH}" if exposed else NO_FENCE[remote]
 
 
 def _check_bmcs(inventory: Inventory, problems: Problems) -> None:

@@ -190,11 +190,11 @@ class Room:
         servers = [node for name, node in self.nodes.items() if name not in self.inventory.witnesses]
         return any((node.facts or {})["memory"] <= SMALL_NODE for node in servers)
 
-    @staticmethod
-    def shortage(reason: str, reserve: int) -> str:
+    def shortage(self, reason: str, reserve: int) -> str:
         """The sentence about VMs that fit only into the least reserves."""
+        systems = "systems, Ceph" if self.inventory.has_ceph else "systems"
         return (
-            f"The VMs leave the nodes less memory than their systems, Ceph and huge pages need (up to {human(reserve)} "
+            f"The VMs leave the nodes less memory than their {systems} and huge pages need (up to {human(reserve)} "
             f"and the pages, see {PAGE}), so a full node may swap or kill a VM. With that reserve: {reason}"
         )
 
@@ -278,7 +278,8 @@ class Room:
                     taken[name] += domain["memory"] + overhead(disks[domain["name"]])
         for room in found.left:
             if (excess := taken[room.name] - room.memory) > 0 and room.name not in self.inventory.witnesses:
-                yield f"{room.name} has {human(excess)} too little; move or shrink VMs, or lower ceph_osd_memory."
+                more = ", or lower ceph_osd_memory" if self.inventory.has_ceph else ""
+                yield f"{room.name} has {human(excess)} too little; move or shrink VMs{more}."
 
 
 def node_rooms(inventory: Inventory, devices: dict[str, list[Object]]) -> list[NodeRoom]:

@@ -131,7 +131,8 @@ class Reader:
         ours = isinstance(value, dict) and any(isinstance(one, dict) and "kind" in one for one in value.values())
         if not value or ours:
             return values
-        self.problems.warn(host, f"{POOLS} is ignored, because none of its pools has a kind; add that, or rename it.")
+        text = "because it has no pool in the form NAME: {kind: KIND}; write it so, or rename it."
+        self.problems.warn(host, f"{POOLS} is ignored, {text}")
         return {name: value for name, value in values.items() if name != POOLS}
 
     def checked(self, host: str, values: Object) -> Object:

@@ -113,8 +113,10 @@ def plan_lines(plan: Plan) -> list[str]:
         found.append(f"network_security_groups: no VM has {some(plan['unused_groups'])}.")
     found += [*adoption_line(plan["adoption"]), *(ceph.get("notes", []) if ceph else ())]
     found += [*plan["disk_notes"], *plan["domain_notes"], ""]
+    columns = {"OSDS": osd_column} if ceph else {}
+    columns |= {"POOLS": pool_column} if any(node["pools"] for node in plan["nodes"].values()) else {}
     found += table(
-        ("NODE", "ADDRESS", "STORAGE", "MONITOR" if ceph else "ETCD", "GUESTS", "OSDS" if ceph else "POOLS"),
+        ("NODE", "ADDRESS", "STORAGE", "MONITOR" if ceph else "ETCD", "GUESTS", *columns),
         [
             (
                 name,
@@ -122,7 +124,7 @@ def plan_lines(plan: Plan) -> list[str]:
                 node["storage_ip"],
                 voter_column(name, plan),
                 "witness" if node["witness"] else node["domain_type"],
-                osd_column(node) if ceph else pool_column(node),
+                *(column(node) for column in columns.values()),
             )
             for name, node in plan["nodes"].items()
         ],
@@ -133,12 +135,13 @@ def plan_lines(plan: Plan) -> list[str]:
         for name in plan["absent"]
     ]
     found += vendor_line(plan)
+    pairs = {name: (", ".join(plan["pairs"].get(name, "-")),) if plan["pairs"] else () for name in plan["vms"]}
     rows = [
-        (name, node_column(vm), fate(vm), vm["vcpus"], vm["memory"], vm["address"] or "-")
+        (name, node_column(vm), fate(vm), vm["vcpus"], vm["memory"], vm["address"] or "-", *pairs[name])
         for name, vm in plan["vms"].items()
         if len(plan["vms"]) <= MANY or fate(vm) not in ("unchanged", "absent")
     ]
     if rows:
-        found += table(("VM", "NODE", "STATE", "VCPUS", "MEMORY", "ADDRESS"), rows)
+        found += table(("VM", "NODE", "STATE", "VCPUS", "MEMORY", "ADDRESS", *(["PAIR"] if plan["pairs"] else [])), rows)
     hidden = len(plan["vms"]) - len(rows)
     return [*found, f"{hidden} more VMs are unchanged."] if hidden else found[:-1]

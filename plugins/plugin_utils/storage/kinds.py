@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
@@ -61,6 +61,8 @@ FORMS = {
     ),
     "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
 }
+# Each node would take itself for a server of this name.
+ITSELF = re.compile(r"localhost|127\.[\d.]+|::1")
 # The part of a thin pool that must be free for a new or larger disk.
 LEAST_FREE = 0.05
 
@@ -127,6 +129,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
             yield mistake(where, f"{where}.{option} has no meaning for a pool of the kind {kind}; remove it.")
     if kind in FAULTS and all(map(settings.get, needed)):
         yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
+    if ITSELF.fullmatch(server := settings["server"] or ""):
+        yield mistake(where, f"{where}.server: {server} is another machine on each node; write the server's address.")
     yield from _check_forms(where, settings)
     yield from _check_forms(f"{where}.iscsi", iscsi)
     if (settings["verify_days"] or 0) < 0:
@@ -159,6 +163,11 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
             )
 
 
+def _same_disk(first: str, second: str) -> bool:
+    """Whether one of two patterns includes the other."""
+    return fnmatchcase(first, second) or fnmatchcase(second, first)
+
+
 def _check_overlap(node: Machine) -> Iterator[str]:
     """Check that no disk, LUN or share is in two pools."""
     owners: dict[str, str] = {}
@@ -176,6 +185,9 @@ def _check_overlap(node: Machine) -> Iterator[str]:
                 yield mistake(
                     f"{POOLS}.{name}", f"{POOLS}.{name}: {one} is already in the pool {owners[one]}; list it once."
                 )
+            elif other := next((old for old in owners if owners[old] != name and _same_disk(old, one)), None):
+                text = f"{one} overlaps {other} of the pool {owners[other]}; choose the disks more narrowly."
+                yield mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}")
             owners[one] = name
 
 
@@ -192,7 +204,7 @@ def _check_dropped(node: Machine) -> Iterator[str]:
 
 def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that a node is really off before its VMs start elsewhere. Ceph's blocklist doesn't stop other writes."""
-    exposed = [name for name in node.pools if not (inventory.can(name).local or inventory.can(name).fences)]
+    exposed = exposed_pools(node, inventory)
     if not (exposed and inventory.cluster("ha_enabled")):
         return
     pool = exposed[0]
@@ -243,13 +255,15 @@ def check_devices(inventory: Inventory, osds: dict[str, list[Object]], problems:
 
 def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Refuse what the pools of a VM's disks can't do."""
+    # Without Ceph, no other pool would help.
+    is_mirrored = vm.get("vm_mirror") and inventory.has_ceph
     for number, disk in enumerate(vm_options.vm_disks(vm, inventory)):
         if disk["pool"] not in inventory.storage_pools:
             continue
         can, where = inventory.can(disk["pool"]), f"vm_disks[{number}]"
         wishes = (
             ("vm_snapshots", any(backup.rules(vm).values()) and not can.snapshots, "has no snapshots"),
-            ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
+            ("vm_mirror", is_mirrored and not can.mirroring, "can't be mirrored to a second cluster"),
             ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
         example = f", such as {first_pool(inventory)}" if inventory.has_ceph else ""
@@ -259,6 +273,9 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
                 f"{variable} from this VM, or put the disk into another pool{example}.",
             )
+        if inventory.once(_servers).get(disk["pool"]) in (vm.name, vm.reached):
+            text = f"it is the server of the pool {disk['pool']}, so it could never start from there"
+            yield mistake("vm_disks", f"vm_disks: {text}; put its disks into another pool.")
         if fault := can.cache_fault(disk["pool"], disk.get("cache")):
             yield mistake(where, f"{where}.cache: {fault}")
         # Only the last dot of a volume's name tells its VM. Ceph may have older disks with more.
@@ -267,6 +284,12 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
         # LVM would round it up, and the next run would refuse to shrink it.
         if disk.get("size") and can.disk_type == "block" and (size := parse_size(disk["size"])) % MIB:
             yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")
+
+
+def _servers(inventory: Inventory) -> dict[str, str]:
+    """The server of each pool that has one."""
+    every = (pool for node in inventory.nodes.values() for pool in node.pools.items())
+    return {name: settings["server"] for name, settings in every if settings["server"]}
 
 
 def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
@@ -278,6 +301,8 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
         yield mistake("vm_pair", f"vm_pair has {some(pair)}; name two different nodes.")
     for name in (name for name in pair if name not in {*inventory.nodes, *inventory.absent, *inventory.leaving}):
         yield mistake("vm_pair", f"vm_pair: {inventory.lacks(name)}")
+    for name in (name for name in pair if name in inventory.witnesses):
+        yield mistake("vm_pair", f"vm_pair: {name} is a witness, which has no copies; name another node.")
     if paired and (local := local_pools(vm, inventory)):
         yield mistake(
             "vm_disks",

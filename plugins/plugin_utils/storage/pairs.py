@@ -70,6 +70,17 @@ class Pairs:
         new = [vm for vm in vms if vm.name not in settled]
         for vm in sorted(new, key=lambda vm: (not vm.get("vm_pair"), -memory_of(vm), vm.name)):
             problems.extend(vm.name, self.choose(vm))
+        self.warn_of_domains(problems)
+
+    def warn_of_domains(self, problems: Problems) -> None:
+        """Say which VMs have both copies in one failure domain, although another one could have the second."""
+        domains = self.inventory.domains
+        for vm, able in self.able.items():
+            first, second = self.nodes[vm]
+            if (own := domains[first]) == domains.get(second) and any(domains[name] != own for name in able):
+                problems.warn(
+                    vm, f"both its copies are in the failure domain {own}; see vm_pair, or move one with {CHANGE}."
+                )
 
     def candidates(self, vm: Machine) -> list[str]:
         """The nodes that have the networks and the pools of a VM, in their order."""
@@ -103,7 +114,7 @@ class Pairs:
         able, wanted, pools = self.candidates(vm), vm.get("vm_pair"), paired_pools(vm, self.inventory)
         first = self.holders.nodes.get(vm.name) or vm.get("vm_node")
         nodes = wanted or [name for name in able if not any(self.report(name, pool).get("error") for pool in pools)]
-        lacks = f"its networks and {' and '.join(sorted(pools))}"
+        lacks = f"its networks and the pool {' and '.join(sorted(pools))}"
         if out := [name for name in wanted if name not in able]:
             yield mistake("vm_pair", f"vm_pair: {out[0]} is not among its nodes with {lacks} ({some(able) or 'none'}).")
         elif first and first not in nodes:

@@ -38,7 +38,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import CephSettings
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import ASK_FOR_CEPH, is_set
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import placement_groups, settings
 
@@ -189,6 +190,8 @@ class PoolPlan:
             return "add such disks, or set ceph_osd_class (Ceph itself only tells hdd from ssd)"
         if rule.across == ZONE:
             return "two domains need ceph_copies: 4 and two nodes each (docs/handbook/setup/rooms.md)"
+        if not any(is_set(node.get(one)) for node in self.inventory.nodes.values() for one in ASK_FOR_CEPH):
+            return f"add disks to ceph_osd_devices, or declare {POOLS}, to do without Ceph"
         if self.inventory.witnesses and len(self.hosts) == 2:
             return "set ceph_copies: 2, after reading what that risks in docs/handbook/setup/witness.md"
         return f"add disks to ceph_osd_devices, or set a smaller ceph_pools.{name}.size"

@@ -44,7 +44,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "selftest": cluster.selftest,
     "client": cluster.client,
     "support": cluster.support,
-    "some_vms": vms.some_vms,
+    "second_cluster": vms.second_cluster,
     "power": vms.power,
     "backup": vms.backup,
     "snapshot": vms.snapshot,

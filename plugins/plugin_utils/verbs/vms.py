@@ -15,6 +15,7 @@ from typing import Any
 from ansible.module_utils.common.text.formatters import bytes_to_human
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import refuse_without_ceph
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
@@ -49,6 +50,12 @@ export = _given(
     "vm",
     "to",
 )
+
+
+def second_cluster(run: Run) -> None:
+    """Check that the cluster can have a second one, and that VMs are named."""
+    if not refuse_without_ceph(run, "a second cluster", "restore the VMs from their backups instead"):
+        some_vms(run)
 
 
 def power(run: Run) -> None:

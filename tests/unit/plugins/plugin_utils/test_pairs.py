@@ -81,7 +81,7 @@ REFUSED: list[tuple[Change, str]] = [
     (both(lacks("node3"), web1("vm_pair", ["node1", "node3"])), "vm_pair: node3 is not among its nodes"),
     (both(web1("vm_node", "node3"), web1("vm_pair", ["node1", "node2"])), "its disks must be made on node3"),
     (both(runs("node3"), lacks("node3")), "its disks must be made on node3"),
-    (web1("vm_nodes", ["node1"]), "it needs two nodes with its networks and twin, but has node1"),
+    (web1("vm_nodes", ["node1"]), "it needs two nodes with its networks and the pool twin, but has node1"),
     (both(copies("node1", "node2"), web1("vm_pair", ["node1", "node3"])), "vm_pair: its copies are on node1 and node2"),
     (both(copies("node1", "node2"), web1("vm_node", "node3")), "its copies are on node1 and node2, not on node3"),
     (both(copies("node1", "node2"), web1("vm_nodes", ["node1", "node3"])), "rule out node2"),

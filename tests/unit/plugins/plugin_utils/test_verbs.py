@@ -331,6 +331,7 @@ REMOVAL["cairn_plan"] = {"ceph": None, "speaker": "node3", "ha": {"fencing": Tru
     ("ask ask_for_osds", in_etcd() | {"osd": "3"}, "no_ceph: needs Ceph, and this cluster has none"),
     ("benchmark", in_etcd() | {"only": "storage"}, "no_ceph: the benchmark of the storage needs Ceph"),
     ("benchmark", in_etcd(), {}),
+    ("second_cluster", in_etcd() | {"vms": "web1"}, "no_ceph: a second cluster needs Ceph"),
 )
 def test_without_ceph(checks, given, wanted):
     expect(checks, {"node": "node2", "vm": "web1"} | given, wanted)
@@ -454,7 +455,7 @@ FOUND = {"_asked": {"name": "web5", "speaker": "node1"}, "restore_vars": {"vm_di
 OLD = {"vm": "box", "import_from": {"name": "old", "host": "pve1", "user": "root"}}
 SPACE = {"import_space": {"stdout_lines": [f"{2**20} 100 11"]}}
 COPIED = OLD | {"import_checked": {"disks": [{"changed": True}, {"changed": False}]}}
-OF_SEVERAL = ("some_vms", "power", "backup", "snapshot", "migrate", "cancel_migration")
+OF_SEVERAL = ("second_cluster", "power", "backup", "snapshot", "migrate", "cancel_migration")
 
 
 @table(
