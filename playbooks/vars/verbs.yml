@@ -102,7 +102,7 @@ verbs:
   - name: restore
     title: Restore a VM from a backup
     playbook: vm/restore.yml
-    help: Makes a new VM, which starts at once, while its disks are being copied. The old one stays as it is.
+    help: Makes a new VM. In Ceph, it starts at once, while its disks are being copied. The old one stays as it is.
     page: recovery/restore
     about: vm
     whole: true
@@ -123,7 +123,7 @@ verbs:
   - name: restore_over
     title: Return a VM to a backup
     playbook: vm/restore.yml
-    help: Shuts the VM down, and starts it from the backup at once. Its present disks go to the trash, and its snapshots with them.
+    help: Shuts the VM down, and starts it from the backup. Its present disks go to the trash, and its snapshots with them.
     page: recovery/restore
     about: vm
     danger: true
@@ -234,7 +234,7 @@ verbs:
     done: "{image}: moved to the trash"
     changes: false
     questions:
-      - &image {name: image, title: Image, required: true, help: "Its name in Ceph, such as web1.disk1."}
+      - &image {name: image, title: Image, required: true, help: "Its name in the pool, such as web1.disk1."}
       - &pool {name: pool, title: Pool, default: vms}
       - {name: id, title: ID, help: Another image with this name is then left alone., advanced: true}
 
@@ -268,6 +268,7 @@ verbs:
   - name: client
     title: Write the configuration of a storage client
     playbook: client.yml
+    needs: ceph
     help: Its keys and settings, for Kubernetes, OpenStack, RBD, CephFS or S3.
     page: setup/services
     role: change  # It writes secrets to files.
@@ -463,6 +464,7 @@ verbs:
   - name: demote
     title: Give VMs to the second cluster
     playbook: vm/demote.yml
+    needs: ceph
     help: Shuts them down, and waits until the second cluster has everything. Then take them over there.
     page: recovery/second-cluster
     about: vm
@@ -475,6 +477,7 @@ verbs:
   - name: promote
     title: Take VMs over from the second cluster
     playbook: vm/promote.yml
+    needs: ceph
     help: Starts them here. If the second cluster is lost, they start from their newest copy.
     page: recovery/second-cluster
     role: change
@@ -490,6 +493,7 @@ verbs:
   - name: resync
     title: Discard VMs that were taken over
     playbook: vm/resync.yml
+    needs: ceph
     help: After a disaster, makes the old disks here copies of those in the second cluster, which has taken the VMs over.
     page: recovery/second-cluster
     about: vm
@@ -501,6 +505,7 @@ verbs:
   - name: pair
     title: Move copies to another node
     playbook: vm/pair.yml
+    needs: pairs
     help: For VMs in a mirrored pool. They keep running, and have only one current copy until the new one is complete.
     page: recovery/mirrored
     role: change
@@ -515,6 +520,7 @@ verbs:
   - name: choose_copy
     title: Choose between two copies
     playbook: vm/choose_copy.yml
+    needs: pairs
     help: After a split brain in a mirrored pool, or the loss of the current copy. Without a node to keep, it only shows both sides.
     page: recovery/mirrored
     role: change
@@ -681,5 +687,5 @@ verbs:
       - name: destroy_cluster
         title: ID of the cluster
         required: true
-        help: The first part of what "ceph fsid" prints. Anything else changes nothing, and the answer names the ID.
+        help: Anything else changes nothing, and the answer names the ID.
       - *lock

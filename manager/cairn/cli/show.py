@@ -121,8 +121,11 @@ def vms(found: list[Vm]) -> Table:
 
 def nodes(found: list[Node]) -> Table:
     """Show nodes."""
-    rows = [(node.name, node.state, moment(node.since), percent(node.cpu), _room(node), _osds(node)) for node in found]
-    return table("Node,State,Since,>Load,>Memory for VMs,OSDs", rows)
+    titles = "Node,State,Since,>Load,>Memory for VMs"
+    rows = [(node.name, node.state, moment(node.since), percent(node.cpu), _room(node)) for node in found]
+    if not any(node.osds for node in found):
+        return table(titles, rows)
+    return table(f"{titles},OSDs", [(*row, _osds(node)) for row, node in zip(rows, found, strict=True)])
 
 
 def _room(node: Node) -> str:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from cairn.errors import Missing, Refused
-from cairn.models import Problem, User, Verb
+from cairn.models import Problem, User, Verb, Vm
 from cairn.server.access.scope import no_vm
 from cairn.server.cluster.picture.unused import is_declared
 from cairn.server.guests.images import is_current
@@ -41,6 +41,22 @@ def check_image(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
         raise Refused(Problem(text=text, field="image"))
     if is_current(parts, image):
         raise Refused(Problem(text=f"{image} is in vm_images; remove the image there instead.", field="image"))
+
+
+def why_no_snapshot(parts: Manager, vm: Vm) -> str:
+    """Return why the pools of a VM allow no snapshot; empty if they do."""
+    declared = parts.inventory.declared()
+    pool = next((disk.pool for disk in vm.disks if not declared.can(disk.pool).snapshots), None)
+    return f"{vm.name} has a disk in {pool}, {declared.can(pool).title}, which has no snapshots" if pool else ""
+
+
+def check_pools(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
+    """Refuse a snapshot of VMs whose pools have none."""
+    if verb.name != "snapshot":
+        return
+    reasons = [why_no_snapshot(parts, vm) for vm in parts.cluster.state().vms if vm.name in answers["vms"]]
+    if problems := [Problem(text=f"{why}; back it up instead.", field="vms") for why in reasons if why]:
+        raise Refused(*problems)
 
 
 def check_vms(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:

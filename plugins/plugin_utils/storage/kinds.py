@@ -59,10 +59,9 @@ FORMS = {
         re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
         "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",
     ),
+    "server": (re.compile(r"(?!localhost$|127\.|::1$).*"), "an address that means the same machine on all nodes"),
     "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
 }
-# Each node would take itself for a server of this name.
-ITSELF = re.compile(r"localhost|127\.[\d.]+|::1")
 # The part of a thin pool that must be free for a new or larger disk.
 LEAST_FREE = 0.05
 
@@ -129,8 +128,6 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
             yield mistake(where, f"{where}.{option} has no meaning for a pool of the kind {kind}; remove it.")
     if kind in FAULTS and all(map(settings.get, needed)):
         yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
-    if ITSELF.fullmatch(server := settings["server"] or ""):
-        yield mistake(where, f"{where}.server: {server} is another machine on each node; write the server's address.")
     yield from _check_forms(where, settings)
     yield from _check_forms(f"{where}.iscsi", iscsi)
     if (settings["verify_days"] or 0) < 0:
@@ -343,7 +340,8 @@ def check_room(
 ) -> None:
     """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
     waiting = inventory.once(vm_options.out_of_reach)
-    for pool, added in growth(inventory).items() if inventory.storage_pools else ():
+    # The disks of VMs outside an excerpt may not have been made yet, either.
+    for pool, added in growth(inventory.with_others()).items() if inventory.storage_pools else ():
         can = inventory.can(pool)
         rooms = {name: node.pool_reports.get(pool) or {} for name, node in inventory.nodes.items()}
         rooms = {name: room for name, room in rooms.items() if room.get("size")}

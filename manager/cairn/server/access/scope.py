@@ -11,6 +11,7 @@ from functools import partial
 from typing import Any, TypeVar, cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 
 from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Incident, Problem, Run, State, Storage, User, Verb
@@ -153,10 +154,13 @@ def declared_for(user: User, declared: Declared) -> Declared:
 
 def verbs_for(user: User, parts: Manager) -> list[Verb]:
     """Return what to offer a user. Only a Ceph of its own has OSDs to replace."""
-    verbs = parts.catalogue.verbs()
+    state = parts.cluster.state(watching=False)
+    paired = any(CAPABILITIES[pool.kind].paired for pool in state.other_pools if pool.kind in CAPABILITIES)
+    has = {"": True, "ceph": state.storage.store == "Ceph", "pairs": paired}
+    verbs = [verb for verb in parts.catalogue.verbs() if has[verb.needs]]
     if user.vms is not None:
         verbs = [verb for verb in verbs if verb.about == "vm" and not verb.whole]
-    elif (storage := parts.cluster.state(watching=False).storage).external or storage.store != "Ceph":
+    elif state.storage.external or not has["ceph"]:
         verbs = [verb for verb in verbs if verb.about != "disk"]
     return [verb for verb in verbs if parts.users.may(user.model_copy(update={"vms": None}), verb.role)]
 

@@ -21,7 +21,7 @@ from cairn.server.access import (
 )
 from cairn.server.api.common import Limit, media
 from cairn.server.manager import Parts
-from cairn.server.references import check_image, check_names, check_nodes
+from cairn.server.references import check_image, check_names, check_nodes, check_pools
 from cairn.server.tasklist import tasks_for
 
 router = APIRouter(tags=["runs"])
@@ -64,6 +64,7 @@ def start(order: Order, parts: Parts, user: CurrentUser) -> Run:
     check_nodes(parts, parts.catalogue.verb(order.verb), answers)
     check_names(parts, user, parts.catalogue.verb(order.verb), answers)
     check_image(parts, parts.catalogue.verb(order.verb), answers)
+    check_pools(parts, parts.catalogue.verb(order.verb), answers)
     return started_by(user, parts.runs.start(order.verb, order.answers, user, check=order.check))
 
 

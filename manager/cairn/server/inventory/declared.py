@@ -7,8 +7,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, default_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
@@ -56,6 +57,17 @@ class Declared:
     def has_ceph(self) -> bool:
         """Whether the nodes have Ceph."""
         return declares_ceph([node.get for node in self.nodes.values()])
+
+    def can(self, pool: str) -> Capabilities:
+        """Return what a pool can do."""
+        declared = ((node.get("storage_pools") or {}).get(pool) or {} for node in self.nodes.values())
+        return CAPABILITIES[next((one["kind"] for one in declared if one.get("kind") in CAPABILITIES), CEPH)]
+
+    def has_pair(self, vm: str) -> bool:
+        """Whether a VM has a disk in a mirrored pool."""
+        nodes = {name: Machine(name, values, name, None) for name, values in self.nodes.items()}
+        usual = default_pool(Inventory(nodes, {}))
+        return any(self.can(disk.get("pool") or usual).paired for disk in disks_of(self.vms[vm]))
 
     def variables(self, host: str) -> dict[str, Any]:
         """Return the variables of a VM or node. Raise Missing if the inventory has none with this name."""

@@ -33,6 +33,8 @@ IMAGES = "vm_images"
 NOT_RESTORED = "The disks can't be taken out of the trash now; apply this again, or restore them on the page Storage."
 # Tasks that give out addresses from pools take turns.
 ADDRESSES = "/addresses"
+# So do those that choose pairs. Each would count on the same room, until the other has made its disks.
+PAIRS = "/pairs"
 
 
 class Edited(NamedTuple):
@@ -146,6 +148,7 @@ def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozen
     """Return what a change makes beside its VMs, and what it needs to be finished."""
     nics = [] if scope.self_contained else [nic for vm in scope.vms for nic in nics_of(after, vm)]
     pools = {ADDRESSES} if any(map(after.pool_of, nics)) else set()
+    pools |= {PAIRS} if any(map(after.has_pair, scope.new)) else set()
     values = [after.vms[name] for name in scope.vms if name in after.vms]
     used = {name for vm in values for name in (vm.get("vm_image"), *(vm.get("vm_cdroms") or ()))}
     used |= {disk.get("image") for vm in values for disk in vm.get("vm_disks") or ()}

@@ -29,7 +29,7 @@ HELP = {
     "vm_disks.name": "Empty means disk0, disk1 and so on. Another name is another disk, without this one's data.",
     "vm_disks.pool": "Where its data is stored. With another pool, the disk moves there.",
     "vm_disks.bus": "virtio is the fastest. A system without its drivers needs sata.",
-    "vm_disks.cache": "The default is safe: writeback in Ceph, none elsewhere.",
+    "vm_disks.cache": "The default is safe, and suits its pool.",
     "vm_disks.discard": "Space that the VM frees goes back to the pool.",
     "vm_disks.iops": "Reads and writes together. Empty means no limit.",
     "vm_disks.bandwidth": "Reads and writes together, such as 200M. Empty means no limit.",

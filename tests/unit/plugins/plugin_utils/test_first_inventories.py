@@ -67,7 +67,7 @@ REFUSED: dict[str, tuple[Change, str]] = {
         pools(twin=TWIN, fast={"kind": "local", "devices": ["/dev/disk/by-id/ata-*"]}),
         "/dev/disk/by-id/ata-* overlaps /dev/disk/by-id/ata-TWIN of the pool twin",
     ),
-    "a share on each node": (pools(nas=NAS | {"server": "localhost"}), "localhost is another machine on each node"),
+    "a share on each node": (pools(nas=NAS | {"server": "localhost"}), "the same machine on all nodes"),
     "a share on its own VM": (
         pools(nas=NAS | {"server": "192.0.2.101"}),
         "web1: vm_disks: it is the server of the pool nas, so it could never start from there",

@@ -133,13 +133,13 @@ def _pools(view: View, disk: dict[str, Any]) -> dict[str, int | None]:
 
 
 def _free(view: View, disk: dict[str, Any]) -> int | None:
-    """Return the free space in the pool of a disk; None if it is unknown. Of a local one, the most on any node."""
+    """Return the free space in the pool of a disk; None if it is unknown. That is the most on any node, or pair."""
     name = disk.get("pool") or pools_of(view.parts.inventory.declared())[0]
     state = view.parts.cluster.state()
     free = [pool.available for pool in state.storage.pools if pool.name == name]
-    return max(
-        free + [one.free for one in state.other_pools if one.name == name and one.free is not None], default=None
-    )
+    free += [one.free for one in state.other_pools if one.name == name and one.free is not None]
+    nodes = 2 if view.parts.inventory.declared().can(name).paired else 1
+    return sorted(free)[-nodes] if len(free) >= nodes else None
 
 
 def _system(view: View, fields: dict[str, Field], image: str) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import SeenPool, troubled_vms
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -13,6 +12,7 @@ from cairn.errors import Missing, Unavailable
 from cairn.models import Role
 from cairn.server.access import verbs_for
 from cairn.server.guests import images
+from cairn.server.web import troubles
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
 
@@ -70,7 +70,7 @@ def ceph(view: View) -> dict[str, Any]:
     full = None
     with suppress(Unavailable):
         full = view.parts.cluster.capacity(4 << 30, 2).storage_full
-    return {"storage": view.state.storage, "nodes": view.state.nodes, "verbs": verbs, "full": full}
+    return {"storage": view.state.storage, "nodes": view.state.nodes, "verbs": verbs, "full": full} | copies(view)
 
 
 @part("pools")
@@ -83,7 +83,7 @@ def pools(view: View) -> dict[str, Any]:
 @part("copies")
 def copies(view: View) -> dict[str, Any]:
     """Show the VMs in mirrored pools that don't have two equal copies."""
-    return {"troubles": troubled_vms(SeenPool(**one.model_dump()) for one in view.state.other_pools)}
+    return {"troubles": troubles.of(view.state)}
 
 
 @part("occupants", every=10)

@@ -10,7 +10,7 @@ from fastapi.responses import RedirectResponse, Response
 from cairn.errors import Refused
 from cairn.models import Problem, Question, Verb
 from cairn.server.access import check_run, verbs_for
-from cairn.server.references import check_image, check_nodes, check_vms
+from cairn.server.references import check_image, check_nodes, check_pools, check_vms
 from cairn.server.runs.catalogue import words
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import drawer
@@ -85,6 +85,7 @@ def _check(view: View, verb: Verb, given: dict[str, str]) -> None:
     check_nodes(view.parts, verb, answers)
     check_vms(view.parts, view.user, verb, answers)
     check_image(view.parts, verb, answers)
+    check_pools(view.parts, verb, answers)
 
 
 def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:

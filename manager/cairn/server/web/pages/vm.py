@@ -16,7 +16,8 @@ from cairn.models import ChangeState, Role, Vm, VmState
 from cairn.server.access import check_console
 from cairn.server.changes.disks import detached
 from cairn.server.inventory.declared import disk_names, first_cd
-from cairn.server.web import charts, entries
+from cairn.server.references import why_no_snapshot
+from cairn.server.web import charts, entries, troubles
 from cairn.server.web.fields import vm_fields
 from cairn.server.web.items import Item, items_of
 from cairn.server.web.live import part
@@ -90,6 +91,8 @@ def lead(view: View, name: str) -> dict[str, Any]:
         return {"name": name, "renamed": new}
     vm, declared = view.vm(name), view.parts.inventory.declared().vms.get(name, {})
     busy = entries.under_way(view).get(name)
+    trouble = next((one for one in troubles.of(view.state) if one.vm == name), None)
+    stale = "It has no second copy that is current" if trouble and not trouble.is_current else ""
     return {
         "vm": vm,
         "status": status(view, vm, {}),
@@ -97,9 +100,11 @@ def lead(view: View, name: str) -> dict[str, Any]:
         "image": declared.get("vm_image") or "",
         # Why a button can't be pressed now.
         "why_not": partial(why_not, view, vm),
-        "move": "It is off" if vm.state in OFF else "" if vm.available else "It belongs to this node",
+        "move": "It is off" if vm.state in OFF else stale if vm.available else "It belongs to this node",
+        "trouble": trouble,
         "known": bool(vm.node or vm.disks),
         "snapshot": view.way("snapshot", name) if vm.disks else "",
+        "no_snapshot": why_no_snapshot(view.parts, vm),
         "backup": back_up(view, vm),
         "export": view.way("export", name) if vm.disks and view.whole else "",
         "editable": bool(declared) and view.may(Role.CHANGE, name),
@@ -231,13 +236,14 @@ def settings(view: View, name: str) -> dict[str, Any]:
     lower = [vm for vm, other in declared.vms.items() if other.get("vm_priority", 0) < get["vm_priority"]]
     nodes = f"Only {get['vm_node']}" if get["vm_node"] else names(get["vm_pair"] or get["vm_nodes"]) or "All"
     prefer = f", {names(get['vm_prefer'])} preferred" if get["vm_prefer"] else ""
+    has_pair = view.parts.inventory.declared().has_pair(name) and not (get["vm_node"] or get["vm_pair"])
     texts = {
         "Flavour": (get["vm_flavour"] or "none", ""),
         "CPUs": (get["vm_vcpus"], f"up to {get['vm_vcpus_max'] or max(4, 2 * get['vm_vcpus'])} without a restart"),
         "Memory": (spaced(get["vm_memory"]), f"up to {_most(get)} without a restart"),
         "Priority": (get["vm_priority"], f"kept running before {names(lower)}" if lower else ""),
         "Starts after": (names(get["vm_start_after"]) or "nothing", ""),
-        "Nodes": (nodes + prefer, ""),
+        "Nodes": (nodes + prefer, "but it runs only on the two that have its copies" if has_pair else ""),
         "CDs": (names([one for one in get["vm_cdroms"] if one]) or "none", ""),
         "Backups": (get["vm_backup"], "" if get["vm_backup"] == "never" else f"keeps {_counts(get['vm_backup_keep'])}"),
         "Snapshots": (_counts(get["vm_snapshots"]) + " by schedule", ""),
@@ -245,6 +251,7 @@ def settings(view: View, name: str) -> dict[str, Any]:
     if not _has_repository(view):
         texts["Backups"] = ("none", "the cluster has no repository for them")
     offered = dict.fromkeys(("CDs", "Backups", "Snapshots"), view.whole) | {"Flavour": bool(values.get("vm_flavours"))}
+    offered["Snapshots"] &= not why_no_snapshot(view.parts, view.vm(name))
     shown = [pair for pair in SETTINGS.items() if offered.get(pair[0], True)]
     places = [(each.file, each.line) for each in declared.settings(name) if each.file and not each.group]
     return {
