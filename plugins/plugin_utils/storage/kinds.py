@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     first_pool,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
@@ -310,6 +310,8 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
 
 def check_vms(inventory: Inventory, problems: Problems) -> None:
     """Check the VMs against their pools, and say which lose their failover, or are left alone."""
+    if not inventory.has_ceph and problems.mentions(DEFAULT_POOL):
+        return  # Nobody knows in which pools their disks are.
     bad = problems.hosts()
     for vm in (vm for vm in inventory.present() if vm.name not in bad):
         problems.extend(vm.name, _check_pair(vm, inventory))

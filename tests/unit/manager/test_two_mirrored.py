@@ -65,3 +65,9 @@ def test_a_new_vm_gets_its_pair_when_the_one_before_has_its_own(bring, kind, wai
         makes, needs = shared_things(scope_of([name], Edited(before.commit, ["vm_disks"]), before, after), after)
         turns.append(Turn(name, makes=makes - {"/addresses"}, needs=needs))
     assert hinders(*turns) == waits
+
+
+@pytest.mark.parametrize("wrong", ["null", "mirrored", "{kind: drbd}", "{devices: 3}", "'{{ nothing }}'"])
+def test_a_pool_with_a_mistake_gives_no_vm_a_pair(bring, wrong):
+    hosts = plain(1).replace(CEPH, f"    storage_pools: {{wrong: {wrong}, thick: {POOLS['san']}}}\n")
+    assert not bring({"hosts": hosts}).declared().has_pair("vm0")

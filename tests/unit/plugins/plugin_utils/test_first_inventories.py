@@ -94,6 +94,11 @@ def test_no_remedy_is_refused_in_turn(stock: World, change: Change, advice: str)
     assert advice not in "\n".join(stock.errors())
 
 
+def test_a_misspelled_default_pool_is_the_only_mistake(stock: World) -> None:
+    both(put("nodes", "storage_default_pool", "Twin"), pairs("node1 node2", "node3 node4"))(stock)
+    assert stock.errors() == ["storage_default_pool: Twin is not in storage_pools; did you mean twin?"]
+
+
 def test_a_pool_without_a_name_is_shown_the_form(stock: World) -> None:
     both(OSDS, pools(**TWIN))(stock)
     assert "has no pool in the form NAME: {kind: KIND}" in "\n".join(warnings(stock))
