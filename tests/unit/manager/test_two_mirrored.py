@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 from cairn.models import Edit
+from cairn.server.inventory import Declared, Inventory
 from cairn.server.runs.shortcut import Edited, scope_of, shared_things
 from cairn.server.runs.turns import Turn, hinders
 
 from tests.unit.plugins.plugin_utils.conftest import GIB
 
-from .conftest import OPS1
+from .conftest import OPS1, Bring
 from .test_excerpts import connect, empty_nodes, plain, planned
 
 CEPH = "    ceph_osd_devices: [/dev/disk/by-id/nvme-*]\n    ceph_overcommit: 50\n"
@@ -19,14 +22,14 @@ POOLS = {
 }
 
 
-def cluster(bring, kind):
+def cluster(bring: Bring, kind: str) -> Inventory:
     hosts = plain(0).replace(CEPH, f"    storage_pools: {{thick: {POOLS[kind]}}}\n")
     inventory = bring({"hosts": hosts + "    old1: {ansible_host: 192.0.2.30, vm_disks: [{size: 1GiB}]}\n"})
     connect(inventory)
     return inventory
 
 
-def add(inventory, name, number, **more):
+def add(inventory: Inventory, name: str, number: int, **more: Any) -> tuple[Declared, Declared]:
     """Commit a new VM, and return the inventory before and after."""
     settings = {"ansible_host": f"192.0.2.{number}", "vm_disks": [{"size": "1GiB"}]} | more
     base = inventory.head()
@@ -42,7 +45,7 @@ def add(inventory, name, number, **more):
         ("mirrored", {"vm_memory": "30GiB", "vm_nodes": ["node1", "node2"]}, "no room for"),
     ],
 )
-def test_vms_that_only_fit_alone_are_refused_together(bring, kind, large, words):
+def test_vms_that_only_fit_alone_are_refused_together(bring: Bring, kind: str, large: Any, words: str) -> None:
     inventory, answers = cluster(bring, kind), empty_nodes()
     for answer in answers.values():
         room = {"kind": kind, "size": 1000 * GIB, "free": 1000 * GIB, "error": None, "volumes": {}, "pairs": {}}
@@ -58,7 +61,7 @@ def test_vms_that_only_fit_alone_are_refused_together(bring, kind, large, words)
 
 
 @pytest.mark.parametrize(("kind", "waits"), [("mirrored", True), ("san", False)])
-def test_a_new_vm_gets_its_pair_when_the_one_before_has_its_own(bring, kind, waits):
+def test_a_new_vm_gets_its_pair_when_the_one_before_has_its_own(bring: Bring, kind: str, waits: bool) -> None:
     inventory, turns = cluster(bring, kind), []
     for number, name in enumerate(("first", "second"), 41):
         before, after = add(inventory, name, number)
@@ -68,6 +71,6 @@ def test_a_new_vm_gets_its_pair_when_the_one_before_has_its_own(bring, kind, wai
 
 
 @pytest.mark.parametrize("wrong", ["null", "mirrored", "{kind: drbd}", "{devices: 3}", "'{{ nothing }}'"])
-def test_a_pool_with_a_mistake_gives_no_vm_a_pair(bring, wrong):
+def test_a_pool_with_a_mistake_gives_no_vm_a_pair(bring: Bring, wrong: str) -> None:
     hosts = plain(1).replace(CEPH, f"    storage_pools: {{wrong: {wrong}, thick: {POOLS['san']}}}\n")
     assert not bring({"hosts": hosts}).declared().has_pair("vm0")

@@ -143,7 +143,7 @@ def test_variables_have_the_precedence_of_ansible(role, given, work):
 
 
 def test_a_cluster_without_other_pools_has_no_work_for_them():
-    host = Host(cairn_plan={"nodes": {"a": {"pools": {}}}})
+    host = Host(cairn_plan={"ceph": {"exists": True}, "nodes": {"a": {"pools": {}}}})
     assert not host.rehearsal.has_work("pools")
 
 
