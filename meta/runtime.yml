@@ -112,6 +112,8 @@ action_groups:
     - vm
     - vm_backup
     - vm_clone
+    - vm_copies
+    - vm_copy_choice
     - vm_disk
     - vm_export
     - vm_info
