@@ -179,6 +179,9 @@ first:
   - what: mirrored pools
     run: [test-mirrored]
     paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py, "roles/pools/*/*{mirrored,drbd}*"]
+  - what: moves and choices of copies
+    run: [test-mirrored]
+    paths: ["plugins/*/{migrate/copies,verbs/copies,vm_copies,vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
   - what: etcd
     run: [test-mirrored]
     paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]

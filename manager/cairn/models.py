@@ -237,7 +237,7 @@ class CopyTrouble(BaseModel):
     """A disk in a mirrored pool that doesn't have two equal copies."""
 
     vm: str
-    condition: Literal["lost", "split", "resync", "single", "different"]
+    condition: Literal["lost", "split", "resync", "single", "stranded", "different"]
     behind: str = ""  # the node whose copy is missing or catching up
     unsynced: int = 0  # the bytes that are still to be copied, or that differ
 

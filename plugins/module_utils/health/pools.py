@@ -90,6 +90,11 @@ def _copy_problem(trouble: Trouble) -> Problem:
             f"{vm} has only one copy, because that on {behind} is missing.",
             f"Bring it back, or make another with playbooks/vm/pair.yml -e node={behind}.",
         ),
+        Condition.STRANDED: (
+            "one_copy",
+            f"{vm} can't start on {behind}, whose copy may be stale, and its other copy is out of reach.",
+            f"Bring that back. If it is lost for good, see playbooks/vm/choose_copy.yml -e vm={vm}.",
+        ),
         Condition.DIFFERENT: (
             "copies_differ",
             f"The two copies of {vm} differ.",

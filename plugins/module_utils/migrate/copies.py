@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, pairs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import moving, pairing, sides, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import declared
@@ -39,6 +40,12 @@ def follow_records() -> None:
     """Bring Pacemaker's constraints up to date now, for what comes next. The nodes' services would only do it soon."""
     with suppress(ResourceError):
         pairs.follow()
+
+
+def retry_start(vm: str) -> None:
+    """Have Pacemaker forget that a VM has failed to start. It would only try again after ten minutes."""
+    with suppress(ResourceError):
+        cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", resource_id(vm), "--operation", "start")
 
 
 def allowed_nodes() -> dict[str, set[str]]:
@@ -152,4 +159,5 @@ def choose(params: Object, check_mode: bool) -> Object:
             for copy, _side in disputed:
                 sides.keep(copy)
             follow_records()
+            retry_start(vm)
     return {"changed": bool(disputed), "copies": [asdict(side) | {"usable": side.usable} for _copy, side in found]}

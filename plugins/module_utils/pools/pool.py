@@ -82,6 +82,7 @@ class Condition(StrEnum):
     SPLIT = "split"  # both have been written without the other
     RESYNC = "resync"  # one is catching up
     SINGLE = "single"  # one is missing, and is not catching up
+    STRANDED = "stranded"  # the same as a node says it that must not use its own; the other node knows better
     DIFFERENT = "different"  # a comparison has found blocks that differ
 
 

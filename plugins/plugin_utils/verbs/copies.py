@@ -135,12 +135,22 @@ def _describe(copy: Object) -> str:
 def _report(run: Run, sides: Mapping[str, list[Object]], seen: str) -> Iterator[str]:
     vm = run.text("vm")
     for node in dict.fromkeys((*run.asked["pair"], *sides)):
-        yield from [f"{node}: {_describe(copy)}" for copy in sides.get(node, ())] or [f"{node} does not answer."]
+        lack = f"{node} has no working pool." if node in run.asked["answering"] else f"{node} does not answer."
+        yield from [f"{node}: {_describe(copy)}" for copy in sides.get(node, ())] or [lack]
     usable = {node: own for node, own in sides.items() if all(copy["usable"] for copy in own)}
     if not (open_to := [node for node, own in usable.items() if any(copy["disputed"] for copy in own)]):
         yield f"There is nothing to choose for {vm}." if usable else f"No node that answers has a usable copy of {vm}."
     for node in open_to:
         yield f"To keep the copy on {node}, and lose what only the other has: -e vm={vm} -e keep={node} -e seen={seen}"
+
+
+def _uses(run: Run, node: str, sides: Mapping[str, list[Object]]) -> bool | None:
+    """Whether a node uses the VM's disks; None if it doesn't tell. Without a working pool, its libvirt still can."""
+    if node in sides:
+        return any(one["in_use"] for one in sides[node])
+    if node in run.asked["answering"] and not run.facts(node).get("libvirt_error"):
+        return run.text("vm") in run.running(node)
+    return None
 
 
 def choose_copy(run: Run) -> Object:
@@ -159,9 +169,9 @@ def choose_copy(run: Run) -> Object:
     elif run.text("seen") != seen:
         text = "Nothing was changed: look at both copies as they are now, and pass the value of seen."
         run.refuse("not_seen", "\n".join((text, *report)), vm, "seen")
-    elif using := [node for node in others if any(one["in_use"] for one in sides.get(node, ()))]:
+    elif using := [node for node in others if _uses(run, node, sides)]:
         run.refuse("in_use", f"Nothing was changed: {vm} is in use on {using[0]}; stop it first.", vm)
-    elif (silent := [node for node in others if node not in sides]) and not run.flag("powered_off"):
+    elif (silent := [node for node in others if _uses(run, node, sides) is None]) and not run.flag("powered_off"):
         text = f"{silent[0]} does not answer, and may still run {vm}; make sure that it is off"
         run.refuse("maybe_running", f"Nothing was changed: {text}, and add -e powered_off=true.", vm, "powered_off")
     return {"report": report, "keeping": [keep]}

@@ -162,6 +162,12 @@ class World:
     def balance_info(self, **_options: Any) -> Object:
         return {"balance": self.state["balance"]}
 
+    def vm_copies(self, **_options: Any) -> Object:
+        return {"changed": True}
+
+    def vm_copy_choice(self, keep: bool = False, **_options: Any) -> Object:
+        return {"changed": keep, "copies": self.state["copies"].get(self.host, [])}
+
     def bridge(self, **_options: Any) -> Object:
         return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}
 

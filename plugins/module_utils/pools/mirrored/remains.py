@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import CHOOSE
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import READY, Entry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 
@@ -41,20 +41,21 @@ def _own(pool: str) -> list[Entry]:
 
 def refuse_last_copies(pool: str) -> None:
     """Raise ResourceError if this node has the only current copy of a VM's disk. The missing device may come back."""
-    if last := sorted(one.path for one in _own(pool) if one.vm and one.record.current == (own_node(),)):
+    wanted = [one for one in _own(pool) if one.vm and one.stage == READY]
+    if last := sorted(one.path for one in wanted if one.record.current == (own_node(),)):
         raise ResourceError(
             f"storage_pools.{pool}: a disk is missing, and this node has the only current copy of {', '.join(last)}; "
-            f"put that disk back, or keep the older copies with {CHOOSE} first."
+            f"put that disk back, keep the older copies with {CHOOSE}, or delete these disks first."
         )
 
 
 def _deactivate(pool: str) -> None:
-    """Remove the mappings. One can only go after those on top of it."""
+    """Remove the mappings. One can only go after those on top of it, and DRBD lets go of its disk with a delay."""
     while active := mappings(pool):
         failure = None
         for name in active:
             try:
-                lvm.run("dmsetup", "remove", name, seconds=lvm.READ_SECONDS)
+                lvm.run("dmsetup", "remove", "--retry", name, seconds=lvm.READ_SECONDS)
             except ResourceError as error:
                 failure = error
         if failure and mappings(pool) == active:

@@ -40,15 +40,16 @@ class MirroredPools(LocalPools):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """A pool that has lost a disk and got a new one counts as gone: each volume is spread over all disks."""
         found = super().read(wanted)
-        for item in (item for item in wanted or () if item["name"] in found and self.surveys[item["name"]].new):
+        for item in (item for item in wanted or () if self.surveys[item["name"]].new):
             name, own = item["name"], self.surveys[item["name"]]
-            if remains.lacks_device(Group(names.group_of(name))):
+            # With its only disk, the group is gone, too.
+            if remains.lacks_device(Group(names.group_of(name))) if name in found else remains.mappings(name):
                 remains.refuse_last_copies(name)
                 others = attachment.candidates(list(own.kept), f"storage_pools.{name}.devices")
                 # They are erased together, after their volumes have been deactivated.
                 own.new += [one | {"lvm": one["lvm"] | {"devices": 1, "volumes": []}} for one in others]
                 own.kept = {}
-                del found[name]
+                found.pop(name, None)
         return found
 
     @contextmanager

@@ -10,17 +10,21 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, wait
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, handler, rules, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.disks import Disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.moving import SERVICE_SECONDS
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import CONSISTENT, OUTDATED, UP_TO_DATE
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.verifying import is_calm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+USABLE = (UP_TO_DATE, CONSISTENT, OUTDATED)
 
 
 def trouble(entry: Entry, node: str, state: drbd.State, unsynced: int, *, split: bool) -> Trouble | None:
@@ -33,6 +37,10 @@ def trouble(entry: Entry, node: str, state: drbd.State, unsynced: int, *, split:
         return Trouble(entry.vm, Condition.SPLIT, "")
     if in_sync:
         return Trouble(entry.vm, Condition.DIFFERENT, "", unsynced) if unsynced else None
+    # Whether it is ahead would take a program to find out, and it nearly always is.
+    alone = rules.View(entry.path, node, "", False, False, state.disk, state.peer_disk, ahead=True)
+    if not (state.connected or state.primary) and state.disk != drbd.DISKLESS and rules.refusal(record, alone):
+        return Trouble(entry.vm, Condition.STRANDED, node)
     behind = node if node not in record.current or (state.connected and state.disk != UP_TO_DATE) else peer
     if state.connected and {state.disk, state.peer_disk} == {UP_TO_DATE, drbd.INCONSISTENT}:
         return Trouble(entry.vm, Condition.RESYNC, node if state.disk != UP_TO_DATE else peer, unsynced)
@@ -66,7 +74,7 @@ class Side:
     @property
     def usable(self) -> bool:
         """Whether it has the data of one moment."""
-        return self.disk in (UP_TO_DATE, CONSISTENT, OUTDATED)
+        return self.disk in USABLE
 
 
 def side(copy: LocalCopy) -> Side:
@@ -87,6 +95,14 @@ def side(copy: LocalCopy) -> Side:
     return Side(entry.path, copy.node in record.current, owned, state.primary, disk, generation, unsynced, disputed)
 
 
+def _mend(copy: LocalCopy) -> None:
+    """Send only the blocks that a comparison has marked. A primary does that after it has been without its peer."""
+    copy.disconnect()
+    # If they met again before DRBD has let it go on alone, neither would count as the newer one.
+    if not wait(lambda: not drbd.state(copy.number).frozen, SERVICE_SECONDS):
+        raise ResourceError(f"{copy.entry.path} was not mended on {copy.node}; see 'journalctl -u cairn-mirrored'.")
+
+
 def keep(copy: LocalCopy) -> None:
     """Make this node's copy the only current one. The other node deletes its own, and makes a new one."""
 
@@ -98,12 +114,20 @@ def keep(copy: LocalCopy) -> None:
 
     with copy.turn():
         rules.chosen(copy.entry.record, copy.view())
-        copy.disconnect()
+        state = drbd.state(copy.number)
+        if state.primary and is_calm(copy.entry, state):
+            _mend(copy)
+            return
+        # A former node has no resource, and drbdsetup fails for that.
+        if state.connection != drbd.STANDALONE:
+            copy.disconnect()
         copy.entry = table.change(copy.entry, choose)
-    if not wait(lambda: drbd.state(copy.number).disk != drbd.DISKLESS, SERVICE_SECONDS):
+    handler.forget_split_brains([copy.number])
+    if not wait(lambda: drbd.state(copy.number).disk in USABLE, SERVICE_SECONDS):
         raise ResourceError(f"{copy.entry.path} is not attached on {copy.node}; see 'journalctl -u cairn-mirrored'.")
     with copy.turn():
         # Nothing else makes DRBD trust a copy that was once known to be behind.
         if drbd.state(copy.number).disk == OUTDATED:
             drbd.setup("primary", copy.number, "--force=yes")
-            copy.demote()
+            with suppress(CommandFailed):  # udev may have it open; the service makes up for it.
+                copy.demote()

@@ -98,5 +98,7 @@ def test_the_headline_names_a_pool_that_does_not_answer(desk):
 def test_the_vms_that_lack_a_copy_are_listed_with_the_progress(desk):
     assert "without two equal copies" not in desk.text("/storage")
     troubles = [{"vm": "web1", "condition": "resync", "behind": "node2", "unsynced": 3 * 2**30}]
+    troubles.append({"vm": "db1", "condition": "stranded", "behind": "node1"})
     desk.cluster.now.other_pools = [OtherPool(name="twice", kind="mirrored", node="node1", troubles=troubles)]
     assert "node2 catches up, 3 GiB left" in desk.text("/storage").partition("without two equal copies")[2]
+    assert "the copy on node1 may be stale" in desk.text("/storage").partition("without two equal copies")[2]

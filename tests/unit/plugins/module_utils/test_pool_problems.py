@@ -54,3 +54,12 @@ def test_each_vm_is_named_once_with_the_worst_that_its_two_nodes_report() -> Non
     assert found["web1"].short == "web1 has only one current copy, while node2 catches up."
     assert found["web1"].text.endswith("catches up. Still to copy: 3 MiB.")
     assert found["db1"].text.endswith("playbooks/vm/pair.yml -e node=node3.")
+
+
+def test_a_stale_copy_only_calls_for_a_choice_while_the_other_node_reports_nothing() -> None:
+    reports = {"node2": lacking(("web1", "stranded", "node2", 0))}
+    (found,) = pool_problems(seen_pools(reports))
+    assert found.text.startswith("web1 can't start on node2")
+    assert found.text.endswith("playbooks/vm/choose_copy.yml -e vm=web1.")
+    (found,) = pool_problems(seen_pools(reports | {"node1": lacking(("web1", "single", "node2", 0))}))
+    assert found.short == "web1 has only one copy, because that on node2 is missing."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from .test_verbs import NODES, SILENT, Object, expect, result, table
+from .test_verbs import NODES, SILENT, Object, expect, result, runs, table
 
 GIB = 1 << 30
 BOTH = ["node1", "node2"]
@@ -77,7 +77,7 @@ def side(**own: object) -> Object:
     return {"vars": {"copy_side": {"copies": [copy | own]}}}
 
 
-SPLIT = {"vm": "web1", "_asked": {"pair": BOTH, "with_copies": NODES}, "node2": side()}
+SPLIT = {"vm": "web1", "_asked": {"pair": BOTH, "with_copies": NODES, "answering": NODES}, "node2": side()}
 SPLIT["node1"] = side(current=True, last_used=True, generation="A", changed=2 << 20)
 
 
@@ -96,17 +96,24 @@ def test_both_sides_are_shown_with_what_to_pass() -> None:
     assert [re.findall(r"keep=(\w+)", line) for line in found["report"][2:]] == [["node1"], ["node2"]]
 
 
-KEEP, AWAY = SPLIT | {"keep": "node2"}, {"node1": {}}
+KEEP = SPLIT | {"keep": "node2"}
+AWAY = {"node1": {}, "_asked": {"pair": BOTH, "with_copies": NODES[1:], "answering": NODES[1:]}}
+NO_POOL = KEEP | {"node1": {}, "_asked": AWAY["_asked"] | {"answering": NODES}}
 
 
 @table(
     (seen(KEEP), {"keeping": ["node2"]}),
-    (KEEP, "not_seen: generation A"),
-    (seen(KEEP) | {"node1": side(current=True, generation="C")}, "not_seen"),
+    # The refusal has a line for each line of the report.
+    (KEEP, "not_seen " * 5 + ": generation A"),
+    (seen(KEEP) | {"node1": side(current=True, generation="C")}, "not_seen " * 5 + ": generation C"),
     (seen(KEEP) | {"keep": "node3"}, "no_copy"),
     (seen(KEEP | {"node1": side(in_use=True)}), "in_use: on node1"),
     (seen(KEEP | AWAY), "maybe_running: node1 does not answer"),
     (seen(KEEP | AWAY) | {"powered_off": "true"}, {"keeping": ["node2"]}),
+    (seen(NO_POOL), {"keeping": ["node2"]}),
+    (NO_POOL, "not_seen " * 4 + ": node1 has no working pool"),
+    (seen(NO_POOL) | {"node1": runs("web1")}, "in_use: on node1"),
+    (seen(NO_POOL) | {"node1": {"libvirt_error": "It hangs."}}, "maybe_running"),
 )
 def test_a_copy_is_only_discarded_as_it_was_seen(given: Object, wanted: Object | str) -> None:
     expect("choose_copy", given, wanted)

@@ -184,7 +184,7 @@ class Nodes:
             peer, roles = self.peer(number), ("Secondary", "Primary")
             ends = [(self.here, own), *([peer] if peer else [])]
             if peer and any(one.disk in ("UpToDate", "Consistent") for _machine, one in ends):
-                for machine, one in (end for end in ends if end[1].disk != "Diskless"):
+                for machine, one in (end for end in ends if end[1].disk not in ("Diskless", "Failed")):
                     one.disk, one.frozen = "UpToDate", False
                     machine.written.add(one.data)
             state = "Connected" if peer else "WFConnection" if own.link else "StandAlone"

@@ -10,11 +10,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import copies
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import LocalPools, Survey
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import Member
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
     drbd,
+    handler,
     moving,
     remains,
+    setup,
     sides,
     table,
     verifying,
@@ -25,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 from .contract import MIB
 from .mirrored_nodes import POOL, SETTINGS, Nodes
+from .test_local import disk
 
 DISKS, NUMBER = ("web1.disk0", "web1.disk1"), 11000
 DAY = verifying.DAY_SECONDS
@@ -41,6 +46,7 @@ def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Nodes:
     monkeypatch.setattr(copies, "declared", lambda: SETTINGS)
     monkeypatch.setattr(copies, "allowed_nodes", dict)
     monkeypatch.setattr(copies, "follow_records", lambda: None)
+    monkeypatch.setattr(copies.cli, "ask_pacemaker", lambda *words: found.here.commands.append(" ".join(words)))
     found.on("node1").assign("web1", ["node1", "node2"])
     for name in DISKS:
         found.on("node1").create(name, 16 * MIB)
@@ -160,6 +166,7 @@ def test_a_person_starts_a_stale_copy_and_the_other_is_replaced_when_it_returns(
     assert {one.current for one in records()} == {("node1",)}
     assert choose(keep=True)["changed"]
     assert table.read().entries[NUMBER].secret != secret
+    assert nodes.here.commands[-1] == "crm_resource --cleanup --resource vm-web1 --operation start"
     pool.acquire(DISKS[0])
     assert not choose(keep=True)["changed"]
     nodes.boot("node1")
@@ -169,19 +176,67 @@ def test_a_person_starts_a_stale_copy_and_the_other_is_replaced_when_it_returns(
     assert {one.current for one in records()} == {("node1", "node2")}
 
 
-def test_a_copy_is_not_discarded_while_it_is_in_use(nodes: Nodes) -> None:
+def test_copies_that_differ_are_mended_from_the_one_in_use_without_a_full_copy(nodes: Nodes) -> None:
     nodes.patch(drbd, "unsynced", lambda: {NUMBER: 4096})
     nodes.on("node2")
     before = table.read()
     with pytest.raises(VolumeBusy, match="in use on node1"):
         choose(keep=True)
-    assert table.read() == before
     nodes.on("node1")
     assert choose(keep=True)["changed"]
-    assert [(one.record.current, one.record.writing) for one in table.read().entries.values()] == [
-        (("node1",), True),
-        (("node1", "node2"), True),
-    ]
+    assert [drbd.state(number).connected for number in (NUMBER, NUMBER + 1)] == [False, True]
+    nodes.settle()
+    assert drbd.state(NUMBER).connected
+    assert table.read() == before
+    assert "lvremove" not in nodes.machines["node2"].commands
+
+
+def test_a_copy_that_is_mended_does_not_meet_its_peer_before_it_has_gone_on_alone(nodes: Nodes) -> None:
+    nodes.patch(drbd, "unsynced", lambda: {NUMBER: 4096})
+    nodes.patch(sides, "wait", lambda condition, _seconds: condition())
+    nodes.patch(drbd, "disconnect", lambda _link: vars(nodes.here.devices[NUMBER]).update(link=None, frozen=True))
+    with pytest.raises(ResourceError, match="was not mended on node1"):
+        choose(keep=True)
+
+
+def test_a_split_brain_is_reported_until_a_person_keeps_one_side_of_the_disk_that_has_it(nodes: Nodes) -> None:
+    nodes.cut.add("node2")
+    nodes.settle()
+    handler.SPLIT.mkdir(parents=True)
+    (handler.SPLIT / str(NUMBER)).touch()
+    assert [one.condition for one in nodes.on("node1").troubles()] == [Condition.SPLIT, Condition.SINGLE]
+    assert choose(keep=True)["changed"]
+    assert [one.made["node2"] for one in table.read().entries.values()] == [0, 16 * MIB]
+    assert {one.condition for one in nodes.on("node1").troubles()} == {Condition.SINGLE}
+    assert not choose(keep=True)["changed"]
+
+
+def test_the_old_copy_is_kept_if_the_source_of_a_move_is_lost(nodes: Nodes) -> None:
+    nodes.cut.add("node3")
+    move("node1", "node3", wait=0)
+    nodes.settle()
+    nodes.power_off("node1")
+    pool, links = nodes.on("node2"), drbd.links
+
+    def only_of_resources(number: int | None = None) -> dict[int, drbd.Link]:
+        assert number is None or number in nodes.here.devices, "drbdsetup fails for a resource that does not exist."
+        return links(number)
+
+    nodes.patch(drbd, "links", only_of_resources)
+    nodes.patch(drbd, "stored_generation", lambda _number, _metadata: ("A", "Consistent"))
+    assert choose(keep=True)["changed"]
+    assert records() == {Record(("node1", "node2"), "node2", ("node2",))}
+    pool.acquire(DISKS[0])
+    nodes.settle()
+    assert [len(one.logicals) for one in nodes.machines.values()] == [4, 4, 0]
+
+
+def test_an_outdated_copy_that_is_kept_is_forced_once(nodes: Nodes) -> None:
+    nodes.power_off("node1")
+    nodes.on("node2")
+    nodes.here.devices[NUMBER].disk = "Outdated"
+    assert choose(keep=True)["changed"]
+    assert (drbd.state(NUMBER).primary, drbd.state(NUMBER).disk) == (False, "UpToDate")
 
 
 def test_only_a_whole_copy_can_be_kept(nodes: Nodes) -> None:
@@ -206,7 +261,10 @@ BOTH = ("node1", "node2")
         (BOTH, WHOLE, 0, None),
         (BOTH, WHOLE, 4096, (Condition.DIFFERENT, "", 4096)),
         (BOTH[:1], ALONE, 4096, (Condition.SINGLE, "node2")),
-        (BOTH[1:], replace(ALONE, role="Secondary"), 0, (Condition.SINGLE, "node1")),
+        (BOTH[1:], replace(ALONE, role="Secondary"), 0, (Condition.STRANDED, "node1")),
+        # It may take over; but not after a reboot, because the other node may have gone on alone.
+        (BOTH, replace(ALONE, role="Secondary"), 0, (Condition.SINGLE, "node2")),
+        (BOTH, replace(ALONE, role="Secondary", disk="Consistent"), 0, (Condition.STRANDED, "node1")),
         (BOTH, replace(WHOLE, disk="Diskless"), 0, (Condition.SINGLE, "node1")),
         (BOTH, replace(WHOLE, peer_disk="Diskless"), 0, (Condition.SINGLE, "node2")),
         (BOTH[:1], replace(WHOLE, peer_disk="Inconsistent"), 8192, (Condition.RESYNC, "node2", 8192)),
@@ -286,3 +344,65 @@ def test_a_pool_with_the_last_current_copy_is_not_made_anew(nodes: Nodes) -> Non
     nodes.settle()
     with pytest.raises(ResourceError, match=r"only current copy of twice/web1\.disk0"):
         remains.refuse_last_copies(POOL)
+    # Otherwise, a VM that has lost both copies would keep the pool from being made for good.
+    for entry in table.read().entries.values():
+        table.change(entry, lambda now: replace(now, stage=table.REMOVED))
+    remains.refuse_last_copies(POOL)
+
+
+KEPT = disk(lvm={"group": "cairn-twice", "devices": 2, "volumes": [{"name": "+pool", "busy": True}]})
+
+
+def plan_of_pool(nodes: Nodes, *, missing: int | None, wipe: tuple[str, ...] = ()) -> Object:
+    """sdc is new. The group has sdb and so many `missing` devices; with None, only its mappings are left."""
+
+    def read(self: setup.MirroredPools, _wanted: list[Object]) -> Object:
+        kept = {} if missing is None else {KEPT["path"]: Member(True, "cairn-twice", "", (), 2, False)}
+        self.surveys[POOL] = Survey(kept, [disk("sdc")])
+        return {POOL: {"name": POOL, "devices": list(kept)}} if kept else {}
+
+    nodes.patch(LocalPools, "read", read)
+    nodes.patch(setup, "filtered", lambda: None)
+    nodes.patch(setup.attachment, "candidates", lambda paths, _variable: [KEPT for _path in paths])
+    nodes.patch(group.Group, "report", lambda *_words: [{"vg_missing_pv_count": str(missing)}])
+    nodes.patch(remains, "mappings", lambda _pool: ["cairn--twice-+pool"])
+    resource, item = setup.MirroredPools({}), {"name": POOL, "devices": ["/dev/sd*"], "wipe": list(wipe)}
+    return {change.action: change.after for change in resource.plan(resource.read([item]).get(POOL), item)}
+
+
+def test_a_pool_is_only_made_anew_if_it_has_lost_a_disk_and_its_others_may_be_erased(nodes: Nodes) -> None:
+    assert plan_of_pool(nodes, missing=0) == {"grow": ["/dev/sdb", "/dev/sdc"]}
+    assert plan_of_pool(nodes, missing=None) == {"create": ["/dev/sdc"]}
+    with pytest.raises(ResourceError, match="to erase it, add sdb@c0ffee"):
+        plan_of_pool(nodes, missing=1)
+    wanted = {"erase": ["/dev/sdb"], "create": ["/dev/sdc", "/dev/sdb"]}
+    assert plan_of_pool(nodes, missing=1, wipe=("sdb@c0ffee",)) == wanted
+
+
+@pytest.mark.parametrize("missing", [1, None], ids=["one of two disks", "its only disk"])
+def test_no_consent_gives_up_the_last_current_copy(nodes: Nodes, missing: int | None) -> None:
+    nodes.power_off("node2")
+    nodes.settle()
+    with pytest.raises(ResourceError, match="only current copy"):
+        plan_of_pool(nodes, missing=missing, wipe=("sdb@c0ffee",))
+
+
+def test_remains_that_are_in_use_ask_for_a_reboot(nodes: Nodes) -> None:
+    def refuse(*_words: str, seconds: float) -> None:
+        raise ResourceError("Device or resource busy")
+
+    nodes.patch(remains, "mappings", lambda _pool: ["cairn--twice-+pool"])
+    nodes.patch(group, "run", refuse)
+    with pytest.raises(ResourceError, match="drain and reboot"), remains.cleared(POOL):
+        pytest.fail("The pool was made.")
+
+
+def test_a_node_with_a_new_pool_gets_its_copies_back_by_itself(nodes: Nodes) -> None:
+    nodes.power_off("node2")
+    nodes.settle()
+    nodes.boot("node2")
+    nodes.here.logicals.clear()
+    nodes.here.written.clear()
+    nodes.settle()
+    assert len(nodes.here.logicals) == 4
+    assert records() == {Record(BOTH, "node1", BOTH, writing=True)}
