@@ -30,6 +30,7 @@ def _shown(one: Trouble) -> Shown:
     level, text = {
         Condition.LOST: ("bad", "no copy is known to be current"),
         Condition.SPLIT: ("bad", "split brain: both copies have changed"),
+        Condition.STRANDED: ("bad", f"the copy on {one.behind} may be stale, and the other is out of reach"),
         Condition.RESYNC: ("warn", f"the copy on {one.behind} catches up, {size(one.unsynced)} left"),
         Condition.SINGLE: ("warn", f"the copy on {one.behind} is missing"),
         Condition.DIFFERENT: ("warn", f"the copies differ in {size(one.unsynced)}"),
