@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 from tests.lab.disks.test_guests import add_image, build
+from tests.lab.harness.basics import wait
 from tests.lab.harness.life import clear_console, shows
 from tests.lab.harness.repository import Repository
-from tests.lab.pools.kinds import KINDS, LAB, expect_on, home, note, volumes, write
+from tests.lab.pools.kinds import ANSWER_SECONDS, KINDS, LAB, expect_on, home, note, volumes, write
 
 pytestmark = LAB
 
@@ -63,6 +65,8 @@ def test_a_second_backup_from_each_kind_is_restored_into_the_next(site, machines
     for vm, (old, new) in copies.items():
         expect_on(site, vm, new)
         assert note(machines, vm) == f"second-{old.vm}"
+    # In Ceph, a VM runs while its disk is still being restored, and until then the trash refuses it.
+    wait(lambda: re.findall("Migration", site.cluster.run("node1", "rbd status vms/copy-san1.disk0")), ANSWER_SECONDS)
     remove(site, *copies)
 
 
