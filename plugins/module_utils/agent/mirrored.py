@@ -15,13 +15,14 @@ import os
 import sys
 import time
 import traceback
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Set
 from contextlib import suppress
 from threading import Event, Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils import command, library
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import pairs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, pairs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, pairing, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.node import SWEEP_SECONDS, Node, stop_secondaries
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
@@ -78,6 +79,24 @@ def answer_handlers() -> None:
     time.sleep(HANDLER_SECONDS)
 
 
+def allow_starts(vms: Set[str], node: str) -> set[str]:
+    """Have Pacemaker forget that VMs have failed to start on a node. Return those on which it is still working there.
+
+    Otherwise, a VM whose second node boots a few minutes late would stay off until its failures expire.
+    """
+    shown = cli.monitor()
+    failed = {one.get("op_key") for one in shown.iterfind(f"failures/failure[@node='{node}']")}
+    resources, later = cli.resources(shown), set()
+    for vm in sorted(vms):
+        name = resource_id(vm)
+        if name not in resources or node not in resources[name]["nodes"]:
+            if f"{name}_start_0" in failed:
+                cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", name, "--node", node, "--operation=start")
+        elif resources[name]["pending"] or resources[name]["failed"]:
+            later.add(vm)
+    return later
+
+
 class Service:
     """The rounds, and Pacemaker's constraints after them."""
 
@@ -85,14 +104,18 @@ class Service:
         """Touch nothing yet."""
         self.node, self.changed, self.followed = Node(), Event(), False
         self.noted: dict[str, object] = {}
+        # The VMs that could not start here a moment ago, and now can.
+        self.startable: set[str] = set()
 
     def follow_records(self) -> None:
-        """Bring the constraints up to date when a record has changed."""
+        """Bring Pacemaker up to date when a record has changed, or a copy has become usable."""
         self.changed.wait(CONSTRAINTS_SECONDS if self.followed else CONSTRAINTS_RETRY_SECONDS)
         self.changed.clear()
         self.followed = False
         with suppress(NotInstalled):
             pairs.follow()
+            if vms := set(self.startable):
+                self.startable -= vms - allow_starts(vms, self.node.name)
         self.followed = True
 
     def follow_table(self) -> None:
@@ -105,10 +128,20 @@ class Service:
                 if now == seen and time.monotonic() < due:
                     time.sleep(LOOK_SECONDS)
                     continue
-                self.note(self.node.round(pools()).entries.values())
+                self.round()
                 seen, due = now, time.monotonic() + (BUSY_SECONDS if self.node.is_busy else SWEEP_SECONDS)
                 time.sleep(HANDLER_SECONDS)
         sys.exit(0)
+
+    def round(self) -> None:
+        """Take the next step for each copy, and note what Pacemaker must learn."""
+        refused = self.node.refused
+        try:
+            self.note(self.node.round(pools()).entries.values())
+        finally:
+            if startable := refused - self.node.refused:
+                self.startable |= startable
+                self.changed.set()
 
     def note(self, entries: Iterable[table.Entry]) -> None:
         """Have the labels and the constraints follow, if this node's volumes or their nodes have changed."""

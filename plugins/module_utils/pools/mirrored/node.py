@@ -61,6 +61,8 @@ class Node:
         self._pauses: dict[str, float] = {}
         # Whether the last round has found something to do.
         self.is_busy = True
+        # The VMs that could not have started here when it began.
+        self.refused: set[str] = set()
 
     def is_due(self, what: object, seconds: float) -> bool:
         """Whether something may happen now. If so, it may not again for `seconds`."""
@@ -95,6 +97,7 @@ class Node:
         opened = openers() if sweep else {}
         handler.forget_split_brains(number for number, state in states.items() if state.connected)
         self.is_busy = False
+        self.refused = {one.vm for one in own if one.vm and self.is_refused(one, states.get(one.number, drbd.State()))}
         for entry in own:
             copy, link = LocalCopy(entry, pools[entry.pool]["peers"]), links.get(entry.number)
             state = states.get(entry.number, drbd.State())
@@ -111,6 +114,11 @@ class Node:
         self.attempt("verification", partial(self.verifier.step, own, pools))
         self.is_busy |= bool(self.verifier.progress)
         return contents
+
+    def is_refused(self, entry: Entry, state: drbd.State) -> bool:
+        """Whether a VM might not be allowed to start on a copy. That starts no program."""
+        view = rules.View(entry.path, self.name, "", state.primary, state.peer_primary, state.disk, state.peer_disk)
+        return bool(rules.refusal(entry.record, view))
 
     def is_settled(self, copy: LocalCopy, state: drbd.State, link: drbd.Link | None) -> bool:
         """Whether there is nothing to do for a copy, as usual. That starts no program."""

@@ -8,10 +8,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.agent import mirrored
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, pairs
 from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names, node_filter
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, setup, table
@@ -315,6 +318,52 @@ def test_a_start_after_a_power_cut_waits_for_the_copies_to_meet(running: Nodes) 
     running.boot("node2")
     running.on("node2").acquire(DISK)
     assert (record().owner, record().current) == ("node2", PAIR)
+
+
+@pytest.mark.parametrize(
+    ("failed", "node", "resource", "outcome"),
+    [
+        ("start_0", "node1", 'role="Stopped">', "cleared"),
+        ("start_0", "node1", 'role="Starting" pending="Starting"><node name="node2"/>', "cleared"),
+        ("start_0", "node1", 'role="Starting" pending="Starting"><node name="node1"/>', "later"),
+        ("start_0", "node1", 'role="Started"><node name="node1"/>', "left"),
+        ("start_0", "node2", 'role="Stopped">', "left"),
+        ("monitor_10000", "node1", 'role="Stopped">', "left"),
+    ],
+)
+def test_pacemaker_tries_a_vm_again_as_soon_as_its_second_node_has_booted(
+    running: Nodes, failed: str, node: str, resource: str, outcome: str
+) -> None:
+    shown = f"""<status><resources><resource id="vm-web1" {resource}</resource></resources>
+        <failures><failure op_key="vm-web1_{failed}" node="{node}"/></failures></status>"""
+    commands: list[str] = []
+    running.patch(cli, "monitor", lambda: ElementTree.fromstring(shown))
+    running.patch(cli, "ask_pacemaker", lambda *words: commands.append(" ".join(words)))
+    running.patch(pairs, "follow", lambda: None)
+    running.patch(mirrored, "pools", lambda: SETTINGS)
+    for name in PAIR:
+        running.power_off(name)
+    running.boot("node1")
+    service = mirrored.Service()
+
+    def serve() -> None:
+        for _round in range(3):
+            service.round()
+            if service.changed.is_set():
+                service.follow_records()
+
+    serve()
+    with pytest.raises(StaleCopy):
+        running.on("node1").acquire(DISK)
+    serve()
+    assert commands == []
+    running.boot("node2")
+    running.on("node1")
+    running.settle()
+    serve()
+    cleanup = "crm_resource --cleanup --resource vm-web1 --node node1 --operation=start"
+    assert commands == ([cleanup] if outcome == "cleared" else [])
+    assert service.startable == ({"web1"} if outcome == "later" else set())
 
 
 def test_a_volume_grows_only_on_both_nodes(running: Nodes) -> None:
