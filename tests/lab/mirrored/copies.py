@@ -40,6 +40,11 @@ def nodes_of(cluster: Cluster, vm: str = VM) -> tuple[str, str]:
     return primary, secondary
 
 
+def await_home(cluster: Cluster, node: str, vm: str = VM) -> None:
+    """Wait until Pacemaker runs a VM on a node. A node that has just booted answers before it knows that."""
+    wait(lambda: [] if (home := cluster.homes().get(vm)) == node else [f"{vm} runs on {home}"], ANSWER_SECONDS)
+
+
 def await_alone(cluster: Cluster, node: str, vm: str = VM) -> None:
     """Wait until the store says that only a node has the current copy of a VM."""
 

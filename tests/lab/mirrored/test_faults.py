@@ -11,7 +11,7 @@ from network import OUT
 from tests.lab.harness.basics import expect, record, wait
 from tests.lab.harness.cluster import PYTHON
 from tests.lab.harness.migrations import TABLE, SlowCopy, block
-from tests.lab.mirrored.copies import LAB, POOL, VM, WITH_POOL, await_alone, nodes_of, survived
+from tests.lab.mirrored.copies import LAB, POOL, VM, WITH_POOL, await_alone, await_home, nodes_of, survived
 from tests.lab.pools.kinds import ANSWER_SECONDS, await_records
 from tests.lab.pools.test_faults import BYSTANDER_SECONDS, READ_MUCH, WRITE_MUCH
 
@@ -63,7 +63,7 @@ def test_the_primary_is_killed(writing):
         start = time.monotonic()
         writing.kill(primary)
         await_records(writing, start, VM, not_run=runs[VM])
-        assert writing.homes()[VM] == secondary
+        await_home(writing, secondary)
     seconds = round(writing.acks.first(VM, start, runs[VM]) - start)
     print(f"{VM} writes again after {seconds} s")
     record("failover in a mirrored pool", seconds, "s", note="The target is 1.5 times that of Ceph in test-pools.")
@@ -124,7 +124,7 @@ def test_a_node_is_killed_during_a_migration(site, writing, end):
         copy.await_begin()
         writing.kill(killed)
         await_records(writing, time.monotonic() + 1, VM)
-        assert writing.homes()[VM] == left
+        await_home(writing, left)
         playbook.result()
 
 

@@ -8,7 +8,7 @@ import time
 from tests.lab.harness.guests import expect_as_declared
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.repository import Repository
-from tests.lab.mirrored.copies import LAB, POOL, VM, await_whole, nodes_of, records, survived
+from tests.lab.mirrored.copies import LAB, POOL, VM, await_home, await_whole, nodes_of, records, survived
 from tests.lab.pools.kinds import await_records
 from tests.lab.pools.test_life import CONTRACT, CONTRACT_SECONDS, FOR_ONE_POOL, RUN_CONTRACT, note, write
 
@@ -46,7 +46,7 @@ def test_a_running_vm_gets_another_second_node_and_fails_over_to_it(site, writin
         start = time.monotonic()
         writing.kill(primary)
         await_records(writing, start, vm, not_run=runs[vm])
-        assert writing.homes()[vm] == third
+        await_home(writing, third, vm)
 
 
 def test_a_backup_is_restored_in_its_place_and_as_a_new_vm(site, writing):
