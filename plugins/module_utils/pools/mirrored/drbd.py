@@ -185,6 +185,8 @@ def setup(*words: object) -> str:
 
 def links(number: int | None = None) -> dict[int, Link]:
     """Return the connection of one resource, or those of all."""
+    if number is not None and number not in states():
+        return {}  # drbdsetup would fail.
     return parse_links(setup("show", "all" if number is None else resource(number)))
 
 

@@ -204,6 +204,8 @@ class Nodes:
         return text
 
     def drbd(self, tool: str, *words: str, seconds: float = 0) -> str:
+        if words[0] == "show" and words[1] != "all" and int(words[1][-5:]) not in self.here.devices:
+            raise CommandFailed(words, "Unknown resource")
         if tool != drbd.SETUP or words[0] in ("show", "get-gi", "new-resource"):
             return {"show": self.show(), "get-gi": "1:0"}.get(words[0], "")
         self.here.commands.append(words[0])

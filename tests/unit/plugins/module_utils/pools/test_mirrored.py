@@ -404,6 +404,13 @@ def test_a_disk_that_fails_again_and_again_is_tried_less_often(running: Nodes, u
     assert 4 <= machine.commands.count("attach") <= 8
 
 
+def test_a_copy_that_is_down_has_no_connection_to_end(running: Nodes) -> None:
+    copy = running.on("node2").copy(DISK)
+    drbd.down(NUMBER)
+    running.here.service.reconnect(copy)
+    assert (drbd.links(NUMBER), running.here.commands[-1]) == ({}, "down")
+
+
 def test_a_node_that_joins_a_pair_again_begins_with_a_blank_copy(running: Nodes, user: object) -> None:
     old, new = running.machines["node2"], running.machines["node3"]
     new.up = False
