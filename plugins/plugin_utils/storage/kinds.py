@@ -27,8 +27,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     first_pool,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
@@ -59,6 +59,7 @@ FORMS = {
         re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
         "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",
     ),
+    "server": (re.compile(r"(?!localhost$|127\.|::1$).*"), "an address that means the same machine on all nodes"),
     "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
 }
 # The part of a thin pool that must be free for a new or larger disk.
@@ -159,6 +160,11 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
             )
 
 
+def _same_disk(first: str, second: str) -> bool:
+    """Whether one of two patterns includes the other."""
+    return fnmatchcase(first, second) or fnmatchcase(second, first)
+
+
 def _check_overlap(node: Machine) -> Iterator[str]:
     """Check that no disk, LUN or share is in two pools."""
     owners: dict[str, str] = {}
@@ -176,6 +182,9 @@ def _check_overlap(node: Machine) -> Iterator[str]:
                 yield mistake(
                     f"{POOLS}.{name}", f"{POOLS}.{name}: {one} is already in the pool {owners[one]}; list it once."
                 )
+            elif other := next((old for old in owners if owners[old] != name and _same_disk(old, one)), None):
+                text = f"{one} overlaps {other} of the pool {owners[other]}; choose the disks more narrowly."
+                yield mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}")
             owners[one] = name
 
 
@@ -192,7 +201,7 @@ def _check_dropped(node: Machine) -> Iterator[str]:
 
 def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that a node is really off before its VMs start elsewhere. Ceph's blocklist doesn't stop other writes."""
-    exposed = [name for name in node.pools if not (inventory.can(name).local or inventory.can(name).fences)]
+    exposed = exposed_pools(node, inventory)
     if not (exposed and inventory.cluster("ha_enabled")):
         return
     pool = exposed[0]
@@ -243,13 +252,15 @@ def check_devices(inventory: Inventory, osds: dict[str, list[Object]], problems:
 
 def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Refuse what the pools of a VM's disks can't do."""
+    # Without Ceph, no other pool would help.
+    is_mirrored = vm.get("vm_mirror") and inventory.has_ceph
     for number, disk in enumerate(vm_options.vm_disks(vm, inventory)):
         if disk["pool"] not in inventory.storage_pools:
             continue
         can, where = inventory.can(disk["pool"]), f"vm_disks[{number}]"
         wishes = (
             ("vm_snapshots", any(backup.rules(vm).values()) and not can.snapshots, "has no snapshots"),
-            ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
+            ("vm_mirror", is_mirrored and not can.mirroring, "can't be mirrored to a second cluster"),
             ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
         example = f", such as {first_pool(inventory)}" if inventory.has_ceph else ""
@@ -259,6 +270,9 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
                 f"{variable} from this VM, or put the disk into another pool{example}.",
             )
+        if inventory.once(_servers).get(disk["pool"]) in (vm.name, vm.reached):
+            text = f"it is the server of the pool {disk['pool']}, so it could never start from there"
+            yield mistake("vm_disks", f"vm_disks: {text}; put its disks into another pool.")
         if fault := can.cache_fault(disk["pool"], disk.get("cache")):
             yield mistake(where, f"{where}.cache: {fault}")
         # Only the last dot of a volume's name tells its VM. Ceph may have older disks with more.
@@ -267,6 +281,12 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
         # LVM would round it up, and the next run would refuse to shrink it.
         if disk.get("size") and can.disk_type == "block" and (size := parse_size(disk["size"])) % MIB:
             yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")
+
+
+def _servers(inventory: Inventory) -> dict[str, str]:
+    """The server of each pool that has one."""
+    every = (pool for node in inventory.nodes.values() for pool in node.pools.items())
+    return {name: settings["server"] for name, settings in every if settings["server"]}
 
 
 def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
@@ -278,6 +298,8 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
         yield mistake("vm_pair", f"vm_pair has {some(pair)}; name two different nodes.")
     for name in (name for name in pair if name not in {*inventory.nodes, *inventory.absent, *inventory.leaving}):
         yield mistake("vm_pair", f"vm_pair: {inventory.lacks(name)}")
+    for name in (name for name in pair if name in inventory.witnesses):
+        yield mistake("vm_pair", f"vm_pair: {name} is a witness, which has no copies; name another node.")
     if paired and (local := local_pools(vm, inventory)):
         yield mistake(
             "vm_disks",
@@ -288,6 +310,8 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
 
 def check_vms(inventory: Inventory, problems: Problems) -> None:
     """Check the VMs against their pools, and say which lose their failover, or are left alone."""
+    if not inventory.has_ceph and problems.mentions(DEFAULT_POOL):
+        return  # Nobody knows in which pools their disks are.
     bad = problems.hosts()
     for vm in (vm for vm in inventory.present() if vm.name not in bad):
         problems.extend(vm.name, _check_pair(vm, inventory))
@@ -318,7 +342,8 @@ def check_room(
 ) -> None:
     """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
     waiting = inventory.once(vm_options.out_of_reach)
-    for pool, added in growth(inventory).items() if inventory.storage_pools else ():
+    # The disks of VMs outside an excerpt may not have been made yet, either.
+    for pool, added in growth(inventory.with_others()).items() if inventory.storage_pools else ():
         can = inventory.can(pool)
         rooms = {name: node.pool_reports.get(pool) or {} for name, node in inventory.nodes.items()}
         rooms = {name: room for name, room in rooms.items() if room.get("size")}
