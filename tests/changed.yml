@@ -112,6 +112,7 @@ also:
       - plugins/plugin_utils/{common/renamed,planning/inherited,runs/programs}.py
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
       - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
+      - plugins/module_utils/pools/{mirrored,stored}/table.py
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
@@ -169,6 +170,7 @@ first:
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
   - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml, inventories/lab-mirrored]}
+  - {what: the service of mirrored pools, run: [test-mirrored], paths: ["roles/pools/*/*{mirrored,drbd}*"]}
   - what: pools outside Ceph
     run: [test-pools]
     paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
@@ -178,7 +180,7 @@ first:
     paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
   - what: mirrored pools
     run: [test-mirrored]
-    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py, "roles/pools/*/*{mirrored,drbd}*"]
+    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py]
   - what: moves and choices of copies
     run: [test-mirrored]
     paths: ["plugins/*/{migrate/copies,verbs/copies,vm_copies,vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
@@ -187,7 +189,7 @@ first:
     paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]
   - what: pools on LVM
     run: [test-pools]
-    paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
+    paths: ["plugins/module_utils/{pools/local,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}

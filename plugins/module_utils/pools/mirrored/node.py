@@ -214,10 +214,11 @@ class Node:
             return
         if made and not disks.has(copy):
             self.note_loss(copy)
+        alone = entry.record.current == (self.name,) or state.peer_disk == rules.OUTDATED
         if not copy.entry.made[self.name]:
             disks.make(copy)
             self.note_size(copy, 0)
-        elif state.primary and not state.connected and entry.record.current != (self.name,):
+        elif state.primary and not state.connected and not alone:
             return  # Only the peer can tell what the disk has missed.
         drbd.attach(copy.number, *disks.activate(copy))
         pause = self._pauses.get(entry.identity, FIRST_ATTACH_SECONDS)

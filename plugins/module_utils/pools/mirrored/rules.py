@@ -206,7 +206,9 @@ def released(record: Record, before: View) -> Record | None:
     """Note that this node has been demoted. `before` is its last view as a primary, when nothing wrote any more."""
     if before.node != record.owner or record.beside or before.peer_primary:
         return tended(record, replace(before, primary=False))
-    return _noted(record, before, in_use=False)
+    found = _noted(record, before, in_use=False)
+    # Only `tended` puts the peer back. If this node has gone on alone since `before`, both could begin a generation.
+    return replace(record, writing=False) if found.is_whole and not record.is_whole else found
 
 
 def _noted(record: Record, view: View, *, in_use: bool) -> Record:

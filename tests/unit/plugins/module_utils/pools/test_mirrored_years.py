@@ -406,3 +406,15 @@ def test_a_node_with_a_new_pool_gets_its_copies_back_by_itself(nodes: Nodes) -> 
     nodes.settle()
     assert len(nodes.here.logicals) == 4
     assert records() == {Record(BOTH, "node1", BOTH, writing=True)}
+
+
+@pytest.mark.parametrize(("peer_disk", "wanted"), [("Outdated", True), ("DUnknown", False)])
+def test_a_primary_takes_its_disk_back_without_its_peer_only_if_that_is_known_to_be_behind(
+    nodes: Nodes, peer_disk: str, wanted: bool
+) -> None:
+    nodes.power_off("node2")
+    nodes.here.devices[NUMBER].disk = "Diskless"
+    nodes.patch(drbd, "_proc", lambda: nodes.proc().replace("DUnknown", peer_disk))
+    nodes.here.commands.clear()
+    nodes.settle()
+    assert ("attach" in nodes.here.commands) == wanted

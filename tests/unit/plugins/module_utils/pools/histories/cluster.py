@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 
 from tests.unit.roles.fencing.kernel import Kernel
 
-from .drbd import CONSISTENT, UNKNOWN, UP_TO_DATE, Device, Disk
+from .drbd import CONSISTENT, OUTDATED, UNKNOWN, UP_TO_DATE, Device, Disk
 
 VOLUME = "fast/web1.disk0"
 HEALING_SECONDS = 120
@@ -153,7 +153,8 @@ class Node:
             if not self.disk:
                 self.change(lambda found: cluster.rules.emptied(found, self.name))
                 self.disk = Disk()
-            if not self.faults["disk"] and (device.connection or not device.primary or record.current == (self.name,)):
+            alone = record.current == (self.name,) or device.peer_disk == OUTDATED
+            if not self.faults["disk"] and (device.connection or not device.primary or alone):
                 device.attach(self.disk)
         self.connect(record)
 
@@ -184,6 +185,18 @@ class Node:
             self.cluster.note(f"{self.name} is refused", error)
             return False
         return True
+
+    def keep(self) -> None:
+        """A person chooses this copy, as sides.py does it. The other node makes a blank one."""
+        cluster, other = self.cluster, self.cluster.nodes[self.cluster.record.other(self.name)]
+        with self.turn(), other.turn():
+            cluster.note(f"a person keeps {self.name}")
+            assert self.disk
+            self.disconnect()
+            other.device.leave()
+            self.disk.stale, other.disk = False, Disk()
+            self.change(lambda record: cluster.rules.chosen(record, self.view()))
+            self.device.disk = UP_TO_DATE if self.device.disk == OUTDATED else self.device.disk
 
     def release(self) -> None:
         self.guest = BUSY
@@ -431,10 +444,23 @@ class Cluster:
         current = self.record.is_whole and all(one.device.linked and one.disk and not one.disk.stale for one in pair)
         return bool(current and self.host and self.host.guest and self.host.device.written() and not self.orders)
 
+    def heals(self) -> bool:
+        for _second in range(HEALING_SECONDS):
+            self.kernel.sleep(1)
+            if self.is_well():
+                return True
+        return False
+
     def call_a_person(self) -> None:
         """That is only in order if the last current copy has failed, or both disks have failed."""
         refused = all(self.rules.refusal(self.record, self.nodes[name].view()) for name in self.record.pair)
         self.require((self.endangered and refused) or self.disk_faults > 1, "the cluster does not heal")
+        pair = [self.nodes[name] for name in self.record.pair]
+        if usable := [node for node in pair if node.device.disk in (UP_TO_DATE, CONSISTENT, OUTDATED)]:
+            self.stop()
+            kept = self.random.choice(usable)
+            self.on(kept, kept.keep)
+            self.require(self.heals(), "a person's choice does not help")
 
     def play(self, faults: list[Fault]) -> None:
         """Start the VM, let the faults happen, and wait until it runs on two copies again."""
@@ -451,11 +477,7 @@ class Cluster:
             for task in [spawn(None, lambda one=one: self.suffer(*one[1:]), one[0]) for one in faults]:
                 self.kernel.join(task)
             self.healing = True
-            for _second in range(HEALING_SECONDS):
-                self.kernel.sleep(1)
-                if self.is_well():
-                    break
-            else:
+            if not self.heals():
                 self.call_a_person()
 
         self.kernel.run(history)

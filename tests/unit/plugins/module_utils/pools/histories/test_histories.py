@@ -1,8 +1,8 @@
 """The rules of mirrored pools in seeded histories of a simulated cluster.
 
 In each history, no stale copy is used or overwrites the other, no two QEMUs write, and the cluster heals by itself
-unless its last current copy fails. A failure prints the seed and the history. HISTORIES=50 in the environment
-runs 50 times as many.
+unless its last current copy fails. Then it heals once a person has chosen a copy. A failure prints the seed and the
+history. HISTORIES=50 in the environment runs 50 times as many.
 """
 
 from __future__ import annotations
@@ -68,10 +68,21 @@ def rivals(cluster: Cluster) -> None:
     cluster.play([(0, "rest", 0), *wishes])
 
 
+def stop_and_link(cluster: Cluster) -> None:
+    """The link fails while the VM stops, and is still out when it starts again."""
+    cluster.lateness = 0.6
+    cluster.play([(0, "rest", 0), (cluster.random.uniform(0, 3), "link", 30)])
+
+
 def return_and_disk(cluster: Cluster) -> None:
     """A disk fails when the second node has caught up, but the record may not say so yet."""
     random = cluster.random
     cluster.play([(0, "link", 8), (random.uniform(8, 18), "disk", 5), (random.uniform(12, 25), "power cut", 5)])
+
+
+def reboot_and_disk(cluster: Cluster) -> None:
+    """A disk fails for a moment when the second node has left in order, but the record may not say so yet."""
+    cluster.play([(0, "reboot", 8), (cluster.random.uniform(0, 1), "disk", 3)])
 
 
 def move_and_disk(cluster: Cluster) -> None:
@@ -100,7 +111,9 @@ HISTORIES = {
     by_hand: 50,
     flapping: 200,
     rivals: 300,
+    stop_and_link: 300,
     return_and_disk: 300,
+    reboot_and_disk: 300,
     move_and_disk: 300,
     losses: 400,
     disks: 500,
@@ -213,6 +226,16 @@ MUTATIONS = {
         ("rules", "if not view.primary and (record.beside or", "if False and (record.beside or"),
         by_hand,
         "the VM waits",
+    ),
+    "a release puts the peer back": (
+        ("rules", "if found.is_whole and not record.is_whole else", "if False else"),
+        stop_and_link,
+        "does not heal",
+    ),
+    "a choice leaves the current copies as they are": (
+        ("rules", "current=(view.node,), writing=view.primary", "writing=view.primary"),
+        disks,
+        "choice does not help",
     ),
 }
 
