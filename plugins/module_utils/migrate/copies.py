@@ -89,7 +89,7 @@ class VmCopies(Resource):
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Change the pair, and wait for the second copy; also for that of an interrupted run."""
         before, pair = current or {}, wanted["pair"]
-        for node in set(pair) - {*before["pair"], *self.allowed.get(wanted["name"], pair)}:
+        for node in set(pair) - {*before["pair"], *self.allowed.get(wanted["name"], set(pair))}:
             raise ResourceError(
                 f"{wanted['name']} can't run on {node}, by vm_nodes or its networks; name another node."
             )

@@ -37,7 +37,7 @@ class Node:
     def __init__(self, cluster: Cluster, name: str) -> None:
         self.cluster, self.name = cluster, name
         self.disk: Disk | None = None
-        self.on = self.frozen = self.locked = False
+        self.on = self.frozen = self.locked = self.wrote_as_owner = False
         self.faults: Counter[str] = Counter()
         self.guest = 0  # the number of the QEMU that has the volume open
         self.device = Device(name, self.handler, self.spawn)
@@ -72,6 +72,7 @@ class Node:
             self.ask_store()
             if swapped := cluster.revision == revision:
                 cluster.revision, cluster.record = revision + 1, new
+                self.wrote_as_owner = new.owner == self.name
                 cluster.note(f"{self.name} writes", new)
                 cluster.check_stale_copies()
             self.ask_store()
@@ -397,7 +398,8 @@ class Cluster:
         """A backup or a restore wants the volume, wherever the VM is. On a node, it keeps the VM from starting."""
 
         def work() -> None:
-            if node.acquire():
+            # A VM that starts may have taken it from the job before that has heard the store's answer.
+            if node.acquire() and not (node.wrote_as_owner and self.record.owner != node.name):
                 self.require(not (self.host and self.host.guest > 0), "a job takes the volume from a running VM")
                 self.run_guest(node)
                 self.kernel.sleep(seconds / 4)
