@@ -102,9 +102,9 @@
     import_folder: "/var/lib/cairn-upload/{{ vm }}"
     import_pool: *pool
   tasks:
-    - name: Check that this node can create the disks
+    - name: Check that this node can create the disks as they are declared
       cairn.hci.verb:
-        checks: [import_node]
+        checks: [import_as_declared, import_node]
 
     - name: Choose the pair of nodes for disks in a mirrored pool
       cairn.hci.vm_pair:

@@ -60,6 +60,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "restore": vms.restore,
     "restore_as_new": vms.restore_as_new,
     "import": vms.import_vm,
+    "import_as_declared": vms.import_as_declared,
     "import_node": vms.import_node,
     "import_room": vms.import_room,
     "import_from_host": vms.import_from_host,

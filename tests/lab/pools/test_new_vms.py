@@ -85,7 +85,7 @@ def test_a_vm_on_all_kinds_is_restored_in_its_place_cloned_exported_and_imported
     site.succeed("vm/export", vm=MIXED, to=EXPORTS)
     declare(site, CLONE, *OUTSIDE)
     site.succeed("vm/clone", vm=MIXED, new_name=CLONE)
-    declare(site, IMPORTED, *OUTSIDE, vm_prefer=["node1"])
+    declare(site, IMPORTED, *OUTSIDE, vm_prefer=["node1"], vm_image="")
     site.succeed("vm/import", vm=IMPORTED, source=f"{EXPORTS}/{MIXED}.ova", network="lan")
     for vm in (CLONE, IMPORTED):
         expect_all(site, machines, vm, "saved")

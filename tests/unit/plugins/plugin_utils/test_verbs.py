@@ -454,6 +454,7 @@ RESTORE = {"vm": "web1", "backup_repository": "sftp:nas:/b"}
 FOUND = {"_asked": {"name": "web5", "speaker": "node1"}, "restore_vars": {"vm_disks": [{"name": "root"}]}}
 OLD = {"vm": "box", "import_from": {"name": "old", "host": "pve1", "user": "root"}}
 SPACE = {"import_space": {"stdout_lines": [f"{2**20} 100 11"]}}
+FROM_IMAGE = {"name": "db.a.disk0", "clone_of": "vms/base.tiny@base"}
 COPIED = OLD | {"import_checked": {"disks": [{"changed": True}, {"changed": False}]}}
 OF_SEVERAL = ("second_cluster", "power", "backup", "snapshot", "migrate", "cancel_migration")
 
@@ -488,6 +489,8 @@ OF_SEVERAL = ("second_cluster", "power", "backup", "snapshot", "migrate", "cance
     ("restore_as_new", FOUND | image("web5.data"), {}),
     ("import", {"vm": "a b", "source": "/a.ova"}, "not_given: Give the name of the new VM"),
     ("import", {"vm": "box"}, "not_given"),
+    ("import_as_declared", {"vm": "db", "cairn_plan": {"disks": [{"name": "db.disk0"}, FROM_IMAGE]}}, {}),
+    ("import_as_declared", {"vm": "db.a", "cairn_plan": {"disks": [FROM_IMAGE]}}, 'has_image: vm_image: ""'),
     ("import_node", {"import_from": {"kind": "node", "host": "node2"}, "cairn_plan": {"holders": {}}}, {}),
     (
         "import_node",
