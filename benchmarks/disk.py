@@ -4,7 +4,8 @@ There is no guest: qemu-img makes the requests, 16 at a time. It drives the bloc
 of qemu-storage-daemon, because only that can have an I/O thread. RUNS in the environment sets the number of runs.
 
 If the lab has pools outside Ceph, each is compared with the same requests to its bare device or file, with Linux's AIO.
-For a mirrored pool, that is the DRBD device for writes, and the node's own logical volume for reads.
+For a mirrored pool, that is the DRBD device for writes, and the node's own logical volume for reads. ONLY=pools
+leaves Ceph out.
 """
 
 from __future__ import annotations
@@ -32,9 +33,8 @@ def shares(rates: list[float], others: list[float]) -> list[float]:
     return [rate / other for rate, other in zip(rates, others, strict=True)]
 
 
-def main() -> None:
-    """Measure on the first node."""
-    bench = Bench("disk")
+def add_ceph(bench: Bench) -> None:
+    """Measure an image in Ceph, if the lab has it."""
     for load, ways in script("disk_node.py", RUNS, *our_settings()).items():
         bench.add(f"{load}, librbd alone", ways["librbd"], "/s")
         compared = {"QEMU's block layer with our settings": "block"}
@@ -44,6 +44,13 @@ def main() -> None:
             figure = bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd")
             if way == "block":
                 figure["target"] = "at least 0.9"
+
+
+def main() -> None:
+    """Measure on the first node."""
+    bench = Bench("disk")
+    if os.environ.get("ONLY") != "pools":
+        add_ceph(bench)
     for kind, loads in script("disk_node.py", RUNS).items():
         for load, ways in loads.items():
             bench.add(f"{load}, {kind}, bare", ways["bare"], "/s")

@@ -108,10 +108,15 @@ def rate(command: Command, load: Load, count: int) -> float:
     return count / max(seconds(command(load, count + 1)) - idle, SECONDS / 100)
 
 
-def fitting_count(load: Load, command: Command = librbd) -> int:
+def direct_rate(command: Command, load: Load, count: int) -> float:
+    """Return the requests per second by qemu-img's own clock. That is exact if no cache is left to flush."""
+    return count / float(re.findall(r"Run completed in ([\d.]+) seconds", run(*command(load, count)))[0])
+
+
+def fitting_count(load: Load) -> int:
     """Return the number of requests that take about SECONDS."""
-    count, idle = DEPTH, seconds(command(load, 1))
-    while (taken := seconds(command(load, count)) - idle) < SECONDS / 2:
+    count, idle = DEPTH, seconds(librbd(load, 1))
+    while (taken := seconds(librbd(load, count)) - idle) < SECONDS / 2:
         count *= 4
     return max(DEPTH, int(count * SECONDS / taken))
 
@@ -169,9 +174,9 @@ def measure_pool(pool: Any, runs: int) -> dict[str, dict[str, list[float]]]:
             if pool.can.paired and load.kind == "read":
                 own = pool.disks.group.device(pool.copy(NAME).data)
                 chosen["bare"] = partial(qemu, f"driver={protocol},filename={own}", "none", aio="native")
-            count = fitting_count(load, chosen["bare"])
+            count = max(2 * DEPTH, int(SECONDS * direct_rate(chosen["bare"], load, 16 * MIB // load.size)))
             for way, command in list(chosen.items()) * runs:
-                found[name].setdefault(way, []).append(rate(command, load, count))
+                found[name].setdefault(way, []).append(direct_rate(command, load, count))
     return found
 
 
